@@ -115,7 +115,7 @@ final class TransactionClient implements Callable<Void> {
                 case UNREACHABLE -> true;
                 case OUTCOME_UNKNOWN, INTERRUPTED -> false;
             };
-            return isRejected ? new Rejected() : new Unanswered();
+            return isRejected ? new Rejected(e.toString()) : new Unanswered();
         }
     }
 

@@ -28,7 +28,8 @@ final class TransactionHistory {
     /// A condition did not hold, so the transaction read the keys at this revision.
     record Compared(long revision, List<KeyValue> found) implements TransactionResult {}
 
-    record Rejected() implements TransactionResult {}
+    /// @param error which says that nothing was applied
+    record Rejected(String error) implements TransactionResult {}
 
     /// The transaction may have been applied, or may still be.
     record Unanswered() implements TransactionResult {}

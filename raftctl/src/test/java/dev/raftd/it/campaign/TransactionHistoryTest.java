@@ -53,7 +53,7 @@ class TransactionHistoryTest {
         transaction("2", 0, new Compared(2, List.of(kv(A, "1", 2), kv(B, "1", 2))));
         transaction("3", 2, new Unanswered());
         transaction("4", 2, new Unanswered());
-        transaction("5", 3, new Rejected());
+        transaction("5", 3, new Rejected(""));
         transaction("6", 3, new Committed(4));
         changedBoth("1", 2);
         changedBoth("3", 3);
@@ -94,7 +94,7 @@ class TransactionHistoryTest {
 
     @Test
     void reportsARejectedTransactionThatWasApplied() {
-        transaction("1", 0, new Rejected());
+        transaction("1", 0, new Rejected(""));
         changedBoth("1", 2);
         assertContradiction("applied at revision 2");
     }
