@@ -1,13 +1,28 @@
 package dev.raftd.ctl.client;
 
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Problem;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Result of sending a request to one endpoint.
 public sealed interface Attempt<T> {
     record Answered<T>(T answer) implements Attempt<T> {}
 
     /// The member answered with an error.
-    record RefusedRequest<T>(Problem problem) implements Attempt<T> {}
+    record RefusedRequest<T>(Problem problem) implements Attempt<T> {
+        private static final Set<String> APPLY_ERRORS = Stream
+                .of(ErrorCode.COMPARE_FAILED, ErrorCode.KEY_NOT_FOUND, ErrorCode.LEASE_NOT_FOUND, ErrorCode.LEASE_EXISTS,
+                        ErrorCode.REVISION_COMPACTED, ErrorCode.REVISION_IN_FUTURE, ErrorCode.ANSWER_COMPACTED)
+                .map(ErrorCode::toString).collect(Collectors.toUnmodifiableSet());
+
+        /// Whether the error results from applying a write. Members apply a numbered write only once, so such an error is also the result
+        /// of earlier attempts. Other errors may be sent before the write is proposed.
+        static boolean settlesEarlierAttempts(Problem problem) {
+            return APPLY_ERRORS.contains(problem.code());
+        }
+    }
 
     /// The request did not reach the member.
     record NotSent<T>(String reason) implements Attempt<T> {}

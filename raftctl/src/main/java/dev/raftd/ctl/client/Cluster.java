@@ -58,13 +58,6 @@ public final class Cluster {
                     ErrorCode.TIMEOUT)
             .map(ErrorCode::toString).collect(Collectors.toUnmodifiableSet());
 
-    /// Errors that result from applying a write. Members apply a numbered write only once, so these errors also settle earlier attempts.
-    /// Other errors may be sent before the write is proposed.
-    private static final Set<String> SETTLING_ERRORS = Stream
-            .of(ErrorCode.COMPARE_FAILED, ErrorCode.KEY_NOT_FOUND, ErrorCode.LEASE_NOT_FOUND, ErrorCode.LEASE_EXISTS,
-                    ErrorCode.REVISION_COMPACTED, ErrorCode.REVISION_IN_FUTURE, ErrorCode.ANSWER_COMPACTED)
-            .map(ErrorCode::toString).collect(Collectors.toUnmodifiableSet());
-
     private final MemberConnections transport;
     private final List<Endpoint> endpoints;
     private final Duration timeout;
@@ -510,7 +503,7 @@ public final class Cluster {
             boolean unknown = problem.outcome() == Outcome.UNKNOWN;
             add(endpoint, problem.code());
             if (!RETRIABLE_ERRORS.contains(problem.code()) || unknown && safety == Safety.WRITE) {
-                throw mayBeApplied() && !SETTLING_ERRORS.contains(problem.code()) && safety != Safety.READ
+                throw mayBeApplied() && !Attempt.RefusedRequest.settlesEarlierAttempts(problem) && safety != Safety.READ
                         ? unknown(safety)
                         : RequestException.refused(problem);
             }

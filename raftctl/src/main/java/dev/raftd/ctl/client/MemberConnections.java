@@ -103,7 +103,24 @@ public final class MemberConnections implements AutoCloseable {
         long leftNanos = deadlineNanos - System.nanoTime();
         boolean retry = attempt instanceof Attempt.Lost && track.mayHaveBeenStale() && request.safety() != ApiRequest.Safety.WRITE
                 && leftNanos > 0;
-        return retry ? exchange(endpoint, request, Duration.ofNanos(leftNanos), new Track()) : attempt;
+        if (!retry) {
+            return attempt;
+        }
+        Attempt<T> second = exchange(endpoint, request, Duration.ofNanos(leftNanos), new Track());
+        return request.safety() == ApiRequest.Safety.READ ? second : afterLostWrite(attempt, second);
+    }
+
+    /// A member that crashed after it received the write also closes the connection. So a failed retry leaves the outcome unknown.
+    private static <T> Attempt<T> afterLostWrite(Attempt<T> lost, Attempt<T> retry) {
+        return switch (retry) {
+            case Attempt.Answered<T> _ -> retry;
+            case Attempt.Lost<T> _ -> retry;
+            case Attempt.NotSent<T> _ -> lost;
+            case Attempt.Cancelled<T> _ -> new Attempt.Cancelled<>(true);
+            case Attempt.RefusedRequest<T>(Problem problem) -> Attempt.RefusedRequest.settlesEarlierAttempts(problem)
+                    ? retry
+                    : new Attempt.Lost<>("the connection was closed, and the retry failed with " + problem.code());
+        };
     }
 
     private <T> Attempt<T> exchange(Endpoint endpoint, ApiRequest<T> request, Duration timeout, Track track) {

@@ -240,6 +240,24 @@ class ClusterTest {
     }
 
     @Test
+    void outcomeIsUnknownIfTheMemberCrashesWhileItHandlesAWriteOnAPooledConnection() throws RequestException {
+        one.on(PUT, Samples.WRITTEN).stall(PUT);
+        Cluster cluster = cluster(one);
+        cluster.put(KEY, VALUE, null);
+        one.when("/v1/kv/k", () -> Thread.ofVirtual().start(one::close));
+        assertThat(failure(() -> cluster.put(KEY, VALUE, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NO_LEADER", "SHUTTING_DOWN", "SESSION_EXPIRED"})
+    void outcomeIsUnknownIfAPooledConnectionIsClosedAndTheRetryIsRejected(ErrorCode code) throws RequestException {
+        one.on(PUT, Samples.WRITTEN).hangUp(PUT).refuse(PUT, code, Outcome.NOT_APPLIED);
+        Cluster cluster = cluster(one);
+        cluster.put(KEY, VALUE, null);
+        assertThat(failure(() -> cluster.put(KEY, VALUE, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+    }
+
+    @Test
     void leavesTimeForTheSecondEndpointIfTheFirstIsSilent() throws RequestException {
         one.stall(GET);
         two.on(GET, Samples.got(VALUE));
