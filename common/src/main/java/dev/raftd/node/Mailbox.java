@@ -45,7 +45,7 @@ final class Mailbox {
 
     /// @param eventsMax limit of each bounded queue
     /// @param bytesMax  limit of each bounded queue; a larger event is accepted if the queue is empty
-    /// @param wake      called when an event arrives in the empty mailbox
+    /// @param wake      called when an event arrives in an empty queue, so that a delayed wake-up for one queue does not delay the others
     Mailbox(int eventsMax, long bytesMax, Runnable wake) {
         this.eventsMax = eventsMax;
         this.bytesMax = bytesMax;
@@ -61,7 +61,7 @@ final class Mailbox {
             if (count >= eventsMax || count > 0 && queue.bytes + size > bytesMax) {
                 return false;
             }
-            wasEmpty = isEmpty();
+            wasEmpty = count == 0;
             queue.add(event, size);
         }
         wakeIf(wasEmpty);
@@ -71,7 +71,7 @@ final class Mailbox {
     void post(Event event) {
         boolean wasEmpty;
         synchronized (this) {
-            wasEmpty = isEmpty();
+            wasEmpty = completions.events.isEmpty();
             completions.add(event, 0);
         }
         wakeIf(wasEmpty);

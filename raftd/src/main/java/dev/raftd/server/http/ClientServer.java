@@ -1,6 +1,7 @@
 package dev.raftd.server.http;
 
 import dev.raftd.server.replica.Requests;
+import dev.raftd.server.transport.EventLoops;
 import dev.raftd.server.transport.ForwardedConnections;
 import dev.raftd.server.watch.Watches;
 import io.netty.bootstrap.ServerBootstrap;
@@ -46,7 +47,6 @@ import java.util.concurrent.locks.LockSupport;
 /// The client port. Thread-safe; [#start] and [#close] block.
 public final class ClientServer implements ForwardedConnections, AutoCloseable {
     private static final int BACKLOG = 1_024;
-    private static final long TASKS_MILLIS_MAX = 5;
     private static final long QUIET_NANOS = 300_000_000;
 
     /// The services in addition to `/v1`.
@@ -77,7 +77,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         HttpMetrics metrics = new HttpMetrics(registry);
         ResidentMemory.register(registry);
         HttpConfig.HttpLimits limits = config.limits();
-        loop = eventLoops(limits.counts().eventLoopThreads());
+        loop = EventLoops.create("client-port", limits.counts().eventLoopThreads());
         AllowedOrigins origins = new AllowedOrigins(requests::clientUrls);
         LiveFeed feed = new LiveFeed(requests, loop.next());
         Router router = new Router(new KvEndpoint(requests, limits), new MembersEndpoint(requests, proxy),
@@ -91,18 +91,6 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         context = new ServerContext(config, new HeadCheck(config, origins), router, metrics, new ConnectionLimits(limits),
                 new SlowRequestLog(limits.times().slowMicros()), new LargeResponses(limits.sizes().bufferedBytesMax()),
                 new RequestIds(), new ServerContext.OpenConnections(connections, new AtomicBoolean()));
-    }
-
-    /// By default, Netty runs queued tasks for up to a second before it reads from the sockets, which would delay new requests.
-    private static EventLoopGroup eventLoops(int threads) {
-        IoHandlerFactory handlers = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory("client-port", true), handlers) {
-            @Override
-            protected IoEventLoop newChild(Executor executor, IoHandlerFactory factory, Object... args) {
-                return new SingleThreadIoEventLoop(this, executor, factory, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(),
-                        TASKS_MILLIS_MAX);
-            }
-        };
     }
 
     /// Listens for clients at the configured address.

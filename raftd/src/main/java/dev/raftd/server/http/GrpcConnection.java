@@ -1,5 +1,6 @@
 package dev.raftd.server.http;
 
+import dev.raftd.server.replica.Batch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
@@ -242,6 +243,10 @@ final class GrpcConnection extends Http2ConnectionHandler {
             }
             tasksScheduled = true;
         }
+        Batch.atEnd(this::scheduleTasks);
+    }
+
+    private void scheduleTasks() {
         try {
             context().executor().execute(this::runTasks);
         } catch (RejectedExecutionException e) {

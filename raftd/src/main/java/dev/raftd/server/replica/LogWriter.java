@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -31,11 +32,11 @@ import org.jspecify.annotations.Nullable;
 ///     mark a snapshot  ─┴─> queue ─> runOnce: append…, one sync ─┴─> responses to others ────> Outcomes.send ────> transport
 ///
 /// If only the commit index advanced, the sync is delayed until the next write or until the log is idle: no response depends on it, so it
-/// may be lost in a crash.
+/// may be lost in a crash. Such a message does not even wake the log writer before the next tick.
 ///
 /// On a full disk, entries and everything queued after them wait for space, while votes and snapshot records are written ahead of them.
 ///
-/// [#enqueue] is thread-safe; everything else runs on one thread, the `log-writer` or a simulation's.
+/// Other threads queue work; everything else runs on one thread, the `log-writer` or a simulation's.
 final class LogWriter {
     /// Receives the results, on the log writer's thread.
     interface LogWriterListener {
@@ -81,6 +82,10 @@ final class LogWriter {
     private final JourneyRecorder journeys;
 
     private final LinkedBlockingQueue<StorageWork> queue = new LinkedBlockingQueue<>();
+    /// Has a permit if the queue contains work that must not wait.
+    private final Semaphore wakeUps = new Semaphore(0);
+    /// The last acknowledgement that was queued. Confined to the raft loop.
+    private @Nullable Message queuedAck;
     private final ArrayDeque<StorageWork> backlog = new ArrayDeque<>();
     private final List<Message> awaitingSync = new ArrayList<>();
     private final List<StorageWork.CompactionMark> marks = new ArrayList<>();
@@ -117,14 +122,42 @@ final class LogWriter {
         durableTerm = log.initialState().hardState().term();
     }
 
-    /// Queues a MsgStorageAppend. The core's limits bound the size of the queue.
+    /// Queues a MsgStorageAppend. The core's limits bound the size of the queue. Raft loop only.
     void enqueue(Message append) {
-        queue.add(new StorageWork.Append(append));
+        boolean canWait = append.entries().isEmpty() && append.snapshot() == null && append.term() <= durableTerm;
+        for (Message response : append.responses()) {
+            canWait &= response.type() == MessageType.MSG_STORAGE_APPEND_RESP || repeatsAck(response);
+            queuedAck = response.type() == MessageType.MSG_APP_RESP ? response : queuedAck;
+        }
+        if (canWait) {
+            queue.add(new StorageWork.Append(append));
+        } else {
+            enqueueAndWake(new StorageWork.Append(append));
+        }
+    }
+
+    /// A follower acknowledges its last entry again when it receives a new commit index. The leader needs this only after a lost message.
+    private boolean repeatsAck(Message response) {
+        Message last = queuedAck;
+        return last != null && !last.reject() && response.type() == MessageType.MSG_APP_RESP && !response.reject()
+                && response.term() == last.term() && response.index() == last.index();
+    }
+
+    private void enqueueAndWake(StorageWork work) {
+        queue.add(work);
+        Batch.atEnd(wakeUps::release);
+    }
+
+    /// Wakes the log writer if there is work that [#enqueue] left waiting.
+    void ticked() {
+        if (!queue.isEmpty()) {
+            wakeUps.release();
+        }
     }
 
     /// Queues messages to other members that must not be sent before the previously queued data is durable.
     void enqueueResponses(List<Message> responses) {
-        queue.add(new StorageWork.Append(Message.builder(MessageType.MSG_STORAGE_APPEND).from(self).to(LocalNodes.APPEND_THREAD)
+        enqueueAndWake(new StorageWork.Append(Message.builder(MessageType.MSG_STORAGE_APPEND).from(self).to(LocalNodes.APPEND_THREAD)
                 .responses(responses).build()));
     }
 
@@ -138,12 +171,12 @@ final class LogWriter {
     /// @param compactTo release the log up to this index, 0 for none
     /// @param done      called when the record is durable
     void enqueueMark(SnapshotMetadata metadata, long compactTo, Runnable done) {
-        queue.add(new StorageWork.CompactionMark(metadata, compactTo, done));
+        enqueueAndWake(new StorageWork.CompactionMark(metadata, compactTo, done));
     }
 
     /// Wakes up the log writer. Any thread.
     void wake() {
-        queue.add(new StorageWork.Wake());
+        enqueueAndWake(new StorageWork.Wake());
     }
 
     /// Whether a write is in progress; see [#turnsBegun].
@@ -165,11 +198,7 @@ final class LogWriter {
     ///
     /// @return false on timeout
     boolean await(long timeoutMillis) throws InterruptedException {
-        StorageWork work = queue.poll(timeoutMillis, TimeUnit.MILLISECONDS);
-        if (work != null) {
-            backlog.add(work);
-        }
-        return work != null;
+        return wakeUps.tryAcquire(timeoutMillis, TimeUnit.MILLISECONDS);
     }
 
     /// Whether there is queued work.
@@ -179,6 +208,7 @@ final class LogWriter {
 
     /// Handles all queued work.
     TurnResult runOnce() {
+        wakeUps.drainPermits();
         rethrow(preparationFailure);
         queue.drainTo(backlog);
         if (backlog.isEmpty() && !full) {
@@ -419,9 +449,14 @@ final class LogWriter {
             listener.installed(installed.store, installed.metadata);
             installed = null;
         }
-        List<Message> responses = awaitingSync.stream().flatMap(m -> m.responses().stream()).toList();
+        List<Message> responses = new ArrayList<>();
+        for (Message m : awaitingSync) {
+            responses.addAll(m.responses());
+        }
         awaitingSync.clear();
-        send(responses);
+        try (Batch _ = Batch.open()) {
+            send(responses);
+        }
     }
 
     private void send(List<Message> responses) {

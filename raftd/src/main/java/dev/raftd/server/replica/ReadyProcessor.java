@@ -330,6 +330,7 @@ final class ReadyProcessor implements ReadyHandler {
         transfers.ticked(now);
         storage.backups.ticked(view, applier.term(), now);
         storage.compactor.ticked(config.timing().tickMillis(), view, applier.term());
+        storage.writer.ticked();
         watchDisk();
         avoidLeading();
         storage.maintenance.ticked(config.timing().tickMillis());
@@ -531,10 +532,26 @@ final class ReadyProcessor implements ReadyHandler {
             softState(new SoftState(view.leader(), view.state()));
         }
         measureCommits(ready);
+        List<Message> toApply;
+        try (Batch _ = Batch.open()) {
+            toApply = dispatch(ready.messages());
+        }
         List<Message> done = new ArrayList<>();
+        try (Batch _ = Batch.open()) {
+            for (Message m : toApply) {
+                apply(m.entries());
+                done.addAll(m.responses());
+            }
+            ready.readStates().forEach(state -> reads.answered(state, view.store().appliedIndex()));
+        }
+        return done;
+    }
+
+    /// Passes messages to the log writer and the transport. Returns those with entries to apply.
+    private List<Message> dispatch(List<Message> messages) {
         List<Message> toApply = new ArrayList<>();
         List<Message> delayed = new ArrayList<>();
-        for (Message m : ready.messages()) {
+        for (Message m : messages) {
             if (m.to() == LocalNodes.APPEND_THREAD) {
                 storage.writer.enqueue(m);
             } else if (m.to() == LocalNodes.APPLY_THREAD) {
@@ -550,12 +567,7 @@ final class ReadyProcessor implements ReadyHandler {
         if (!delayed.isEmpty()) {
             storage.writer.enqueueResponses(delayed);
         }
-        for (Message m : toApply) {
-            apply(m.entries());
-            done.addAll(m.responses());
-        }
-        ready.readStates().forEach(state -> reads.answered(state, view.store().appliedIndex()));
-        return done;
+        return toApply;
     }
 
     private void measureCommits(Ready ready) {

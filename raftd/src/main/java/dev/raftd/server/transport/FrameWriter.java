@@ -19,27 +19,36 @@ final class FrameWriter {
     /// @return the number of bytes written
     int message(Message m, BufferedSink sink) throws IOException {
         int length = Codec.sizeOf(m);
-        byte[] array = scratch(FrameReader.HEADER_BYTES + length);
-        CodedOutputStream out = CodedOutputStream.newInstance(array, FrameReader.HEADER_BYTES, length);
+        ByteBuffer frame = ByteBuffer.wrap(scratch(FrameReader.HEADER_BYTES + length));
+        message(m, length, frame);
+        return sink.write(frame.flip());
+    }
+
+    /// Appends a message's frame to an array-backed buffer.
+    ///
+    /// @param length the size of the encoded message
+    void message(Message m, int length, ByteBuffer to) throws IOException {
+        CodedOutputStream out = CodedOutputStream.newInstance(to.array(), to.position() + FrameReader.HEADER_BYTES, length);
         Codec.write(m, out);
         out.checkNoSpaceLeft();
-        return write(array, length, sink);
+        addHeader(to, length);
     }
 
-    /// @param chunk an array-backed buffer whose bytes before its position may be overwritten
+    /// @return the number of bytes written
     int chunk(ByteBuffer chunk, BufferedSink sink) throws IOException {
         int length = chunk.remaining();
-        byte[] array = scratch(FrameReader.HEADER_BYTES + length);
-        chunk.get(array, FrameReader.HEADER_BYTES, length);
-        return write(array, length, sink);
+        ByteBuffer frame = ByteBuffer.wrap(scratch(FrameReader.HEADER_BYTES + length));
+        chunk.get(frame.array(), FrameReader.HEADER_BYTES, length);
+        addHeader(frame, length);
+        return sink.write(frame.flip());
     }
 
-    private int write(byte[] array, int length, BufferedSink sink) throws IOException {
+    /// Writes the header at the buffer's position, and skips the payload that is already behind it.
+    private void addHeader(ByteBuffer frame, int length) {
+        int payload = frame.position() + FrameReader.HEADER_BYTES;
         crc.reset();
-        crc.update(array, FrameReader.HEADER_BYTES, length);
-        ByteBuffer.wrap(array).putInt(FrameReader.lengthWord(length)).putInt((int) crc.getValue());
-        sink.write(array, 0, FrameReader.HEADER_BYTES + length);
-        return FrameReader.HEADER_BYTES + length;
+        crc.update(frame.array(), payload, length);
+        frame.putInt(FrameReader.lengthWord(length)).putInt((int) crc.getValue()).position(payload + length);
     }
 
     private byte[] scratch(int bytes) {

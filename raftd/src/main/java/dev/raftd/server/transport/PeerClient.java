@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import dev.raftd.api.NoDelaySocketFactory;
 import dev.raftd.server.transport.TransportConfig.TransportLimits;
 import java.io.IOException;
+import java.net.Proxy;
 import java.net.Socket;
+import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import okhttp3.ConnectionPool;
@@ -27,6 +29,7 @@ final class PeerClient {
 
     PeerClient(TransportLimits limits) {
         client = new OkHttpClient.Builder().socketFactory(sockets)
+                .proxy(Proxy.NO_PROXY)
                 .protocols(List.of(Protocol.HTTP_1_1))
                 .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
                 .connectionPool(new ConnectionPool(0, 1, TimeUnit.SECONDS))
@@ -94,7 +97,9 @@ final class PeerClient {
 
         @Override
         public Socket createSocket() throws IOException {
-            Socket socket = super.createSocket();
+            // a socket with a channel supports non-blocking writes
+            Socket socket = SocketChannel.open().socket();
+            socket.setTcpNoDelay(true);
             socket.setKeepAlive(true);
             last = socket;
             return socket;

@@ -3,12 +3,16 @@ package dev.raftd.server.transport;
 import dev.raftd.api.Evidence;
 import dev.raftd.raftpb.Message;
 import dev.raftd.server.inspect.RecentValues;
+import dev.raftd.server.replica.Batch;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.nio.channels.SocketChannel;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import okhttp3.Call;
 import okhttp3.Response;
@@ -17,8 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The outgoing connection to one peer: a queue, and a thread that keeps a stream open and sends the queued messages. It is a
-/// platform thread, because waking a virtual one for each batch takes three times as much CPU time.
+/// The outgoing connection to one peer: a queue, and a thread that keeps a stream open. A [StreamWriter] sends the queued messages.
 ///
 ///     connecting ── accepted ──> up ── write fails, peer closes, silence ──> down ── pause ──> connecting
 ///         └───────────────── refused, failed ──────────────────────────────────┘
@@ -27,8 +30,6 @@ import org.slf4j.LoggerFactory;
 /// and again for each dropped message.
 final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
-    /// Maximum number of bytes written before a flush, so that a long queue does not delay its first messages.
-    private static final int FLUSH_BYTES = 256 << 10;
     private static final String CONNECTING = "connecting";
     /// How long a broken connection counts as recent.
     private static final int BREAKS_SECONDS = 60;
@@ -37,16 +38,14 @@ final class PeerLink {
     private final PeerClient client;
     private final SendQueue queue;
     private final SnapshotSender snapshots;
-    private final FrameWriter writer = new FrameWriter();
     private final ConnectTimer timer;
-    private volatile boolean closed;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile @Nullable StreamWriter writer;
     private volatile @Nullable Call call;
     /// When a message from the peer last arrived, by System.nanoTime.
     private volatile long heardNanos = System.nanoTime();
     /// Confined to the link's thread.
-    private long silentSinceNanos;
-    private int connection;
-    private volatile boolean up;
+    private boolean up;
     private boolean reported;
     /// For diagnostics: the last change between up and down, and the last dropped message.
     private volatile LinkStatus status = new LinkStatus(System.nanoTime(), CONNECTING, "");
@@ -79,13 +78,21 @@ final class PeerLink {
     }
 
     void send(Message m) {
-        if (queue.offer(m)) {
+        if (!isClosed() && queue.offer(m)) {
+            Batch.atEnd(this::flush);
             return;
         }
         droppedNanos = System.nanoTime();
         hasDropped = true;
         context.metrics().droppedOut(1);
         context.receiver().unreachable(context.peer());
+    }
+
+    private void flush() {
+        StreamWriter current = writer;
+        if (current != null) {
+            current.flush();
+        }
     }
 
     /// Any thread.
@@ -115,29 +122,36 @@ final class PeerLink {
     }
 
     void close() {
-        closed = true;
+        closed.countDown();
         timer.close();
-        queue.close();
         snapshots.close();
         Call current = call;
         if (current != null) {
             current.cancel();
         }
+        StreamWriter running = writer;
+        if (running != null) {
+            running.socketClosed();
+        }
+    }
+
+    private boolean isClosed() {
+        return closed.getCount() == 0;
     }
 
     private void run() {
         long pauseMillis = context.limits().link().backoffMillisMin();
         try {
-            while (!closed) {
-                connection = queue.accept();
+            while (!isClosed()) {
+                queue.accept();
                 up = false;
                 Ending ending = attempt();
-                if (closed) {
+                if (isClosed()) {
                     return;
                 }
                 markDisconnected(ending);
                 down(ending.detail);
-                queue.pause(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
+                closed.await(pauseMillis, TimeUnit.MILLISECONDS);
                 pauseMillis = up
                         ? context.limits().link().backoffMillisMin()
                         : Math.min(2 * pauseMillis, context.limits().link().backoffMillisMax());
@@ -184,7 +198,7 @@ final class PeerLink {
     private Ending stream() {
         Call current = client.http().newCall(context.request(PeerPaths.STREAM, new StreamBody()));
         call = current;
-        if (closed) {
+        if (isClosed()) {
             return new Ending("closed", "closed");
         }
         try (Response response = current.execute()) {
@@ -198,99 +212,35 @@ final class PeerLink {
         return switch (e) {
             case ConnectException refused -> "connection_refused";
             case UnknownHostException unknown -> "unknown_host";
-            case SilentException silent -> "silent";
+            case StreamWriter.SilentPeerException silent -> "silent";
             case InterruptedIOException timeout -> "no_answer";
             default -> "connection_broken";
         };
-    }
-
-    /// The peer accepted data but has sent nothing for too long.
-    private static final class SilentException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        SilentException(String message) {
-            super(message);
-        }
     }
 
     private void becameConnected() {
         up = true;
         status = new LinkStatus(System.nanoTime(), "", "");
         reported = false;
-        silentSinceNanos = System.nanoTime();
-        heardNanos = silentSinceNanos;
+        heardNanos = System.nanoTime();
         LOG.info("connected to peer {} at {}", context.name(), context.url());
-        Socket socket = client.socket();
-        Call current = call;
-        int number = connection;
-        if (socket != null && current != null) {
-            Thread.ofVirtual().name("peer-" + context.name() + "-watch").start(() -> watch(socket, current, number));
-        }
     }
 
-    /// Closes the connection as soon as the peer sends anything, which it only does to end it. Writing alone would notice this late, after
-    /// losing messages.
-    private void watch(Socket socket, Call current, int number) {
-        try {
-            awaitEnd(socket);
-        } finally {
-            current.cancel();
-            queue.connectionEnded(number);
-        }
-    }
-
-    private static void awaitEnd(Socket socket) {
-        while (true) {
-            try {
-                socket.getInputStream().read();
-                return;
-            } catch (SocketTimeoutException e) {
-                // the connection is still open
-            } catch (IOException e) {
-                return;
-            }
-        }
-    }
-
-    private void write(BufferedSink sink) throws IOException {
-        becameConnected();
-        try {
-            while (queue.awaitMessage()) {
-                writeWaiting(sink);
-            }
-        } catch (InterruptedException e) {
-            throw new InterruptedIOException();
-        }
-        throw new IOException("the connection was closed");
-    }
-
-    private void writeWaiting(BufferedSink sink) throws IOException {
-        int count = 0;
-        long bytes = 0;
-        for (Message m = queue.poll(); m != null; m = bytes < FLUSH_BYTES ? queue.poll() : null) {
-            bytes += writer.message(m, sink);
-            count++;
-        }
-        sink.flush();
-        context.metrics().sent(count, bytes);
-        checkSilence();
-    }
-
-    /// Closes the connection if data was written for a while, but nothing was received from the peer on any connection. After a network
-    /// failure, the kernel would otherwise accept data for minutes; a new connection shows immediately whether the peer is reachable.
-    private void checkSilence() throws IOException {
-        long now = System.nanoTime();
-        if (heardNanos - silentSinceNanos >= 0) {
-            silentSinceNanos = now;
-        } else if (now - silentSinceNanos > TimeUnit.MILLISECONDS.toNanos(context.limits().link().silenceMillis())) {
-            throw new SilentException("nothing received for " + context.limits().link().silenceMillis() + " ms");
-        }
-    }
-
+    /// Takes over the socket after the handshake, because OkHttp's writes block.
     private final class StreamBody extends PeerClient.StreamedBody {
         @Override
         public void writeTo(BufferedSink sink) throws IOException {
-            write(sink);
+            SocketChannel channel = Objects.requireNonNull(client.socket()).getChannel();
+            try (StreamWriter opened = new StreamWriter(channel, queue, context, () -> heardNanos)) {
+                becameConnected();
+                writer = opened;
+                opened.run();
+            } finally {
+                writer = null;
+                // otherwise, OkHttp would wait for a response
+                Objects.requireNonNull(call).cancel();
+            }
+            throw new IOException("the connection was closed");
         }
     }
 }

@@ -59,8 +59,7 @@ final class PeerServer {
     PeerServer(PeerServerContext context) {
         this.context = context;
         admission = new PeerAdmission(context.config().limits());
-        loop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("peer-port", true),
-                Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        loop = EventLoops.create("peer-port", 1);
     }
 
     /// Serves forwarded requests. Call it before [#listen].

@@ -109,8 +109,15 @@ public final class Watches implements StoreListener {
         return keys.isSingle() ? keys.from().toString() : keys.equals(KeyRange.ALL) ? "*" : keys.from() + "*";
     }
 
+    /// Does nothing without watches: a new watch is counted before it reads the store.
     @Override
     public void changed() {
+        if (count.get() > 0) {
+            schedule();
+        }
+    }
+
+    private void schedule() {
         if (!scheduled.getAndSet(true)) {
             executor.execute(this::turn);
         }
@@ -119,7 +126,7 @@ public final class Watches implements StoreListener {
     @Override
     public void compacting(StoreView before) {
         beforeCompactions.add(before);
-        changed();
+        schedule();
     }
 
     /// Reports the revision up to which every change was reported to the given watches. Does nothing if one of them is behind, or starts
@@ -136,7 +143,7 @@ public final class Watches implements StoreListener {
     private void turn() {
         scheduled.set(false);
         if (!reportSome()) {
-            changed();
+            schedule();
         }
     }
 

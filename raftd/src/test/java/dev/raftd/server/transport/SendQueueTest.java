@@ -32,7 +32,7 @@ class SendQueueTest {
     @Test
     void removedMessagesNoLongerCountAgainstTheLimit() {
         offerUntilFull();
-        assertThat(queue.poll()).isEqualTo(MESSAGE);
+        assertThat(queue.poll().message()).isEqualTo(MESSAGE);
         assertThat(offerUntilFull()).isEqualTo(1);
     }
 }

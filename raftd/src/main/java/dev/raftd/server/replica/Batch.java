@@ -1,0 +1,46 @@
+package dev.raftd.server.replica;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Delays wake-ups and socket writes until the current thread has finished a batch of work.
+///
+///     try (Batch _ = Batch.open()) {
+///         messages.forEach(transport::send);      // queues the message and calls Batch.atEnd(flush)
+///     }                                           // one write per peer
+///
+/// A thread that is woken for the first of 64 requests starts with that request alone, and often preempts the thread that holds the other
+/// 63. Each batch belongs to the thread that opened it. Batches can be nested.
+public final class Batch implements AutoCloseable {
+    private static final ThreadLocal<@Nullable Batch> CURRENT = new ThreadLocal<>();
+
+    private final @Nullable Batch outer = CURRENT.get();
+    private final List<Runnable> actions = new ArrayList<>();
+
+    private Batch() {}
+
+    public static Batch open() {
+        Batch batch = new Batch();
+        CURRENT.set(batch);
+        return batch;
+    }
+
+    /// Runs the action when this thread closes its innermost batch, or immediately if it has none. The action must not block or throw.
+    public static void atEnd(Runnable action) {
+        Batch batch = CURRENT.get();
+        if (batch == null) {
+            action.run();
+        } else {
+            batch.actions.add(action);
+        }
+    }
+
+    @Override
+    public void close() {
+        CURRENT.set(outer);
+        for (Runnable action : actions) {
+            action.run();
+        }
+    }
+}

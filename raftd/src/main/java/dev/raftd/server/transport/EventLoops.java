@@ -1,0 +1,40 @@
+package dev.raftd.server.transport;
+
+import dev.raftd.server.replica.Batch;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.util.concurrent.Executor;
+
+/// Creates the event loops of the client port and the peer port. They read all ready sockets in one [Batch], and then wake the raft loop.
+public final class EventLoops {
+    /// By default, Netty runs queued tasks for up to a second before it reads from the sockets, which would delay new requests.
+    private static final long TASKS_MILLIS_MAX = 5;
+
+    private EventLoops() {}
+
+    public static EventLoopGroup create(String name, int threads) {
+        IoHandlerFactory handlers = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers) {
+            @Override
+            protected IoEventLoop newChild(Executor executor, IoHandlerFactory factory, Object... args) {
+                return new SingleThreadIoEventLoop(this, executor, factory, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(),
+                        TASKS_MILLIS_MAX) {
+                    @Override
+                    protected int runIo() {
+                        try (Batch _ = Batch.open()) {
+                            return super.runIo();
+                        }
+                    }
+                };
+            }
+        };
+    }
+}

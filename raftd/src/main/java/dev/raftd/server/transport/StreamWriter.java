@@ -1,0 +1,186 @@
+package dev.raftd.server.transport;
+
+import dev.raftd.server.transport.SendQueue.QueuedMessage;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.CancelledKeyException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Writes queued messages as HTTP chunks to a connection whose handshake was accepted. Thread-safe.
+///
+///     sending thread ── flush ──> few bytes, socket has room ──> written immediately
+///                          └────> otherwise ──> the link's thread writes them in `run`
+///
+/// Writing a small message costs the sender about as much as waking another thread, and the message leaves earlier.
+final class StreamWriter implements Closeable {
+    /// Maximum number of queued bytes that a sender encodes and writes itself. This takes about 0.1 ms.
+    private static final int DIRECT_BYTES_MAX = 128 << 10;
+    /// A chunk ends with the message that reaches this size, so that a long queue does not delay its first messages.
+    private static final int CHUNK_BYTES = 128 << 10;
+    private static final int SIZE_DIGITS = 8;
+    private static final short CRLF = '\r' << 8 | '\n';
+    private static final int CHUNK_HEADER_BYTES = SIZE_DIGITS + Short.BYTES;
+
+    /// The peer accepted data but has sent nothing for too long.
+    static final class SilentPeerException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        SilentPeerException(long millis) {
+            super("nothing received for " + millis + " ms");
+        }
+    }
+
+    private final SocketChannel channel;
+    private final SendQueue queue;
+    private final TransportConfig.LinkLimits limits;
+    private final PeerMetrics metrics;
+    private final LongSupplier heardNanos;
+    private final Selector selector;
+    /// Guards the fields below. Senders never wait for it.
+    private final ReentrantLock lock = new ReentrantLock();
+    private final FrameWriter frames = new FrameWriter();
+    private final ByteBuffer reusableChunk = ByteBuffer.allocate(2 * CHUNK_BYTES);
+    /// The part of the current chunk that is not written yet.
+    private ByteBuffer chunk = ByteBuffer.allocate(0);
+    private long progressNanos = System.nanoTime();
+    private long silentSinceNanos = progressNanos;
+    private @Nullable IOException failure;
+
+    /// @param heardNanos returns when data from the peer last arrived on any connection
+    StreamWriter(SocketChannel channel, SendQueue queue, PeerLinkContext context, LongSupplier heardNanos) throws IOException {
+        this.channel = channel;
+        this.queue = queue;
+        this.heardNanos = heardNanos;
+        limits = context.limits().link();
+        metrics = context.metrics();
+        channel.configureBlocking(false);
+        selector = Selector.open();
+    }
+
+    /// Writes the queued messages, or lets [#run] write them. Never blocks.
+    void flush() {
+        long bytes = queue.bytes();
+        if (bytes > DIRECT_BYTES_MAX || bytes > 0 && !tryWrite()) {
+            selector.wakeup();
+        }
+    }
+
+    /// Returns whether all messages were written.
+    private boolean tryWrite() {
+        if (!lock.tryLock()) {
+            return false;
+        }
+        try {
+            return !chunk.hasRemaining() && write();
+        } catch (IOException e) {
+            failure = e;
+            return false;
+        } catch (RuntimeException e) {
+            failure = new IOException("cannot send a message: " + e, e);
+            return false;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Writes what the senders leave behind. Returns when the socket is closed, or when the peer sends anything, which it only does to end
+    /// the connection. Writing alone would notice the end late, after losing messages.
+    void run() throws IOException {
+        try {
+            SelectionKey key = channel.register(selector, 0);
+            do {
+                key.interestOps(awaitLockAndWrite() ? SelectionKey.OP_READ : SelectionKey.OP_READ | SelectionKey.OP_WRITE);
+                selector.selectedKeys().clear();
+            } while (selector.select(limits.writeTimeoutMillis()) == 0 || !key.isReadable());
+        } catch (CancelledKeyException e) {
+            // another thread closed the link
+        }
+    }
+
+    private boolean awaitLockAndWrite() throws IOException {
+        lock.lock();
+        try {
+            return write();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Writes at most one chunk. Returns whether nothing is left to write.
+    private boolean write() throws IOException {
+        if (failure != null) {
+            throw failure;
+        }
+        long nowNanos = System.nanoTime();
+        if (!chunk.hasRemaining()) {
+            if (queue.size() == 0) {
+                return true;
+            }
+            chunk = nextChunk();
+            progressNanos = nowNanos;
+        }
+        if (channel.write(chunk) > 0) {
+            progressNanos = nowNanos;
+        } else if (nowNanos - progressNanos >= TimeUnit.MILLISECONDS.toNanos(limits.writeTimeoutMillis())) {
+            throw new InterruptedIOException("the peer accepted no data for " + limits.writeTimeoutMillis() + " ms");
+        }
+        if (chunk.hasRemaining()) {
+            return false;
+        }
+        checkSilence(nowNanos);
+        return queue.size() == 0;
+    }
+
+    private ByteBuffer nextChunk() throws IOException {
+        ByteBuffer out = reusableChunk.clear().position(CHUNK_HEADER_BYTES);
+        int count = 0;
+        for (QueuedMessage next = queue.poll(); next != null; next = out.position() < CHUNK_BYTES ? queue.poll() : null) {
+            int neededBytes = FrameReader.HEADER_BYTES + next.bytes() + Short.BYTES;
+            if (out.remaining() < neededBytes) {
+                out = ByteBuffer.allocate(out.position() + neededBytes).put(out.flip());
+            }
+            frames.message(next.message(), next.bytes(), out);
+            count++;
+        }
+        int size = out.position() - CHUNK_HEADER_BYTES;
+        metrics.sent(count, size);
+        for (int i = 0; i < SIZE_DIGITS; i++) {
+            out.put(SIZE_DIGITS - 1 - i, (byte) Character.forDigit(size >>> 4 * i & 0xf, 16));
+        }
+        return out.putShort(SIZE_DIGITS, CRLF).putShort(CRLF).flip();
+    }
+
+    /// Ends the connection if data was written for a while, but nothing was received from the peer. After a network failure, the kernel
+    /// would otherwise accept data for minutes; a new connection shows immediately whether the peer is reachable.
+    private void checkSilence(long nowNanos) throws SilentPeerException {
+        if (heardNanos.getAsLong() - silentSinceNanos >= 0) {
+            silentSinceNanos = nowNanos;
+        } else if (nowNanos - silentSinceNanos > TimeUnit.MILLISECONDS.toNanos(limits.silenceMillis())) {
+            throw new SilentPeerException(limits.silenceMillis());
+        }
+    }
+
+    /// Makes [#run] notice that another thread has closed the socket.
+    void socketClosed() {
+        selector.wakeup();
+    }
+
+    /// Stops taking messages from the queue, so that the next connection can use it. Does not close the socket.
+    @Override
+    public void close() throws IOException {
+        lock.lock();
+        try (selector) {
+            failure = new IOException("the connection was closed");
+        } finally {
+            lock.unlock();
+        }
+    }
+}
