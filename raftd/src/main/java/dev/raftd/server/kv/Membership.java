@@ -20,10 +20,12 @@ public final class Membership {
 
     private final TreePMap<Long, MemberInfo> members;
     private final TreePMap<Long, Long> removed;
+    private final long quotaBytes;
 
     private Membership(TreePMap<Long, MemberInfo> members, TreePMap<Long, Long> removed) {
         this.members = members;
         this.removed = removed;
+        quotaBytes = members.values().stream().mapToLong(MemberInfo::quotaBytes).filter(quota -> quota > 0).min().orElse(0);
     }
 
     /// Reads the membership from the rows of a view.
@@ -53,7 +55,7 @@ public final class Membership {
 
     /// The lowest storage limit of all members; 0 for no limit.
     public long quotaBytes() {
-        return members.values().stream().mapToLong(MemberInfo::quotaBytes).filter(quota -> quota > 0).min().orElse(0);
+        return quotaBytes;
     }
 
     @Nullable

@@ -12,6 +12,7 @@ import dev.raftd.server.mvcc.VersionMetadata;
 import dev.raftd.server.mvcc.Versions;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Locale;
 
 /// Builds a store from the output of a [SnapshotEncoder], in pieces of any size.
 public final class SnapshotDecoder {
@@ -84,7 +85,7 @@ public final class SnapshotDecoder {
             require(shift <= 28, "a record's length has more than five bytes");
             size |= (pending[at] & 0x7fL) << shift;
             if (pending[at] >= 0) {
-                require(size <= Integer.MAX_VALUE, "a record of " + size + " bytes is too large");
+                require(size <= Integer.MAX_VALUE, "a record of %d bytes is too large", size);
                 return size <= pendingSize - at - 1 ? (int) size : -1;
             }
         }
@@ -102,7 +103,7 @@ public final class SnapshotDecoder {
             case SnapshotEncoder.END -> end(in);
             default -> throw new CodecException("unknown kind of snapshot record " + kind);
         }
-        require(in.isAtEnd(), "trailing bytes in a record of kind " + kind);
+        require(in.isAtEnd(), "trailing bytes in a record of kind %d", kind);
         records++;
     }
 
@@ -120,7 +121,7 @@ public final class SnapshotDecoder {
 
     private void row(CodedInputStream in) throws IOException, CodecException {
         int table = in.readRawByte();
-        require(table >= 0 && table < TABLES.length, "a row of unknown table " + table);
+        require(table >= 0 && table < TABLES.length, "a row of unknown table %d", table);
         loader.set(TABLES[table], Bytes.of(in.readByteArray()), Bytes.of(in.readByteArray()));
     }
 
@@ -132,7 +133,7 @@ public final class SnapshotDecoder {
         long createRevision = in.readUInt64();
         long version = in.readUInt64();
         long lease = in.readUInt64();
-        require(version >= 0, "version " + version);
+        require(version >= 0, "a key has the negative version %d", version);
         long hash = StateHash.of(new KeyValue(key, value, createRevision, modRevision, version, lease));
         loader.add(version == 0
                 ? KeyVersion.tombstone(key, modRevision, sub)
@@ -148,6 +149,13 @@ public final class SnapshotDecoder {
     private static void require(boolean holds, String message) throws CodecException {
         if (!holds) {
             throw new CodecException(message);
+        }
+    }
+
+    /// Formats the message only on failure, because these checks run for every record.
+    private static void require(boolean holds, String format, long value) throws CodecException {
+        if (!holds) {
+            throw new CodecException(String.format(Locale.ROOT, format, value));
         }
     }
 }

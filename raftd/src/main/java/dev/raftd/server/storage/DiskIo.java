@@ -6,7 +6,8 @@ import java.util.List;
 
 /// Reads and writes complete buffers by repeating the partial operations of a file.
 final class DiskIo {
-    private static final int ZERO_BYTES = 1 << 20;
+    /// Linux caches a file in pages as large as the writes that filled it. Later small writes to a page of 1 MiB take 50 % more CPU time.
+    private static final int ZERO_BYTES = 16 << 10;
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(ZERO_BYTES).asReadOnlyBuffer();
 
     /// Writes the remaining bytes at `offset`; returns the position after them.
