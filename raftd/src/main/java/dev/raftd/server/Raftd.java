@@ -100,7 +100,6 @@ public final class Raftd {
     private static final long RECORDING_BYTES = 16 << 20;
     private static final int SAVE_SECONDS = 10;
     private static final Duration NOTICE_TIMEOUT = Duration.ofMillis(300);
-    private static final int HEAP_SECONDS = 15;
 
     private final RaftdConfig config;
     private final ProcessExit exit;
@@ -200,7 +199,7 @@ public final class Raftd {
             }
             scheduleHashChecks(replica);
             watch(replica.inspection());
-            shrinkHeap();
+            CollectionTrigger.ofThisProcess().ifPresent(Raftd::triggerCollections);
             opened.keep();
         }
     }
@@ -259,11 +258,9 @@ public final class Raftd {
         LOG.info("ready to serve client requests");
     }
 
-    private static void shrinkHeap() {
-        if (HeapShrinker.isConcurrent()) {
-            Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("heap").factory()).scheduleWithFixedDelay(
-                    new RepeatedTask("the check of the heap", HeapShrinker.ofThisProcess()), HEAP_SECONDS, HEAP_SECONDS, TimeUnit.SECONDS);
-        }
+    private static void triggerCollections(CollectionTrigger trigger) {
+        Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("heap").factory()).scheduleWithFixedDelay(
+                new RepeatedTask("the check of the heap", trigger), 0, CollectionTrigger.PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void watch(Inspector inspector) {
@@ -486,7 +483,8 @@ public final class Raftd {
     private ReplicaConfig.StoreLimits storeLimits() {
         RaftdConfig.RetentionConfig history = config.storage().history();
         long quota = config.clients().etcd().quotaBytes();
-        return new ReplicaConfig.StoreLimits(history.time().toMillis(), history.revisions(), quota > 0 ? quota : history.quotaBytes(),
+        return new ReplicaConfig.StoreLimits(history.time().toMillis(), history.revisions(), history.oldBytesMax(),
+                quota > 0 ? quota : history.quotaBytes(),
                 quota > 0 ? ReplicaConfig.FullStore.ALARM : ReplicaConfig.FullStore.COMPACT);
     }
 

@@ -61,10 +61,11 @@ public record RaftdConfig(long id, String name, ClusterOptions cluster, Addresse
 
     /// How much history the store keeps, and its maximum size.
     ///
-    /// @param time       time for which old versions are kept; zero for no limit by time
-    /// @param revisions  number of revisions that are kept; 0 for no limit by number
-    /// @param quotaBytes maximum size of the store
-    public record RetentionConfig(Duration time, long revisions, long quotaBytes) {}
+    /// @param time        time for which old versions are kept; zero for no limit by time
+    /// @param revisions   number of revisions that are kept; 0 for no limit by number
+    /// @param oldBytesMax size of old versions above which they are compacted earlier; 0 for no limit except the quota
+    /// @param quotaBytes  maximum size of the store
+    public record RetentionConfig(Duration time, long revisions, long oldBytesMax, long quotaBytes) {}
 
     /// Options that only `raftd etcd` can set.
     ///

@@ -49,6 +49,9 @@ final class BenchRunCommand implements Callable<Integer> {
             "The endpoints may belong to an etcd cluster."})
     private boolean grpc;
 
+    @Option(names = "--keep", description = "Do not delete the keys at the end.")
+    private boolean keep;
+
     BenchRunCommand(Invocation invocation, LoadGenerator.LoadKind kind) {
         this.invocation = invocation;
         this.kind = kind;
@@ -74,7 +77,9 @@ final class BenchRunCommand implements Callable<Integer> {
                 invocation.show(report, LoadReport::print);
                 return report.operations() > 0 ? ExitCode.OK : report.exitCode();
             } finally {
-                cleanUp(load);
+                if (!keep) {
+                    cleanUp(load);
+                }
             }
         }
     }

@@ -30,8 +30,11 @@ import picocli.CommandLine.Spec;
         "  raftd start --id 2 --peers $P --listen-client http://127.0.0.1:2479",
         "  raftd start --id 3 --peers $P --listen-client http://127.0.0.1:2579"})
 final class StartCommand implements Callable<Integer> {
+    private static final Duration DEFAULT_RETENTION = Duration.ofMinutes(10);
+    /// Without this limit, memory would depend on the write rate: ten minutes of 5,000 small puts per second take 1 GiB.
+    private static final long DEFAULT_OLD_BYTES_MAX = 128L << 20;
     private static final long QUOTA_MIN = 1 << 20;
-    private static final long CACHE_BYTES_MAX = 64 << 20;
+    private static final long CACHE_BYTES_MAX = 32 << 20;
     /// Memory for everything except the store's keys: idempotency keys, sessions, caches, recordings, requests and responses.
     private static final long OTHER_BYTES = 256 << 20;
 
@@ -110,10 +113,10 @@ final class StartCommand implements Callable<Integer> {
             "Keep old versions by time (periodic) or by number of revisions (revision) (default: ${DEFAULT-VALUE})."})
     private CompactionMode compactionMode = CompactionMode.periodic;
 
-    @Option(names = "--auto-compaction-retention", paramLabel = "TIME|N", defaultValue = "10m", description = {
-            "Time or number of revisions for which to keep old versions, 0 to keep all (default: ${DEFAULT-VALUE}).",
+    @Option(names = "--auto-compaction-retention", paramLabel = "TIME|N", description = {
+            "Time or number of revisions for which to keep old versions, 0 to keep all (default: 10m, but at most 128MiB of them).",
             "Old versions are dropped earlier if they take a quarter of the quota."})
-    private String compactionRetention = "";
+    private @Nullable String compactionRetention;
 
     @Option(names = "--snapshot-log-size", paramLabel = "SIZE", defaultValue = "64MiB", converter = Units.SizeConverter.class, description = {
             "Take a snapshot when the log since the last one is larger than this and larger than the last snapshot (default: ${DEFAULT-VALUE})."})
@@ -128,7 +131,7 @@ final class StartCommand implements Callable<Integer> {
     private long segmentSizeBytes;
 
     @Option(names = "--cache-size", paramLabel = "SIZE", converter = Units.SizeConverter.class, description = {
-            "Size of the cache for recent log entries (default: 64MiB, but at most 1/16 of the Java heap)."})
+            "Size of the cache for recent log entries (default: 32MiB, but at most 1/16 of the Java heap)."})
     private @Nullable Long cacheSizeBytes;
 
     @Option(names = "--reserve-size", paramLabel = "SIZE", defaultValue = "64MiB", converter = Units.SizeConverter.class, description = {
@@ -221,13 +224,18 @@ final class StartCommand implements Callable<Integer> {
     private RaftdConfig.RetentionConfig retention() throws UsageException {
         long quota = quotaBytes == null ? defaultQuotaBytes(Runtime.getRuntime().maxMemory()) : quotaBytes;
         check(quota >= QUOTA_MIN, "--quota: must be 1MiB or more");
+        if (compactionRetention == null) {
+            check(compactionMode == CompactionMode.periodic,
+                    "--auto-compaction-mode: 'revision' needs a number of revisions; add --auto-compaction-retention N");
+            return new RaftdConfig.RetentionConfig(DEFAULT_RETENTION, 0, DEFAULT_OLD_BYTES_MAX, quota);
+        }
         if (compactionRetention.equals("0")) {
-            return new RaftdConfig.RetentionConfig(Duration.ZERO, 0, quota);
+            return new RaftdConfig.RetentionConfig(Duration.ZERO, 0, 0, quota);
         }
         try {
             return switch (compactionMode) {
-                case periodic -> new RaftdConfig.RetentionConfig(new Units.TimeSpanConverter().convert(compactionRetention), 0, quota);
-                case revision -> new RaftdConfig.RetentionConfig(Duration.ZERO, Long.parseUnsignedLong(compactionRetention), quota);
+                case periodic -> new RaftdConfig.RetentionConfig(new Units.TimeSpanConverter().convert(compactionRetention), 0, 0, quota);
+                case revision -> new RaftdConfig.RetentionConfig(Duration.ZERO, Long.parseUnsignedLong(compactionRetention), 0, quota);
             };
         } catch (NumberFormatException | CommandLine.TypeConversionException e) {
             throw new UsageException("--auto-compaction-retention: '" + compactionRetention + "' is not " + switch (compactionMode) {

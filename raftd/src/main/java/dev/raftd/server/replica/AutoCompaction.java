@@ -5,8 +5,9 @@ import java.util.ArrayDeque;
 
 /// Decides when the leader compacts the store, and at which revision. Confined to the raft loop.
 ///
-/// Old versions are kept for a configured time or number of revisions. If they take more than a quarter of the quota, the older half of the
-/// revisions is compacted earlier. If the store is full, all of them are. [ReplicaConfig.FullStore#ALARM] disables early compaction.
+/// Old versions are kept for a configured time or number of revisions. If they exceed their size limit or a quarter of the quota, the older
+/// half of the revisions is compacted earlier. If the store is full, all of them are. With [ReplicaConfig.FullStore#ALARM], the quota
+/// causes no compaction.
 final class AutoCompaction {
     private static final int SAMPLES = 10;
     /// Old versions may take 1/4 of the quota.
@@ -44,7 +45,8 @@ final class AutoCompaction {
         if (quota > 0 && store.isFull() && old > quota / OLD_SHARE_MIN) {
             return revision > compacted ? revision : 0;
         }
-        long target = quota > 0 && old > quota / OLD_SHARE_MAX ? compacted + (revision - compacted + 1) / 2 : 0;
+        boolean tooLarge = quota > 0 && old > quota / OLD_SHARE_MAX || history.oldBytesMax() > 0 && old > history.oldBytesMax();
+        long target = tooLarge ? compacted + (revision - compacted + 1) / 2 : 0;
         if (history.revisions() > 0 && revision - compacted > history.revisions() + history.revisions() / SAMPLES) {
             target = Math.max(target, revision - history.revisions());
         }

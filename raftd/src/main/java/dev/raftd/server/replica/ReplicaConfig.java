@@ -53,17 +53,18 @@ public record ReplicaConfig(StatusResponse.Self self, ReplicaTiming timing, Repl
 
     /// How much history the store keeps, and its maximum size.
     ///
-    /// @param millis     time for which old versions are kept; 0 for no limit by time
-    /// @param revisions  number of revisions that are kept; 0 for no limit by number
-    /// @param quotaBytes size of the store above which it rejects new data; 0 for no limit
-    /// @param fullStore  how the member treats a full store
-    public record StoreLimits(long millis, long revisions, long quotaBytes, FullStore fullStore) {
+    /// @param millis      time for which old versions are kept; 0 for no limit by time
+    /// @param revisions   number of revisions that are kept; 0 for no limit by number
+    /// @param oldBytesMax size of old versions above which they are compacted earlier; 0 for no limit except the quota
+    /// @param quotaBytes  size of the store above which it rejects new data; 0 for no limit
+    /// @param fullStore   how the member treats a full store
+    public record StoreLimits(long millis, long revisions, long oldBytesMax, long quotaBytes, FullStore fullStore) {
         /// Disables automatic compaction.
         public static final StoreLimits ALL = new StoreLimits(0, 0, 0);
 
         /// With early compaction.
         public StoreLimits(long millis, long revisions, long quotaBytes) {
-            this(millis, revisions, quotaBytes, FullStore.COMPACT);
+            this(millis, revisions, 0, quotaBytes, FullStore.COMPACT);
         }
     }
 

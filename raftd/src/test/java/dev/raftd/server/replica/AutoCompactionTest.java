@@ -88,4 +88,15 @@ class AutoCompactionTest {
         assertThat(store.publish().isFull()).isFalse();
         assertThat(compaction.due(store.publish())).isZero();
     }
+
+    @Test
+    void historyIsCompactedEarlierWhenItExceedsItsSizeLimit() {
+        AutoCompaction compaction = new AutoCompaction(new ReplicaConfig.StoreLimits(600_000, 0, 10_000, 0, ReplicaConfig.FullStore.COMPACT),
+                TICK_MILLIS);
+        quota(1_000_000);
+        while (compaction.due(store.publish()) == 0) {
+            put(1_000);
+        }
+        assertThat(store.publish().usage().oldBytes()).isBetween(10_000L, 12_000L);
+    }
 }

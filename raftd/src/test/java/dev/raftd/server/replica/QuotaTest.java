@@ -29,7 +29,7 @@ class QuotaTest {
     private final TestCluster cluster = new TestCluster(1);
 
     private void start(ReplicaConfig.FullStore fullStore) {
-        cluster.history = new ReplicaConfig.StoreLimits(0, 0, QUOTA_BYTES, fullStore);
+        cluster.history = new ReplicaConfig.StoreLimits(0, 0, 0, QUOTA_BYTES, fullStore);
         cluster.bootstrap(3);
         cluster.until("all quotas", () -> cluster.store(1).members().values().stream().allMatch(m -> m.quotaBytes() > 0));
     }

@@ -1,0 +1,51 @@
+package dev.raftd.server;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/// Starts a concurrent garbage collection when the old generation has grown by a fixed share of the live data. Confined to one thread.
+///
+/// G1's own trigger is a share of the current heap, and G1 resizes the heap while it still contains the garbage. Depending on its options,
+/// the heap then either grows with every collection, or shrinks until collections never stop. So the launcher turns that trigger off.
+final class CollectionTrigger implements Runnable {
+    static final long PERIOD_MILLIS = 250;
+    /// The old generation may grow by this size plus 1/GROWTH_SHARE of the live data.
+    private static final long GROWTH_BYTES = 128L << 20;
+    private static final int GROWTH_SHARE = 10;
+
+    private final LongSupplier oldBytes;
+    private final long heapBytesMax;
+    private final Runnable collection;
+    /// The smallest size since the last collection, because G1 frees the garbage gradually afterwards.
+    private long liveBytes;
+
+    /// @param oldBytes   returns the used size of the old generation
+    /// @param collection finds the garbage, and returns when it is done
+    CollectionTrigger(LongSupplier oldBytes, long heapBytesMax, Runnable collection) {
+        this.oldBytes = oldBytes;
+        this.heapBytesMax = heapBytesMax;
+        this.collection = collection;
+    }
+
+    /// Empty unless an explicit collection runs concurrently. Otherwise, it would pause the member.
+    static Optional<CollectionTrigger> ofThisProcess() {
+        HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        boolean isConcurrent = Boolean.parseBoolean(jvm.getVMOption("ExplicitGCInvokesConcurrent").getValue());
+        return ManagementFactory.getMemoryPoolMXBeans().stream().filter(pool -> isConcurrent && pool.getName().equals("G1 Old Gen"))
+                .findAny().map(old -> new CollectionTrigger(() -> old.getUsage().getUsed(), Runtime.getRuntime().maxMemory(), System::gc));
+    }
+
+    @Override
+    public void run() {
+        long usedBytes = oldBytes.getAsLong();
+        liveBytes = Math.min(liveBytes, usedBytes);
+        // a small heap needs room for the objects that are created during the collection
+        long growthBytesMax = Math.min(GROWTH_BYTES + liveBytes / GROWTH_SHARE, (heapBytesMax - liveBytes) / 3);
+        if (usedBytes - liveBytes > growthBytesMax) {
+            collection.run();
+            liveBytes = oldBytes.getAsLong();
+        }
+    }
+}
