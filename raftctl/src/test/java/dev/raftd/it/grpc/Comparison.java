@@ -21,6 +21,9 @@ final class Comparison {
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
     private static final EtcdApi.WatchRequest PROGRESS = EtcdApi.WatchRequest.newBuilder()
             .setProgressRequest(EtcdApi.WatchProgressRequest.getDefaultInstance()).build();
+    /// Both servers reject this empty range after they have handled all earlier requests. A cancellation may have no response of its own.
+    private static final EtcdApi.WatchRequest BARRIER = EtcdApi.WatchRequest.newBuilder().setCreateRequest(
+            EtcdApi.WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("b")).setRangeEnd(ByteString.copyFromUtf8("a"))).build();
     private static final StatusException END = Status.CANCELLED.asException();
     private static final long PROGRESS_MILLIS = 20;
 
@@ -202,16 +205,19 @@ final class Comparison {
 
         private @Nullable Difference watch(int stream, EtcdApi.WatchRequest request) throws InterruptedException {
             Streams streams = watches.computeIfAbsent(stream, s -> open());
-            int answers = streams.raftdLog.answers() + 1;
-            int etcdAnswers = streams.etcdLog.answers() + 1;
+            int answers = streams.raftdLog.creations() + 1;
+            int etcdAnswers = streams.etcdLog.creations() + 1;
             streams.raftd.onNext(request);
             streams.etcd.onNext(request);
+            if (request.hasCancelRequest()) {
+                return watch(stream, BARRIER);
+            }
             if (!request.hasCreateRequest()) {
                 return compareWatches();
             }
             // wait until both watches exist, so that both report all later changes
-            boolean both = streams.raftdLog.await(() -> streams.raftdLog.answers() >= answers, patienceMillis)
-                    && streams.etcdLog.await(() -> streams.etcdLog.answers() >= etcdAnswers, patienceMillis);
+            boolean both = streams.raftdLog.await(() -> streams.raftdLog.creations() >= answers, patienceMillis)
+                    && streams.etcdLog.await(() -> streams.etcdLog.creations() >= etcdAnswers, patienceMillis);
             return both ? null : difference("answered: " + streams.raftdLog.text(), "answered: " + streams.etcdLog.text());
         }
 

@@ -66,8 +66,9 @@ final class WatchLog implements StreamObserver<EtcdApi.WatchResponse> {
         notifyAll();
     }
 
-    synchronized int answers() {
-        return answers.size();
+    /// Number of responses to requests for a new watch.
+    synchronized int creations() {
+        return (int) answers.stream().filter(answer -> answer instanceof EtcdApi.WatchResponse r && r.getCreated()).count();
     }
 
     /// The revision up to which the server has reported all events.
