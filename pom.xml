@@ -33,7 +33,8 @@
 
     <!-- Without these options, the JVM prints warnings, because protobuf, Netty and JLine use Unsafe or native code -->
     <jvm.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.access>
-    <test.jvm>-Xmx1g -XX:+UseSerialGC ${jvm.access}</test.jvm>
+    <!-- With less inlining, the JIT compiler leaves more CPU time to the tests. -->
+    <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:FreqInlineSize=70 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=600 -XX:LoopOptsCount=5 ${jvm.access}</test.jvm>
     <skip.aot>false</skip.aot>
 
     <!-- duration of the random faults on real processes; the seed of a round to repeat -->
@@ -140,6 +141,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
           <configuration>
+            <fork>true</fork>
             <showWarnings>true</showWarnings>
             <failOnWarning>true</failOnWarning>
             <parameters>true</parameters>
@@ -147,6 +149,9 @@
               <!-- Disabled warnings: processing, because no annotation processor handles our annotations; classfile, because libraries use
                    optional annotations; path, because raftd.jar's manifest refers to jars that are next to it only in the distribution -->
               <arg>-Xlint:all,-processing,-classfile,-path</arg>
+              <!-- javac ends before its optimizing JIT compiler pays off. The same holds for Maven (.mvn/jvm.config). -->
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:+UseSerialGC</arg>
             </compilerArgs>
           </configuration>
           <executions>
@@ -173,7 +178,7 @@
           <!-- Runs the *IT classes, which test the programs of the distribution, one at a time, because each needs the whole machine. -->
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm}</argLine>
+            <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <campaign.seconds>${campaign.seconds}</campaign.seconds>
