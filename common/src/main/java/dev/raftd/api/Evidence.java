@@ -78,7 +78,8 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     ///
     /// @param bytes   their size
     /// @param atLeast whether counting stopped early, so there may be more bytes
-    public record Lag(long peer, long entries, long bytes, boolean atLeast) {}
+    /// @param millis  age of the oldest one, rounded down by up to two seconds; -1 if unknown
+    public record Lag(long peer, long entries, long bytes, boolean atLeast, long millis) {}
 
     /// Pending client requests.
     ///
@@ -142,9 +143,14 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param full          whether entries wait for disk space
     /// @param queued        pending storage operations
     /// @param stalledMillis duration of the current write, measured in ticks of the raft loop
-    /// @param syncMillis    duration of the last sync
-    /// @param slowMillis    duration that syncs reached repeatedly in the last ten seconds, so that a single slow one does not count
-    public record Writer(boolean full, long freeBytes, int queued, long stalledMillis, long syncMillis, long slowMillis) {}
+    public record Writer(boolean full, long freeBytes, int queued, long stalledMillis, RecentSyncs syncs) {}
+
+    /// Durations of the log's syncs in the last ten seconds.
+    ///
+    /// @param lastMillis     duration of the last sync, even if it is older
+    /// @param repeatedMillis duration that syncs reached repeatedly, so that a single slow one does not count
+    /// @param steadyMillis   duration that each of the last five syncs reached
+    public record RecentSyncs(long lastMillis, long repeatedMillis, long steadyMillis) {}
 
     /// When the last message from a member arrived.
     public record Heard(long peer, long agoMillis) {}
@@ -158,12 +164,13 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param droppedAgoMillis time since a message was dropped because the queue was full or the link down
     /// @param connectMillis    time to open a TCP connection to it: the second longest of the last five, at most [#CONNECT_MILLIS_MAX]; -1
     ///                         if unknown
+    /// @param lossPercent      share of recent connection attempts that lost a packet
     /// @param snapshot         the snapshot being sent; null for none
     /// @param exit             how that member's process ended; null if it has not reported it, or has connected since
     /// @param shortage         what that member lacks; null if it has not reported it in the last 15 seconds
     public record Link(long peer, String url, boolean connected, long sinceMillis, int breaks, String cause, String detail, int queued,
             int queuedMax,
-            long droppedAgoMillis, long connectMillis, @Nullable SnapshotProgress snapshot, @Nullable Exit exit,
+            long droppedAgoMillis, long connectMillis, int lossPercent, @Nullable SnapshotProgress snapshot, @Nullable Exit exit,
             @Nullable Shortage shortage) {
         /// Timeout of a connection attempt.
         public static final long CONNECT_MILLIS_MAX = 2_000;

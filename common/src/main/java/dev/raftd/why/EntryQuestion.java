@@ -171,12 +171,19 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
     /// Problems that do not delay any entry now, but that an operator must solve.
     private List<Cause> otherProblems() {
         List<Cause> causes = new ArrayList<>();
+        state.members().stream().filter(e -> state.all().contains(e.id())).map(this::slowness).flatMap(Optional::stream)
+                .sorted(CauseOrder.BY_URGENCY).forEach(causes::add);
         state.all().stream().filter(id -> wasAsked(id) && (id == leader.id() || trouble.isRunning(leader.evidence(), id)))
                 .map(trouble::clientPortSilent).flatMap(Optional::stream).forEach(causes::add);
         state.members().stream().map(ProcessTrouble::alarms).flatMap(List::stream).forEach(causes::add);
         causes.addAll(disconnectedFollowers());
         state.strangers().stream().map(this::foreignMember).forEach(causes::add);
         return causes;
+    }
+
+    /// What delays every entry on a member. The newest entry does not show it if the member has just caught up.
+    private Optional<Cause> slowness(Evidence e) {
+        return ProcessTrouble.of(e).or(() -> ProcessTrouble.slowDisk(e));
     }
 
     private Cause foreignMember(ForeignMember other) {

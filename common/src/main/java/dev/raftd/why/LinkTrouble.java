@@ -98,16 +98,33 @@ final class LinkTrouble {
         return link != null && (link.cause().equals("connection_refused") || link.cause().equals("unknown_host"));
     }
 
-    /// The network works, but is slow.
+    /// The network works, but delays or loses packets.
     private Optional<Cause> slow(Evidence one, Evidence other) {
-        Link link = ClusterState.link(one, other.id()).orElse(null);
-        if (link == null || link.connectMillis() < one.tickMillis()) {
+        Link link = ClusterState.link(one, other.id()).filter(l -> isSlow(one, l)).orElse(null);
+        if (link == null) {
             return Optional.empty();
         }
-        return Optional.of(Cause.of(CauseCode.SLOW_NETWORK, other.id(),
-                "connections from " + MemberIds.member(one.id()) + " to " + MemberIds.member(other.id()) + " take "
-                        + Phrases.time(link.connectMillis()) + ", longer than a heartbeat interval of " + Phrases.time(one.tickMillis()),
+        String how = losesPackets(one, link)
+                ? " lose packets in " + link.lossPercent() + " % of the attempts"
+                : " take " + Phrases.time(link.connectMillis()) + ", longer than a heartbeat interval of " + Phrases.time(one.tickMillis());
+        return Optional.of(Cause.of(CauseCode.SLOW_NETWORK, isSlowOnlyAt(one) ? one.id() : other.id(),
+                "connections from " + MemberIds.member(one.id()) + " to " + MemberIds.member(other.id()) + how,
                 List.of(line(one, other.id()), line(other, one.id()))).delaying(link.connectMillis()));
+    }
+
+    private static boolean isSlow(Evidence observer, Link link) {
+        return link.connectMillis() >= observer.tickMillis() || losesPackets(observer, link);
+    }
+
+    /// A pause of the observer delays its attempts like a lost packet.
+    private static boolean losesPackets(Evidence observer, Link link) {
+        return link.lossPercent() > 0 && ProcessTrouble.longestPauseMillis(observer) < observer.electionMillis() / 2;
+    }
+
+    /// Whether all connections of this member are slow, while two other members have a good one.
+    private boolean isSlowOnlyAt(Evidence member) {
+        return member.links().stream().allMatch(link -> isSlow(member, link)) && state.members().stream().filter(e -> e != member)
+                .anyMatch(e -> e.links().stream().anyMatch(link -> link.peer() != member.id() && isUp(link) && !isSlow(e, link)));
     }
 
     /// Describes a member's connection to another, such as `member 1: last heard 2.0 s ago`.

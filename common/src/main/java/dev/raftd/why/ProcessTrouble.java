@@ -107,8 +107,22 @@ final class ProcessTrouble {
                 ? Optional.of(Cause.of(CauseCode.DISK_STALLED, e.id(),
                         name + "'s disk has been stalled for " + Phrases.time(disk.stalledMillis()),
                         name + ": a write does not finish, and " + disk.queued() + " more wait for it; the last sync took "
-                                + Phrases.time(disk.syncMillis())))
+                                + Phrases.time(disk.syncs().lastMillis())))
                 : Optional.empty();
+    }
+
+    /// A disk on which every sync takes half a heartbeat interval or more. It delays each write, even if none is waiting right now.
+    static Optional<Cause> slowDisk(Evidence e) {
+        Evidence.RecentSyncs syncs = e.writer().syncs();
+        if (2 * syncs.steadyMillis() < e.tickMillis()) {
+            return Optional.empty();
+        }
+        String name = MemberIds.member(e.id());
+        String time = Phrases.time(syncs.steadyMillis());
+        return Optional.of(new Cause(CauseCode.LOG_WRITER_QUEUE, e.id(), name + "'s disk is slow: it delays every entry by " + time + " or more",
+                "check that member's disk, and move other programs or the data directory to another one",
+                List.of(name + ": each of the last five syncs took at least " + time + ", the last one " + Phrases.time(syncs.lastMillis())),
+                syncs.steadyMillis()));
     }
 
     /// A pause that ended recently. It may explain problems that have no other visible cause.

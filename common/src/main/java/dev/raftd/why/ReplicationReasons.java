@@ -8,13 +8,16 @@ import dev.raftd.api.Evidence;
 import dev.raftd.api.StatusResponse.PeerStatus;
 import dev.raftd.api.StatusResponse.RaftLogStatus;
 import dev.raftd.api.StatusResponse;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Why a member lacks an entry that the leader has, or has not applied it.
 record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence leader, StatusResponse status, LeaderEvidence leading) {
-    /// A member that lacks at least this many entries is behind; fewer are normal replication delay.
+    /// If the age of the missing entries is unknown, a member that lacks this many is behind.
     private static final long BEHIND_ENTRIES = 100;
+    /// Under load, one acknowledgement can commit the writes of thousands of clients, which are applied a moment later.
+    private static final long UNAPPLIED_ENTRIES_MAX = 10_000;
     /// A sync is slow if it takes a quarter of the election timeout. Other programs on the machine can cause shorter delays.
     private static final int SLOW_SYNC_PART = 4;
 
@@ -39,7 +42,8 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
         Optional<Cause> first = e == null ? Optional.empty() : ProcessTrouble.of(e);
         return first.or(() -> trouble.seen(id, leader))
                 .or(() -> e == null || e == leader ? Optional.empty() : asSeenByBoth(e))
-                .or(() -> e == null ? Optional.empty() : notYetDurable(e, index))
+                .or(() -> e == null ? Optional.empty() : ProcessTrouble.slowDisk(e).or(() -> notYetDurable(e, index)))
+                .or(() -> e == null ? Optional.empty() : slowTransfer(e))
                 .or(() -> progress(id).flatMap(p -> byProgress(p, index)))
                 .or(() -> e == null ? Optional.empty() : ProcessTrouble.recentPause(e))
                 .or(() -> progress(id).map(p -> late(p, index)))
@@ -76,9 +80,9 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
         }
         RaftLogStatus log = own.log();
         String name = MemberIds.member(e.id());
-        long slowestMillis = Math.max(e.writer().stalledMillis(), e.writer().slowMillis());
+        long slowestMillis = Math.max(e.writer().stalledMillis(), e.writer().syncs().repeatedMillis());
         String line = name + ": durable up to " + log.stable().stableIndex() + " of " + log.lastIndex() + ", " + e.writer().queued()
-                + " writes are queued; the last sync took " + Phrases.time(e.writer().syncMillis()) + ", the slowest in the last 10 s took "
+                + " writes are queued; the last sync took " + Phrases.time(e.writer().syncs().lastMillis()) + ", the slowest in the last 10 s took "
                 + Phrases.time(own.activity().disk().syncNanosMaxRecent() / 1_000_000);
         Cause normal = Cause.of(CauseCode.IN_FLIGHT, e.id(),
                 name + " is writing the entries after " + log.stable().stableIndex() + " to its disk", line);
@@ -92,6 +96,26 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
                 name + "'s disk delays entries by up to " + Phrases.time(slowestMillis) + ": "
                         + (log.lastIndex() - log.stable().stableIndex()) + " are not durable yet",
                 line).delaying(slowestMillis));
+    }
+
+    private Optional<Lag> lag(long id) {
+        return leading.lags().stream().filter(l -> l.peer() == id).findFirst();
+    }
+
+    /// The member fell behind while it was connected and running, and it has stored everything that it received. So the rest is in the
+    /// network.
+    private Optional<Cause> slowTransfer(Evidence e) {
+        Link link = ClusterState.link(leader, e.id()).filter(Link::connected).orElse(null);
+        PeerStatus p = progress(e.id()).filter(peer -> peer.state().equals("StateReplicate")).orElse(null);
+        if (link == null || p == null || e.writer().queued() > 1 || ProcessTrouble.longestPauseMillis(e) >= e.electionMillis() / 2) {
+            return Optional.empty();
+        }
+        return lag(e.id()).filter(l -> l.millis() > e.electionMillis() * 3 / 2 && l.millis() + 2 * e.electionMillis() < link.sinceMillis())
+                .map(l -> new Cause(CauseCode.SLOW_NETWORK, e.id(),
+                        "entries take more than " + Phrases.time(l.millis()) + " to reach " + MemberIds.member(e.id())
+                                + ", which is behind by " + amount(l),
+                        "check the bandwidth to that member, or write less data",
+                        List.of(progressLine(p), trouble.links().line(leader, e.id())), l.millis()));
     }
 
     private Optional<Cause> byProgress(PeerStatus p, long index) {
@@ -150,10 +174,11 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
 
     private Cause late(PeerStatus p, long index) {
         long lacks = index - p.match();
-        String amount = leading.lags().stream().filter(l -> l.peer() == p.id()).findFirst().map(ReplicationReasons::amount)
-                .orElse(lacks + " entries");
+        String amount = lag(p.id()).map(ReplicationReasons::amount).orElse(lacks + " entries");
+        // under load, a healthy member lacks thousands of entries, but only for milliseconds
+        boolean isBehind = lag(p.id()).filter(l -> l.millis() >= 0).map(l -> l.millis() > 0).orElse(lacks >= BEHIND_ENTRIES);
         String name = MemberIds.member(p.id());
-        return lacks >= BEHIND_ENTRIES
+        return isBehind
                 ? Cause.of(CauseCode.BEHIND, p.id(), name + " is behind by " + amount, progressLine(p))
                 : Cause.of(CauseCode.IN_FLIGHT, p.id(), "the entries after " + p.match() + " are being sent to " + name, progressLine(p));
     }
@@ -171,7 +196,7 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
         }
         String name = MemberIds.member(id);
         // under load, a member is always a few entries behind; ProcessTrouble detects a stuck raft loop
-        boolean isNormal = log.committed() - log.applied() < BEHIND_ENTRIES;
+        boolean isNormal = log.committed() - log.applied() <= UNAPPLIED_ENTRIES_MAX;
         return ProcessTrouble.of(e).orElseGet(() -> Cause.of(isNormal ? CauseCode.IN_FLIGHT : CauseCode.APPLY_BEHIND, id,
                 name + " has entry " + index + ", but has applied only up to " + log.applied(),
                 name + ": committed=" + log.committed() + " applying=" + log.applying() + " applied=" + log.applied()));

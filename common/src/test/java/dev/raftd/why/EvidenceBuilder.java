@@ -67,12 +67,15 @@ final class EvidenceBuilder {
     Loop loop = new Loop(0, false, 0, 0, 0, -1);
     Cpu cpu = Cpu.IDLE;
     long connectMillis = 1;
+    int lossPercent;
+    long steadySyncMillis;
+    List<Evidence.Lag> lags = List.of();
     int breaks;
     int leaderChanges;
     Exit exit;
     Shortage shortage;
     List<Alarm> alarms = List.of();
-    Writer writer = new Writer(false, 1 << 30, 0, 0, 3, 3);
+    Writer writer = new Writer(false, 1 << 30, 0, 0, new Evidence.RecentSyncs(3, 3, 0));
     List<Heard> heard = new ArrayList<>();
 
     EvidenceBuilder(long id) {
@@ -88,7 +91,7 @@ final class EvidenceBuilder {
 
     EvidenceBuilder link(long to, String cause, String detail) {
         links.put(to,
-                new Link(to, "http://peer" + to, cause.isEmpty(), 9_000, breaks, cause, detail, 0, 100, -1, connectMillis, null, exit,
+                new Link(to, "http://peer" + to, cause.isEmpty(), 9_000, breaks, cause, detail, 0, 100, -1, connectMillis, lossPercent, null, exit,
                         shortage));
         return this;
     }
@@ -122,7 +125,7 @@ final class EvidenceBuilder {
                 loopAnswers ? new Election(0, 1_500, lead != 0, true, false, 5, List.of(), List.of()) : null,
                 loopAnswers && leads()
                         ? new LeaderEvidence(new UncommittedData(0, 1 << 20, limitHitAgoMillis), 256, 0, firstIndexOfTerm, 0, 0, -1,
-                                List.of(), List.of())
+                                List.of(), lags)
                         : null,
                 loopAnswers ? waiting : null, entry, loop, cpu, diskWriter(), heard, List.copyOf(links.values()));
     }
@@ -149,6 +152,6 @@ final class EvidenceBuilder {
     }
 
     private Writer diskWriter() {
-        return new Writer(writer.full(), writer.freeBytes(), writer.queued(), writer.stalledMillis(), writer.syncMillis(), slowSyncMillis);
+        return new Writer(writer.full(), writer.freeBytes(), writer.queued(), writer.stalledMillis(), new Evidence.RecentSyncs(writer.syncs().lastMillis(), slowSyncMillis, steadySyncMillis));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.api.Alarm;
+import dev.raftd.api.Evidence;
 import dev.raftd.api.Evidence.Cpu;
 import dev.raftd.api.Evidence.EntryPlace;
 import dev.raftd.api.Evidence.Exit;
@@ -94,7 +95,7 @@ class WhyTest {
     @Test
     void aSnapshotIsReportedWithItsProgress() {
         one.match(3, 0).match(2, EvidenceBuilder.LAST).state = "StateSnapshot";
-        one.link(new Link(3, "http://peer3", true, 9_000, 0, "", "", 0, 100, -1, 1, new SnapshotProgress(90, 250, 1_000, 700), null, null));
+        one.link(new Link(3, "http://peer3", true, 9_000, 0, "", "", 0, 100, -1, 1, 0, new SnapshotProgress(90, 250, 1_000, 700), null, null));
         three.applied = 0;
         three.last = 0;
         assertThat(newest().first().code()).isEqualTo(CauseCode.SNAPSHOT_PENDING);
@@ -103,7 +104,7 @@ class WhyTest {
 
     @Test
     void aFullQueueToAMemberIsReported() {
-        one.match(3, 0).link(new Link(3, "http://peer3", true, 9_000, 0, "", "", 100, 100, 10, 1, null, null, null));
+        one.match(3, 0).link(new Link(3, "http://peer3", true, 9_000, 0, "", "", 100, 100, 10, 1, 0, null, null, null));
         three.applied = 0;
         three.last = 0;
         assertThat(newest().first().code()).isEqualTo(CauseCode.SEND_QUEUE_FULL);
@@ -112,6 +113,8 @@ class WhyTest {
     @Test
     void aMemberThatAppliesEntriesSlowlyIsReported() {
         three.applied = 10;
+        assertThat(newest().well()).as("one batch under load").isTrue();
+        three.committed = three.last = three.stable = 20_000;
         assertThat(newest().first().code()).isEqualTo(CauseCode.APPLY_BEHIND);
         assertThat(newest().first().sentence()).isEqualTo("member 3 has entry 120, but has applied only up to 10");
         assertThat(newest().well()).isFalse();
@@ -143,7 +146,7 @@ class WhyTest {
 
     @Test
     void aStalledDiskOfTheLeaderIsReportedWithoutSlowFollowers() {
-        one.writer = new Writer(false, 1 << 30, 4, 700, 3, 3);
+        one.writer = new Writer(false, 1 << 30, 4, 700, new Evidence.RecentSyncs(3, 3, 0));
         assertThat(newest().first().code()).isEqualTo(CauseCode.DISK_STALLED);
     }
 
@@ -344,7 +347,7 @@ class WhyTest {
 
     @Test
     void aCpuLimitIsReportedBeforeTheDiskThatItSlowsDown() {
-        three.writer = new Writer(false, 1 << 30, 4, 700, 6, 3);
+        three.writer = new Writer(false, 1 << 30, 4, 700, new Evidence.RecentSyncs(6, 3, 0));
         assertThat(newest().first().code()).isEqualTo(CauseCode.DISK_STALLED);
         three.cpu = new Cpu(3, 5_000, 0, 0, 0, 0, 0);
         assertThat(newest().first().code()).as("one long pause").isEqualTo(CauseCode.DISK_STALLED);
@@ -377,11 +380,11 @@ class WhyTest {
 
     @Test
     void aFullDiskAndAFullMailboxAreReported() {
-        three.writer = new Writer(true, 0, 4, 0, 3, 3);
+        three.writer = new Writer(true, 0, 4, 0, new Evidence.RecentSyncs(3, 3, 0));
         assertThat(newest().first().code()).isEqualTo(CauseCode.DISK_FULL);
         three.loop = new Loop(10_000, true, 0, 0, 0, -1);
         assertThat(newest().first().code()).as("it explains the other").isEqualTo(CauseCode.DISK_FULL);
-        three.writer = new Writer(false, 1 << 30, 0, 0, 3, 3);
+        three.writer = new Writer(false, 1 << 30, 0, 0, new Evidence.RecentSyncs(3, 3, 0));
         assertThat(newest().first().code()).isEqualTo(CauseCode.MAILBOX_FULL);
     }
 
@@ -495,7 +498,7 @@ class WhyTest {
         one.lead = two.lead = three.lead = 0;
         assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.LEADER_UNSTABLE, CauseCode.ELECTION_RUNNING);
         one.lead = two.lead = three.lead = 1;
-        three.writer = new Writer(true, 0, 4, 0, 3, 3);
+        three.writer = new Writer(true, 0, 4, 0, new Evidence.RecentSyncs(3, 3, 0));
         assertThat(newest().causes()).extracting(Cause::code).as("a problem that lasts comes first")
                 .containsExactly(CauseCode.DISK_FULL, CauseCode.LEADER_UNSTABLE);
     }
@@ -508,8 +511,8 @@ class WhyTest {
         assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.LINK_UNSTABLE);
         assertThat(newest().first().member()).isEqualTo(3);
         assertThat(newest().first().sentence()).isEqualTo("the connection from member 1 to member 3 broke 8 times in the last minute");
-        one.link(new Link(3, "http://peer3", true, 20_000, 8, "", "", 0, 100, -1, 1, null, null, null));
-        three.link(new Link(1, "http://peer1", true, 20_000, 8, "", "", 0, 100, -1, 1, null, null, null));
+        one.link(new Link(3, "http://peer3", true, 20_000, 8, "", "", 0, 100, -1, 1, 0, null, null, null));
+        three.link(new Link(1, "http://peer1", true, 20_000, 8, "", "", 0, 100, -1, 1, 0, null, null, null));
         assertThat(newest().well()).as("repaired").isTrue();
     }
 
@@ -548,5 +551,44 @@ class WhyTest {
     void withoutEvidenceThereIsNoDiagnosis() {
         assertThatThrownBy(() -> Why.diagnose(new ClusterEvidence(List.of(), List.of()), new WhyQuestion.Newest()))
                 .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void aSteadilySlowDiskIsReportedEvenIfNoEntryWaits() {
+        one.steadySyncMillis = 49;
+        assertThat(newest().well()).isTrue();
+        one.steadySyncMillis = 50;
+        three.steadySyncMillis = 120;
+        assertThat(newest().well()).isFalse();
+        assertThat(newest().causes()).extracting(Cause::member).containsExactly(3L, 1L);
+        assertThat(newest().first().sentence()).isEqualTo("member 3's disk is slow: it delays every entry by 120 ms or more");
+    }
+
+    @Test
+    void theAgeOfMissingEntriesDecidesWhetherAMemberIsBehind() {
+        one.match(3, 1);
+        three.last = three.applied = 1;
+        one.lags = List.of(new Evidence.Lag(3, 119, 9_000, false, 0));
+        assertThat(newest().well()).as("many clients write at once").isTrue();
+        one.lags = List.of(new Evidence.Lag(3, 119, 9_000, false, 60_000));
+        assertThat(newest().first().code()).as("older than the connection").isEqualTo(CauseCode.BEHIND);
+        one.lags = List.of(new Evidence.Lag(3, 119, 9_000, false, 3_000));
+        assertThat(newest().first().code()).as("it fell behind while it was connected").isEqualTo(CauseCode.SLOW_NETWORK);
+    }
+
+    @Test
+    void packetLossIsReportedUnlessAPauseExplainsIt() {
+        one.lossPercent = 20;
+        one.link(3, "", "");
+        assertThat(newest().first().sentence()).isEqualTo("connections from member 1 to member 3 lose packets in 20 % of the attempts");
+        one.cpu = new Cpu(1, 950, 0, 0, 950, 0, 0);
+        assertThat(newest().well()).isTrue();
+    }
+
+    @Test
+    void theLeaderIsNamedIfOnlyItsConnectionsAreSlow() {
+        one.connectMillis = 150;
+        one.link(2, "", "").link(3, "", "");
+        assertThat(newest().causes()).extracting(Cause::member).containsOnly(1L);
     }
 }

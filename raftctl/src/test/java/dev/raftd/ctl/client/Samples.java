@@ -68,14 +68,14 @@ public final class Samples {
         boolean leads = status.raft().lead() == status.self().id();
         List<Heard> heard = Stream.of(members).filter(m -> m.id() != status.self().id()).map(m -> new Heard(m.id(), 0)).toList();
         List<Link> links = heard.stream()
-                .map(h -> new Link(h.peer(), "http://peer", true, 9_000, 0, "", "", 0, 100, -1, 1, null, null, null))
+                .map(h -> new Link(h.peer(), "http://peer", true, 9_000, 0, "", "", 0, 100, -1, 1, 0, null, null, null))
                 .toList();
         return new Evidence(status.self().id(), status.self().clusterId(), 100, 10, null, status.raft().role(), status.raft().term(),
                 status.raft().lead(), 0, List.of(members),
                 status, new Election(0, 1_500, true, true, false, 3, List.of(), List.of()),
                 leads ? new LeaderEvidence(new UncommittedData(0, 1 << 20, -1), 256, 0, 1, 0, 0, -1, List.of(), List.of()) : null,
                 new WaitingRequests(0, 0, new WaitingReads(0, 0, 0, -1, 0, 0)), null, new Loop(0, false, 0, 0, 0, -1), Evidence.Cpu.IDLE,
-                new Writer(false, 1 << 30, 0, 0, 3, 3),
+                new Writer(false, 1 << 30, 0, 0, new Evidence.RecentSyncs(3, 3, 0)),
                 heard,
                 links);
     }

@@ -1,8 +1,10 @@
 package dev.raftd.it.campaign;
 
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +22,7 @@ final class Namespaces implements Network {
     static final int PEER_PORT = 2380;
     static final int CLIENT_PORT = 2379;
     private static final int SUBNETS = 256;
+    private static final Path BAD_LINK_SOURCE = Path.of(System.getProperty("top.dir"), "raftctl/src/test/c/badlink.c");
 
     enum Rule {
         DROP("drop"),
@@ -231,19 +234,23 @@ final class Namespaces implements Network {
         }
     }
 
-    /// Delays or drops packets of a member.
-    ///
-    /// @param netem arguments of `tc netem`; null to end the fault
-    void setNetem(long id, @Nullable String netem) throws IOException {
-        List<String> command = new ArrayList<>(List.of("nsenter", "--net=" + file(id), "--", "tc", "qdisc"));
-        command.addAll(netem == null
-                ? List.of("del", "dev", "eth0", "root")
-                : List.of(("replace dev eth0 root netem " + netem).split(" ")));
-        Machine.Result result = Machine.execute("", command);
-        assumeFalse(result.output().contains("qdisc kind is unknown"), "the kernel has no netem");
-        if (result.status() != 0) {
-            throw new IOException(String.join(" ", command) + ": " + result.output());
+    /// Delays and drops packets of a member until the returned process is destroyed.
+    Process degrade(long id, int delayMillis, int lossPercent) throws IOException {
+        assumeTrue(Files.exists(Path.of("/dev/net/tun")), "the kernel has no tunnel devices");
+        String program = workspace.dir().resolve(workspace.uniqueName("badlink")).toString();
+        Machine.run("gcc", "-Wall", "-Wextra", "-Werror", "-O2", "-o", program, BAD_LINK_SOURCE.toString());
+        Process link = new ProcessBuilder("nsenter", "--net=" + file(id), "--", program, "bad0", Integer.toString(delayMillis),
+                Integer.toString(lossPercent)).redirectErrorStream(true).start();
+        String line = link.inputReader().readLine();
+        if (!"ready".equals(line)) {
+            throw new IOException(line);
         }
+        ip("-n", namespace(id), "link", "set", "bad0", "up");
+        // two halves of the subnet take precedence over its route through eth0
+        for (int half : new int[]{0, 128}) {
+            ip("-n", namespace(id), "route", "add", address(half) + "/25", "dev", "bad0", "src", address(id));
+        }
+        return link;
     }
 
     private void write(long to) throws IOException {

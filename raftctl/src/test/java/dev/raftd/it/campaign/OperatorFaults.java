@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -169,9 +170,11 @@ final class OperatorFaults {
                     };
                 }),
                 slow("packets of a follower are delayed by 150 ms", Victim.FOLLOWER, Set.of(CauseCode.SLOW_NETWORK),
-                        scene -> quality(scene, "delay 150ms")),
+                        scene -> degrade(scene, List.of(scene.victim), 150, 0)),
+                slow("packets of the leader are delayed by 120 ms", Victim.LEADER, Set.of(CauseCode.SLOW_NETWORK),
+                        scene -> degrade(scene, List.of(scene.victim), 120, 0)),
                 slow("half of a follower's packets are lost", Victim.FOLLOWER,
-                        Set.of(CauseCode.SLOW_NETWORK, CauseCode.PARTITION, CauseCode.ONE_WAY), scene -> quality(scene, "loss 50%")));
+                        Set.of(CauseCode.SLOW_NETWORK, CauseCode.PARTITION, CauseCode.ONE_WAY), scene -> degrade(scene, List.of(scene.victim), 0, 50)));
     }
 
     private static ActiveFault port(Scene scene, int port, Rule rule) throws IOException {
@@ -179,9 +182,12 @@ final class OperatorFaults {
         return () -> scene.network.port(scene.victim.id, port, null);
     }
 
-    static ActiveFault quality(Scene scene, String netem) throws IOException {
-        scene.network.setNetem(scene.victim.id, netem);
-        return () -> scene.network.setNetem(scene.victim.id, null);
+    static ActiveFault degrade(Scene scene, List<Host> hosts, int delayMillis, int lossPercent) throws IOException {
+        List<Process> links = new ArrayList<>();
+        for (Host host : hosts) {
+            links.add(scene.network.degrade(host.id, delayMillis, lossPercent));
+        }
+        return () -> links.forEach(link -> link.destroyForcibly().onExit().join());
     }
 
     static ActiveFault cut(Scene scene, List<Host> from, boolean out, boolean in) throws IOException {
@@ -206,6 +212,8 @@ final class OperatorFaults {
         return List.of(
                 quick("a follower's disk takes 700 ms for a sync", Victim.FOLLOWER, slowDisk,
                         scene -> disk(scene.victim, DiskFault.Kind.SLOW_SYNC, 700)),
+                quick("a follower's disk takes 80 ms for a sync", Victim.FOLLOWER, slowDisk,
+                        scene -> disk(scene.victim, DiskFault.Kind.SLOW_SYNC, 80)),
                 slow("the leader's disk takes 400 ms for a sync", Victim.LEADER, slowDisk,
                         scene -> disk(scene.victim, DiskFault.Kind.SLOW_SYNC, 400)),
                 quick("a follower's disk is full", Victim.FOLLOWER, CauseCode.DISK_FULL,

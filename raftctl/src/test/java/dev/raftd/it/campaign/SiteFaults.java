@@ -7,11 +7,11 @@ import dev.raftd.it.campaign.OperatorFaults.OperatorFault;
 import dev.raftd.it.campaign.OperatorFaults.Scene;
 import dev.raftd.it.campaign.OperatorFaults.Victim;
 import dev.raftd.why.CauseCode;
+import static dev.raftd.it.campaign.OperatorFaults.degrade;
 import static dev.raftd.it.campaign.OperatorFaults.disk;
 import static dev.raftd.it.campaign.OperatorFaults.killed;
 import static dev.raftd.it.campaign.OperatorFaults.limited;
 import static dev.raftd.it.campaign.OperatorFaults.paused;
-import static dev.raftd.it.campaign.OperatorFaults.quality;
 import static dev.raftd.it.campaign.OperatorFaults.quick;
 import static dev.raftd.it.campaign.OperatorFaults.slow;
 
@@ -86,17 +86,9 @@ final class SiteFaults {
                         Set.of(CauseCode.SLOW_NETWORK, CauseCode.ONE_WAY),
                         scene -> firewall(scene, List.of(scene.victim()), "meta length > 1000 drop")),
                 slow("a fifth of a follower's packets is lost", Victim.FOLLOWER, Set.of(CauseCode.SLOW_NETWORK),
-                        scene -> quality(scene, "loss 20%")),
-                slow("packets of all members are delayed by 150 ms", Victim.CLUSTER, Set.of(CauseCode.SLOW_NETWORK), scene -> {
-                    for (Host host : scene.cluster().hosts()) {
-                        scene.network().setNetem(host.id, "delay 150ms");
-                    }
-                    return () -> {
-                        for (Host host : scene.cluster().hosts()) {
-                            scene.network().setNetem(host.id, null);
-                        }
-                    };
-                }),
+                        scene -> degrade(scene, List.of(scene.victim()), 0, 20)),
+                slow("packets of all members are delayed by 150 ms", Victim.CLUSTER, Set.of(CauseCode.SLOW_NETWORK),
+                        scene -> degrade(scene, scene.cluster().hosts(), 150, 0)),
                 slow("large values are sent to a follower over a slow link", Victim.FOLLOWER,
                         Set.of(CauseCode.SEND_QUEUE_FULL, CauseCode.SLOW_NETWORK), scene -> {
                             scene.network().limitInboundRate(scene.victim().id, 256);

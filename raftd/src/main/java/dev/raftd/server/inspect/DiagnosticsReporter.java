@@ -44,15 +44,17 @@ final class DiagnosticsReporter {
     private final Counters counters;
     private final LogReader log;
     private final LeaderChanges leaderChanges;
+    private final LogProgress progress;
     private final LongSupplier nanoTime;
 
     DiagnosticsReporter(Inspector.MemberSettings settings, Counters counters, LogReader log, LeaderChanges leaderChanges,
-            LongSupplier nanoTime) {
+            LogProgress progress, LongSupplier nanoTime) {
         this.settings = settings;
         tickMillis = settings.tickMillis();
         this.counters = counters;
         this.log = log;
         this.leaderChanges = leaderChanges;
+        this.progress = progress;
         this.nanoTime = nanoTime;
     }
 
@@ -104,8 +106,11 @@ final class DiagnosticsReporter {
     }
 
     private Writer writer(Observation.DiskView disk) {
+        SyncTimes syncs = counters.syncs;
+        long nowNanos = nanoTime.getAsLong();
         return new Writer(disk.status().full(), disk.status().freeBytes(), disk.queued(), disk.writeMillis(),
-                counters.syncs.lastNanos() / 1_000_000, counters.syncs.repeatedNanos(nanoTime.getAsLong()) / 1_000_000);
+                new Evidence.RecentSyncs(syncs.lastNanos() / 1_000_000, syncs.repeatedNanos(nowNanos) / 1_000_000,
+                        syncs.steadyNanos(nowNanos) / 1_000_000));
     }
 
     private static EntryPlace place(RawNode raft, LogState marks, long index) {
@@ -158,7 +163,8 @@ final class DiagnosticsReporter {
         long last = status.log().lastIndex();
         return status.peers().stream().filter(p -> p.match() < last).map(p -> {
             List<Integer> lacked = sizes.entrySet().stream().filter(e -> e.getKey() > p.match()).map(Map.Entry::getValue).toList();
-            return new Lag(p.id(), last - p.match(), lacked.stream().mapToLong(Integer::longValue).sum(), lacked.size() < last - p.match());
+            return new Lag(p.id(), last - p.match(), lacked.stream().mapToLong(Integer::longValue).sum(), lacked.size() < last - p.match(),
+                    progress.millisBehind(p.match()));
         }).toList();
     }
 }

@@ -77,7 +77,7 @@ public final class Inspector implements Inspection {
         this.nanoTime = nanoTime;
         watch = new IncidentWatch(settings, incidents);
         statuses = new StatusReporter(self, instruments, this.log, nanoTime);
-        diagnostics = new DiagnosticsReporter(settings, instruments.counters(), this.log, leaderChanges, nanoTime);
+        diagnostics = new DiagnosticsReporter(settings, instruments.counters(), this.log, leaderChanges, progress, nanoTime);
         live = new LiveView(instruments.traffic(), clock);
     }
 

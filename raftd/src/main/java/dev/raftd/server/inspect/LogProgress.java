@@ -31,6 +31,11 @@ final class LogProgress {
                 .orElse(0.0);
     }
 
+    /// Like [#secondsBehind], but -1 before the first sample.
+    synchronized long millisBehind(long index) {
+        return marks.isEmpty() ? -1 : Math.round(secondsBehind(index) * 1_000);
+    }
+
     /// The size of the entries after an index, accurate to a second.
     synchronized long bytesBehind(long index) {
         if (marks.isEmpty() || marks.getLast().lastIndex <= index) {

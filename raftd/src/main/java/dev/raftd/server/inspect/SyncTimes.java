@@ -1,12 +1,14 @@
 package dev.raftd.server.inspect;
 
 import io.prometheus.metrics.core.metrics.Histogram;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 
 /// Durations of log syncs. The log writer writes, any thread reads.
 public final class SyncTimes {
     private static final long SLOW_NANOS = 1_000_000_000L;
+    private static final int LATEST_COUNT = 5;
 
     final Histogram seconds = Durations.histogram("raftd_log_sync_duration_seconds", "Duration of syncs of the log");
     private final LongAdder count = new LongAdder();
@@ -14,12 +16,14 @@ public final class SyncTimes {
     private final LongAdder totalNanos = new LongAdder();
     private final LongAccumulator maxNanos = new LongAccumulator(Math::max, 0);
     private final RecentValues recentMaxNanos = new RecentValues(Math::max);
+    private final AtomicLongArray latestNanos = new AtomicLongArray(LATEST_COUNT);
     private volatile long lastNanos;
 
     /// @param nanos    duration of the sync
     /// @param nowNanos the monotonic time at its end
     public void add(long nanos, long nowNanos) {
         lastNanos = nanos;
+        latestNanos.set((int) (count() % LATEST_COUNT), nanos);
         seconds.observe(nanos / 1e9);
         count.increment();
         totalNanos.add(nanos);
@@ -55,6 +59,15 @@ public final class SyncTimes {
     /// The duration that syncs reached both in the last five seconds and in the five seconds before.
     long repeatedNanos(long nowNanos) {
         return recentMaxNanos.repeated(nowNanos);
+    }
+
+    /// The duration that each of the last five syncs reached; 0 if there was no sync in the last ten seconds.
+    long steadyNanos(long nowNanos) {
+        long nanos = recentMaxNanos(nowNanos);
+        for (int i = 0; i < LATEST_COUNT; i++) {
+            nanos = Math.min(nanos, latestNanos.get(i));
+        }
+        return nanos;
     }
 
     long lastNanos() {

@@ -22,7 +22,8 @@ final class ConnectTimer {
     private final DoubleConsumer seconds;
     private final long[] lastMillis = new long[KEPT];
     private int count;
-    private volatile boolean closed;
+    private final LossProbe loss = new LossProbe(this::measure, Thread::startVirtualThread, System.nanoTime());
+    private volatile boolean running;
 
     /// @param seconds receives each duration, for the metrics
     ConnectTimer(String host, int port, DoubleConsumer seconds) {
@@ -32,16 +33,28 @@ final class ConnectTimer {
     }
 
     void start(String peer) {
+        running = true;
         Thread.ofVirtual().name("peer-" + peer + "-timer").start(this::run);
     }
 
     void close() {
-        closed = true;
+        running = false;
+    }
+
+    /// Called when data from the peer arrives.
+    void heard(long nowNanos) {
+        if (running) {
+            loss.heard(nowNanos);
+        }
+    }
+
+    int lossPercent() {
+        return loss.percent(System.nanoTime());
     }
 
     private void run() {
         LockSupport.parkNanos(PERIOD_NANOS);
-        while (!closed) {
+        while (running) {
             add(measure());
             LockSupport.parkNanos(PERIOD_NANOS);
         }

@@ -105,7 +105,8 @@ final class PeerLink {
         return new Evidence.Link(context.peer(), url().replaceFirst("/$", ""), connected, millisSince(now.sinceNanos),
                 (int) breaks.at(System.nanoTime()), now.cause,
                 now.detail, queue.size(),
-                context.limits().queue().messagesMax(), hasDropped ? millisSince(droppedNanos) : -1, timer.millis(), snapshots.progress(),
+                context.limits().queue().messagesMax(), hasDropped ? millisSince(droppedNanos) : -1, timer.millis(),
+                timer.lossPercent(), snapshots.progress(),
                 exit, shortage);
     }
 
@@ -119,6 +120,7 @@ final class PeerLink {
 
     void heard(long nowNanos) {
         heardNanos = nowNanos;
+        timer.heard(nowNanos);
     }
 
     void close() {

@@ -1,0 +1,52 @@
+package dev.raftd.server.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntToLongFunction;
+import org.junit.jupiter.api.Test;
+
+class LossProbeTest {
+    private int connections;
+    private IntToLongFunction connectMillis = _ -> 1;
+    private long nowNanos;
+    private final LossProbe probe = new LossProbe(() -> connectMillis.applyAsLong(++connections), Runnable::run, 0);
+
+    private void receive(int messages, long gapMillis) {
+        for (int i = 0; i < messages; i++) {
+            nowNanos += TimeUnit.MILLISECONDS.toNanos(gapMillis);
+            probe.heard(nowNanos);
+        }
+    }
+
+    @Test
+    void regularOrRareMessagesCauseNoConnections() {
+        receive(100, 100);
+        receive(100, 5_000);
+        assertThat(connections).isZero();
+    }
+
+    @Test
+    void aGapStartsASeriesThatMeasuresTheLoss() {
+        connectMillis = number -> number % 5 == 0 ? 1_020 : 1;
+        receive(2, 300);
+        receive(60, 100);
+        assertThat(connections).isEqualTo(50);
+        assertThat(probe.percent(nowNanos)).isEqualTo(20);
+        receive(100, 100);
+        assertThat(probe.percent(nowNanos)).as("ten seconds later").isZero();
+    }
+
+    @Test
+    void aSeriesWithoutLossIsFollowedByAPause() {
+        receive(45, 300);
+        assertThat(connections).isBetween(45, 50);
+    }
+
+    @Test
+    void timeoutsAndSingleDelaysAreNotLoss() {
+        connectMillis = number -> number <= 2 ? 1_020 : 2_000;
+        receive(20, 300);
+        assertThat(probe.percent(nowNanos)).isZero();
+    }
+}
