@@ -22,16 +22,16 @@ final class ProcessTrouble {
     /// The most basic problem of a member. Lack of memory or processor time is checked first, because it also makes the raft loop and the
     /// disk look slow.
     static Optional<Cause> of(Evidence e) {
-        return unfit(e).or(() -> fullDisk(e)).or(() -> starved(e)).or(() -> loop(e)).or(() -> stalledDisk(e));
+        return notServing(e).or(() -> fullDisk(e)).or(() -> starved(e)).or(() -> loop(e)).or(() -> stalledDisk(e));
     }
 
-    private static Optional<Cause> unfit(Evidence e) {
+    private static Optional<Cause> notServing(Evidence e) {
         String name = MemberIds.member(e.id());
-        if (ErrorCode.MEMBER_REMOVED.toString().equals(e.unfit())) {
+        if (ErrorCode.MEMBER_REMOVED.toString().equals(e.notServingReason())) {
             return Optional
                     .of(Cause.of(CauseCode.REMOVED, e.id(), name + " was removed from the cluster", name + ": it reports its own removal"));
         }
-        return ErrorCode.STATE_DIFFERS.toString().equals(e.unfit())
+        return ErrorCode.STATE_DIFFERS.toString().equals(e.notServingReason())
                 ? Optional.of(Cause.of(CauseCode.STATE_DIFFERS, e.id(),
                         name + "'s store differs from the majority's, so it does not serve requests",
                         name + ": it leads only if no other member can"))

@@ -126,7 +126,7 @@ class WhyTest {
 
     @Test
     void aMemberWithADifferentStoreIsReported() {
-        three.unfit = "state_differs";
+        three.notServingReason = "state_differs";
         assertThat(newest().first().code()).isEqualTo(CauseCode.STATE_DIFFERS);
         assertThat(newest().first().member()).isEqualTo(3);
     }

@@ -522,7 +522,7 @@ public final class Cluster {
 
         private RequestException unknown(Safety safety) {
             return RequestException.outcomeUnknown("the request was sent, but its outcome is unknown: " + reasons,
-                    safety == Safety.WRITE ? ErrorCode.CHANGE_UNKNOWN.next() : "read before you write again");
+                    safety == Safety.WRITE ? ErrorCode.CHANGE_OUTCOME_UNKNOWN.next() : "read before you write again");
         }
 
         RequestException unreachable() {

@@ -82,9 +82,9 @@ class FailuresTest {
 
     @Test
     void appliedWriteWithoutItsResultExitsWith4() {
-        member.refuse("PUT /v1/kv/k", ErrorCode.ANSWER_COMPACTED, Outcome.APPLIED);
+        member.refuse("PUT /v1/kv/k", ErrorCode.RESULT_COMPACTED, Outcome.APPLIED);
         assertThat(run("put", "k", "v")).isEqualTo(
-                new Run(4, "", "raftctl: answer_compacted: test rejection; the write was applied; read the key to see its result\n"));
+                new Run(4, "", "raftctl: result_compacted: test rejection; the write was applied; read the key to see its result\n"));
     }
 
     @Test

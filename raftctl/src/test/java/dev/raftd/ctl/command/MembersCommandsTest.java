@@ -161,7 +161,7 @@ class MembersCommandsTest {
 
     @Test
     void unknownOutcomeSuggestsHowToCheckIt() {
-        member.refuse("DELETE /v1/members/2", ErrorCode.CHANGE_UNKNOWN, Outcome.UNKNOWN);
+        member.refuse("DELETE /v1/members/2", ErrorCode.CHANGE_OUTCOME_UNKNOWN, Outcome.UNKNOWN);
         Run run = run("members", "remove", "2", "--yes");
         assertThat(run.status()).isEqualTo(4);
         assertThat(run.err()).endsWith("; check with 'raftctl members' whether the change was made before you repeat it\n");

@@ -89,7 +89,7 @@ final class EtcdErrors {
             case LEADER_URL_UNKNOWN -> NO_LEADER;
             case LEADER_CHANGED -> LEADER_CHANGED;
             // a request waits for a leader until its timeout, and etcd names only the timeout
-            case NO_LEADER, TIMEOUT, CHANGE_UNKNOWN, REQUEST_TIMEOUT -> TIMED_OUT;
+            case NO_LEADER, TIMEOUT, CHANGE_OUTCOME_UNKNOWN, REQUEST_TIMEOUT -> TIMED_OUT;
             case NO_QUORUM -> UNHEALTHY;
             case OVERLOADED -> TOO_MANY_REQUESTS;
             case SHUTTING_DOWN, MEMBER_REMOVED -> STOPPED;

@@ -44,7 +44,7 @@ final class HealthService {
     }
 
     private ServingStatus status() {
-        return requests.unfit() == null && requests.leader() != 0 ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+        return requests.notServingReason() == null && requests.leader() != 0 ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
     }
 
     private static HealthCheckResponse response(ServingStatus status) {

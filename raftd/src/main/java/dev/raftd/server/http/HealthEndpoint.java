@@ -65,9 +65,9 @@ final class HealthEndpoint {
         Map<String, List<String>> query = query(request);
         boolean serializable = query.getOrDefault("serializable", List.of()).contains("true");
         List<String> excluded = query.getOrDefault(EXCLUDE, List.of());
-        Failure unfit = requests.unfit();
-        if (unfit != null) {
-            respond(exchange, unfit.detail());
+        Failure reason = requests.notServingReason();
+        if (reason != null) {
+            respond(exchange, reason.detail());
         } else if (!serializable && requests.leader() == 0) {
             respond(exchange, "RAFT NO LEADER");
         } else {
@@ -178,8 +178,8 @@ final class HealthEndpoint {
     private void run(HealthCheck check, Consumer<@Nullable String> outcome) {
         switch (check) {
             case DATA_CORRUPTION -> {
-                Failure unfit = requests.unfit();
-                boolean differs = unfit != null && unfit.code() == ErrorCode.STATE_DIFFERS;
+                Failure reason = requests.notServingReason();
+                boolean differs = reason != null && reason.code() == ErrorCode.STATE_DIFFERS;
                 read(true, raised -> outcome.accept(isRaised(StoreAlarm.AlarmCause.CORRUPT, raised) ? CORRUPT : null),
                         fault -> outcome.accept(differs ? CORRUPT : null));
             }

@@ -98,7 +98,7 @@ final class DiagnosticsReporter {
     private Evidence evidence(Observation seen, LoopEvidence core) {
         StatusResponse.Self self = settings.self();
         return new Evidence(self.id(), self.clusterId(), tickMillis, settings.electionTicks(),
-                seen.unfit() == null ? null : seen.unfit().toString(), seen.view().state().toString(), seen.view().term(),
+                seen.notServingReason() == null ? null : seen.notServingReason().toString(), seen.view().state().toString(), seen.view().term(),
                 seen.view().leader(), leaderChanges.count(), seen.view().members(), core.status, core.election, core.leading, core.waiting,
                 core.entry, seen.loop(), seen.cpu(), writer(seen.disk()), seen.peers().heard(), seen.peers().links());
     }

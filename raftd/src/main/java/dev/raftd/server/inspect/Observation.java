@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A member's state at one moment, read without the raft loop. The source of status, `why`, live view and metrics.
 ///
-/// @param unfit       why this member does not serve requests, null if it does
+/// @param notServingReason       why this member does not serve requests, null if it does
 /// @param agreedIndex the last index at which the stores of all members were equal
-public record Observation(MemberView view, @Nullable ErrorCode unfit, long agreedIndex, ClientsView clients, Loop loop, Evidence.Cpu cpu,
+public record Observation(MemberView view, @Nullable ErrorCode notServingReason, long agreedIndex, ClientsView clients, Loop loop, Evidence.Cpu cpu,
         DiskView disk, PeersView peers) {
 
     /// Pending requests and watches of this member's clients.

@@ -27,7 +27,7 @@ public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<Command
 
     /// The write was applied before, but its response is no longer available.
     public static Failure compacted(CommandResult done, WriteResult.AppliedBefore before) {
-        return new Failure(ErrorCode.ANSWER_COMPACTED,
+        return new Failure(ErrorCode.RESULT_COMPACTED,
                 "the write was applied at index " + done.index() + " and created revision " + before.revision(), Outcome.APPLIED);
     }
 

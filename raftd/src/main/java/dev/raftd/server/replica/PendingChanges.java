@@ -85,7 +85,7 @@ final class PendingChanges {
     }
 
     private static Failure unknown() {
-        return Failure.unknown(ErrorCode.CHANGE_UNKNOWN, "the change was proposed and may still be applied");
+        return Failure.unknown(ErrorCode.CHANGE_OUTCOME_UNKNOWN, "the change was proposed and may still be applied");
     }
 
     /// The entry's change was applied.

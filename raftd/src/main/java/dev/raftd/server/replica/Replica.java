@@ -524,7 +524,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
     }
 
     private boolean refused(Reply<?> reply) {
-        Failure failure = unfit();
+        Failure failure = notServingReason();
         if (failure != null) {
             reply.failed(failure);
         }
@@ -532,7 +532,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
     }
 
     @Override
-    public @Nullable Failure unfit() {
+    public @Nullable Failure notServingReason() {
         MemberView view = processor.view();
         ErrorCode code = view.removed()
                 ? ErrorCode.MEMBER_REMOVED
@@ -720,10 +720,10 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
 
     @Override
     public Observation observe() {
-        Failure unfit = unfit();
+        Failure reason = notServingReason();
         long now = nanoTime.getAsLong();
         Evidence.Loop loop = instruments.loop().evidence(node.queued(), node.isFull(), now);
-        return new Observation(processor.view(), unfit == null ? null : unfit.code(), comparison.agreedIndex(),
+        return new Observation(processor.view(), reason == null ? null : reason.code(), comparison.agreedIndex(),
                 new Observation.ClientsView(writesWaiting.get(), readsWaiting.get(), processor.watches()), loop,
                 instruments.stalls().evidence(instruments.loop(), now),
                 new Observation.DiskView(maintenance.status(full), log.stats(), writer.queued(), processor.stalledMillis()),

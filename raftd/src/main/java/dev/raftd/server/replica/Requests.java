@@ -74,7 +74,7 @@ public interface Requests {
 
     /// Why this member does not serve requests; null if it does.
     @Nullable
-    Failure unfit();
+    Failure notServingReason();
 
     /// Whether this member has no vote.
     boolean isLearner();

@@ -209,7 +209,7 @@ class ApiTest extends ServerTest {
         assertHealth(503, "false", "ALARM CORRUPT");
         assertThat(ask("GET /readyz/data_corruption").body()).isEqualTo("[-]data_corruption failed: alarm activated: CORRUPT\n");
         assertThat(ask("GET /health?exclude=CORRUPT").status()).isEqualTo(200);
-        requests.unfit = Failure.notApplied(ErrorCode.STATE_DIFFERS, "the store of this member is another one");
+        requests.notServingReason = Failure.notApplied(ErrorCode.STATE_DIFFERS, "the store of this member is another one");
         assertHealth(503, "false", "the store of this member is another one");
     }
 

@@ -93,7 +93,7 @@ public final class FakeRequests implements Requests, Inspection {
     public volatile MembersResponse members = MEMBERS;
     volatile JourneyPart journey = JOURNEY;
     volatile @Nullable RuntimeException bug;
-    volatile @Nullable Failure unfit;
+    volatile @Nullable Failure notServingReason;
     volatile boolean quiet;
     volatile List<Alarm> alarms = List.of();
     volatile List<String> clientUrls = List.of("http://127.0.0.1:2379");
@@ -315,8 +315,8 @@ public final class FakeRequests implements Requests, Inspection {
     }
 
     @Override
-    public @Nullable Failure unfit() {
-        return unfit;
+    public @Nullable Failure notServingReason() {
+        return notServingReason;
     }
 
     @Override

@@ -188,7 +188,7 @@ class FiringAlertsTest {
             @Override
             public Observation observe() {
                 Observation o = replica.observe();
-                return new Observation(o.view(), o.unfit(), o.agreedIndex(), o.clients(), o.loop(), site.cpu, o.disk(), o.peers());
+                return new Observation(o.view(), o.notServingReason(), o.agreedIndex(), o.clients(), o.loop(), site.cpu, o.disk(), o.peers());
             }
 
             @Override

@@ -91,7 +91,7 @@ class StateDiffersTest {
             assertThat(alarms(cluster, id)).isEmpty();
             assertThat(cluster.status(id).store().agreedIndex()).isEqualTo(last);
             assertThat(cluster.status(id).store().hash()).isEqualTo(cluster.status(1).store().hash()).hasSize(16);
-            assertThat(cluster.replica(id).unfit()).isNull();
+            assertThat(cluster.replica(id).notServingReason()).isNull();
         }
     }
 
@@ -118,10 +118,10 @@ class StateDiffersTest {
                 assertThat(TestCluster.failure(read(cluster, id, false)).code()).isEqualTo(ErrorCode.STATE_DIFFERS);
                 assertThat(write(cluster, id)).extracting(Failure::code, Failure::outcome).containsExactly(ErrorCode.STATE_DIFFERS,
                         Outcome.NOT_APPLIED);
-                assertThat(cluster.replica(id).unfit()).isNotNull();
+                assertThat(cluster.replica(id).notServingReason()).isNotNull();
             } else {
                 assertThat(cluster.get(id, "key0")).isEqualTo("value");
-                assertThat(cluster.replica(id).unfit()).isNull();
+                assertThat(cluster.replica(id).notServingReason()).isNull();
             }
         }
         cluster.put(cluster.leader(), "still", "served");
