@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 /// A member of the cluster.
 ///
 /// @param clientUrl the client URL it advertises; null until it has announced one
-/// @param prospect  the automatic change of its role that is pending; null for none
+/// @param pendingRole  the automatic change of its role that is pending; null for none
 /// @param furtherClientUrls client URLs that it advertises besides the first one; `raftd etcd` can advertise several
 /// @param name      the name given with `raftd etcd --name`, or `member-ID`; null until it has announced one
 public record Member(long id, String peerUrl, @Nullable String clientUrl, boolean learner,
-        boolean leader, @Nullable MemberProspect prospect, @Nullable String name,
+        boolean leader, @Nullable PendingRole pendingRole, @Nullable String name,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<String> furtherClientUrls) {
     public Member {
         Objects.requireNonNull(peerUrl);
@@ -31,7 +31,7 @@ public record Member(long id, String peerUrl, @Nullable String clientUrl, boolea
     /// @param replacedBy the member that replaces it, 0 for none
     /// @param waitsFor   why the learner has no vote yet, such as `120 entries behind`; null for `removed`, and if the responding member
     ///                   does not know
-    public record MemberProspect(String becomes, long replaces, long replacedBy, @Nullable String waitsFor) {
+    public record PendingRole(String becomes, long replaces, long replacedBy, @Nullable String waitsFor) {
         public static final String VOTER = "voter";
         public static final String REMOVED = "removed";
     }

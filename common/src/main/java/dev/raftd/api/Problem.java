@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param detail    one sentence about this occurrence
 /// @param outcome   whether a write was applied; null for requests that change nothing
 /// @param next      the next safe step
-/// @param requestId finds the request in the member's log
+/// @param requestId identifies the request in the member's log
 public record Problem(String type, String title, int status, String code, String detail, @Nullable Outcome outcome, String next,
         String requestId) {
     public static final String MEDIA_TYPE = "application/problem+json";

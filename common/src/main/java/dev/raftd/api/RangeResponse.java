@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /// One page of keys in ascending order.
 ///
-/// @param index    the applied log index of the read
-/// @param revision the store's revision of the read
+/// @param index    the applied index at which the store was read
+/// @param revision the revision at which the store was read
 /// @param next     token of the next page, for the parameter `page` of a request with the same prefix; null on the last page
 public record RangeResponse(long index, long revision, List<KeyValue> kvs, @Nullable String next) {
     /// Maximum number of keys per page, and the largest allowed `limit`.

@@ -93,7 +93,7 @@ public enum CauseCode {
     }
 
     /// Whether this code means that nothing is waiting.
-    boolean isWell() {
+    boolean isHealthy() {
         return compareTo(OVERWRITTEN) >= 0;
     }
 

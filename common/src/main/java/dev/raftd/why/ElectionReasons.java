@@ -45,7 +45,7 @@ final class ElectionReasons {
         return state.members().stream().map(observer -> trouble.seen(id, observer)).flatMap(Optional::stream).min(CauseOrder.BY_URGENCY);
     }
 
-    private boolean isWell(long id) {
+    private boolean isHealthy(long id) {
         return !troubles.containsKey(id);
     }
 
@@ -54,7 +54,7 @@ final class ElectionReasons {
         List<Cause> causes = new ArrayList<>(troubles.values().stream().sorted(CauseOrder.BY_URGENCY).toList());
         boolean areMistakes = troubles.values().stream().filter(c -> !isRunning(c.member())).allMatch(c -> MISTAKES.contains(c.code()));
         lostQuorum().ifPresent(lacking -> causes.add(areMistakes ? causes.size() : 0, lacking));
-        if (causes.isEmpty() || state.hasQuorum(this::isWell)) {
+        if (causes.isEmpty() || state.hasQuorum(this::isHealthy)) {
             List<Cause> elections = elections();
             // problems of a minority do not prevent an election
             causes.addAll(0, elections);

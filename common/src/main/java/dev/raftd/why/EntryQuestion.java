@@ -39,11 +39,11 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
             answer += "; " + MemberIds.member(causes.getFirst().member()) + " has one that will never be committed";
         }
         causes.addAll(writeBlockers());
-        boolean well = causes.isEmpty();
+        boolean healthy = causes.isEmpty();
         causes.add(Cause.of(CauseCode.NOT_THERE, 0,
                 "entry " + index + " has not been appended by the leader of term " + leader.status().raft().term(),
                 List.of()));
-        return diagnosis(index, answer, well, List.of(), List.of(), causes);
+        return diagnosis(index, answer, healthy, List.of(), List.of(), causes);
     }
 
     /// Members that still claim to lead an old term and have their own entry at this index.
@@ -271,8 +271,8 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
         return causes;
     }
 
-    private Diagnosis diagnosis(long index, String answer, boolean well, List<String> quorum, List<VoterReason> voters,
+    private Diagnosis diagnosis(long index, String answer, boolean healthy, List<String> quorum, List<VoterReason> voters,
             List<Cause> causes) {
-        return new Diagnosis(index, answer, well, quorum, voters, causes.stream().distinct().toList(), silent);
+        return new Diagnosis(index, answer, healthy, quorum, voters, causes.stream().distinct().toList(), silent);
     }
 }

@@ -20,14 +20,14 @@ record ReadQuestion(ClusterState state, MemberTrouble trouble, ReplicationReason
         addUnappliedReads(causes);
         List<VoterReason> voters = state.voters().stream().map(this::voter).toList();
         List<String> quorum = state.halves().stream().map(half -> half.arithmetic(this::isHeard)).toList();
-        boolean well = causes.isEmpty();
-        if (well) {
+        boolean healthy = causes.isEmpty();
+        if (healthy) {
             causes.add(Cause.of(CauseCode.NOTHING_WAITS, 0, "no read is waiting", List.of()));
         }
-        String sentence = well
+        String sentence = healthy
                 ? "no read is waiting: a majority confirms the leadership of " + MemberIds.member(leader.id())
                 : "reads are waiting";
-        return new Diagnosis(0, sentence, well, quorum, voters, causes.stream().distinct().toList(), silent);
+        return new Diagnosis(0, sentence, healthy, quorum, voters, causes.stream().distinct().toList(), silent);
     }
 
     private boolean isHeard(long id) {

@@ -30,7 +30,7 @@ public final class Why {
         }
         ClusterState state = new ClusterState(survey);
         Diagnosis now = diagnose(state, survey, question);
-        boolean isDone = question instanceof WhyQuestion.AboutEntry && now.first().code().isWell();
+        boolean isDone = question instanceof WhyQuestion.AboutEntry && now.first().code().isHealthy();
         return isDone ? now : new Instability(state).addTo(now);
     }
 

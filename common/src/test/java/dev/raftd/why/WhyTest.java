@@ -41,7 +41,7 @@ class WhyTest {
 
     @Test
     void aHealthyClusterHasNoCause() {
-        assertThat(newest().well()).isTrue();
+        assertThat(newest().healthy()).isTrue();
         assertThat(newest().answer()).isEqualTo("entry 120, the newest, is committed and applied everywhere");
     }
 
@@ -114,14 +114,14 @@ class WhyTest {
         three.applied = 10;
         assertThat(newest().first().code()).isEqualTo(CauseCode.APPLY_BEHIND);
         assertThat(newest().first().sentence()).isEqualTo("member 3 has entry 120, but has applied only up to 10");
-        assertThat(newest().well()).isFalse();
+        assertThat(newest().healthy()).isFalse();
     }
 
     /// Under load, members always have a few entries that they have not applied yet.
     @Test
     void aMemberThatAppliesTheNewestEntriesIsNotReported() {
         three.applied = 118;
-        assertThat(newest().well()).isTrue();
+        assertThat(newest().healthy()).isTrue();
     }
 
     @Test
@@ -362,7 +362,7 @@ class WhyTest {
     void connectionsSlowerThanAHeartbeatIntervalAreReported() {
         one.connectMillis = 99;
         one.link(3, "", "");
-        assertThat(newest().well()).isTrue();
+        assertThat(newest().healthy()).isTrue();
         one.connectMillis = 100;
         one.link(3, "", "");
         assertThat(newest().first().code()).isEqualTo(CauseCode.SLOW_NETWORK);
@@ -400,7 +400,7 @@ class WhyTest {
     @Test
     void aReadIndexRequestIsLateAfterTwoTicks() {
         three.waiting = new WaitingRequests(0, 0, new WaitingReads(1, 0, 1, 200, 0, 0));
-        assertThat(why(new WhyQuestion.AboutReads(), List.of(), one, two, three).well()).isTrue();
+        assertThat(why(new WhyQuestion.AboutReads(), List.of(), one, two, three).healthy()).isTrue();
         three.waiting = new WaitingRequests(0, 0, new WaitingReads(1, 0, 1, 201, 0, 0));
         assertThat(why(new WhyQuestion.AboutReads(), List.of(), one, two, three).first().member()).isEqualTo(3);
     }
@@ -430,14 +430,14 @@ class WhyTest {
         one.committed = two.committed = three.committed = 100;
         one.match(2, 110).match(3, 110);
         two.stable = three.stable = 110;
-        assertThat(newest().well()).isTrue();
+        assertThat(newest().healthy()).isTrue();
         assertThat(newest().causes()).extracting(Cause::code).containsOnly(CauseCode.IN_FLIGHT);
         two.slowSyncMillis = three.slowSyncMillis = 240;
-        assertThat(newest().well()).as("a busy machine").isTrue();
+        assertThat(newest().healthy()).as("a busy machine").isTrue();
         two.slowSyncMillis = 260;
         three.slowSyncMillis = 900;
         Diagnosis slow = newest();
-        assertThat(slow.well()).isFalse();
+        assertThat(slow.healthy()).isFalse();
         assertThat(slow.causes()).as("the slower disk first").extracting(Cause::member).containsExactly(3L, 2L);
         assertThat(slow.first().sentence()).isEqualTo("member 3's disk delays entries by up to 900 ms: 10 are not durable yet");
     }
@@ -486,12 +486,12 @@ class WhyTest {
     @Test
     void repeatedLeaderChangesAreReportedBetweenElections() {
         two.leaderChanges = 4;
-        assertThat(newest().well()).isTrue();
+        assertThat(newest().healthy()).isTrue();
         two.leaderChanges = 5;
-        assertThat(newest().well()).isFalse();
+        assertThat(newest().healthy()).isFalse();
         assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.LEADER_UNSTABLE);
         assertThat(newest().first().sentence()).isEqualTo("the leader changed 5 times in the last minute");
-        assertThat(why(new WhyQuestion.AboutEntry(110), List.of(), one, two, three).well()).as("an entry that is applied").isTrue();
+        assertThat(why(new WhyQuestion.AboutEntry(110), List.of(), one, two, three).healthy()).as("an entry that is applied").isTrue();
         one.lead = two.lead = three.lead = 0;
         assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.LEADER_UNSTABLE, CauseCode.ELECTION_RUNNING);
         one.lead = two.lead = three.lead = 1;
@@ -510,7 +510,7 @@ class WhyTest {
         assertThat(newest().first().sentence()).isEqualTo("the connection from member 1 to member 3 broke 8 times in the last minute");
         one.link(new Link(3, "http://peer3", true, 20_000, 8, "", "", 0, 100, -1, 1, null, null, null));
         three.link(new Link(1, "http://peer1", true, 20_000, 8, "", "", 0, 100, -1, 1, null, null, null));
-        assertThat(newest().well()).as("repaired").isTrue();
+        assertThat(newest().healthy()).as("repaired").isTrue();
     }
 
     @Test

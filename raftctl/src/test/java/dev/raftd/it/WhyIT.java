@@ -40,7 +40,7 @@ final class WhyIT {
             Member leader = cluster.awaitLeader();
             StatusResponse status = leader.status();
             cluster.awaitApplied(status.log().lastIndex());
-            assertThat(why(leader).get("well").asBoolean()).isTrue();
+            assertThat(why(leader).get("healthy").asBoolean()).isTrue();
 
             List<Member> others = cluster.members.stream().filter(m -> m != leader).toList();
             signal("STOP", others);
@@ -50,7 +50,7 @@ final class WhyIT {
                     .containsOnly("paused");
             signal("CONT", others);
             Member next = cluster.awaitLeader();
-            cluster.await("a diagnosis without problems", () -> why(next).get("well").asBoolean());
+            cluster.await("a diagnosis without problems", () -> why(next).get("healthy").asBoolean());
 
             Member gone = others.getFirst();
             gone.kill();
@@ -76,7 +76,7 @@ final class WhyIT {
         try (RealCluster cluster = new RealCluster(dir, 3)) {
             Member leader = cluster.awaitLeader();
             Member follower = cluster.members.stream().filter(m -> m != leader).findFirst().orElseThrow();
-            cluster.await("a diagnosis without problems", () -> why(follower).get("well").asBoolean());
+            cluster.await("a diagnosis without problems", () -> why(follower).get("healthy").asBoolean());
             limitOpenFiles(leader, "3");
             cluster.await("the unresponsive leader to be reported", () -> first(why(follower)).equals("client_port_silent"));
             assertThat(Dist.run("raftctl", "put", "-e", follower.clientUrl, "k", "v").status()).isZero();
@@ -86,7 +86,7 @@ final class WhyIT {
                     .contains("member " + leader.id + " leads, as members ")
                     .doesNotContain("no leader");
             limitOpenFiles(leader, "4096");
-            cluster.await("a diagnosis without problems", () -> why(follower).get("well").asBoolean());
+            cluster.await("a diagnosis without problems", () -> why(follower).get("healthy").asBoolean());
         }
     }
 }

@@ -25,7 +25,7 @@ final class FollowedDiagnosis {
     private final Invocation invocation;
     private final WhyQuestion question;
 
-    /// @param code   code of the first cause; `well` if nothing is wrong
+    /// @param code   code of the first cause; `healthy` if nothing is wrong
     /// @param member member with the problem, 0 for the whole cluster
     record DiagnosisChange(Instant at, String code, long member, String sentence) {
         boolean isSameAs(DiagnosisChange before) {
@@ -61,8 +61,8 @@ final class FollowedDiagnosis {
         try {
             Diagnosis diagnosis = Why.diagnose(new ClusterSurvey(cluster, 0).collect(), question);
             Cause first = diagnosis.first();
-            return diagnosis.well()
-                    ? new DiagnosisChange(now, "well", 0, "nothing is wrong")
+            return diagnosis.healthy()
+                    ? new DiagnosisChange(now, "healthy", 0, "nothing is wrong")
                     : new DiagnosisChange(now, first.code().toString(), first.member(), first.sentence());
         } catch (CommandException e) {
             return new DiagnosisChange(now, e.code(), 0, e.sentence());
@@ -70,7 +70,7 @@ final class FollowedDiagnosis {
     }
 
     private static void print(DiagnosisChange change, LineOutput out) {
-        out.line(change.code.equals("well") ? Style.GOOD : Style.BAD,
+        out.line(change.code.equals("healthy") ? Style.GOOD : Style.BAD,
                 Printable.line(TIME.format(change.at.atZone(ZoneId.systemDefault())) + "  " + change.code + ": " + change.sentence));
     }
 }

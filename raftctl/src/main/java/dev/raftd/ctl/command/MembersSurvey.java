@@ -1,6 +1,6 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.api.Member.MemberProspect;
+import dev.raftd.api.Member.PendingRole;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.ctl.client.Cluster;
@@ -28,7 +28,7 @@ final class MembersSurvey {
     }
 
     private static boolean isWaiting(Member member) {
-        MemberProspect prospect = member.prospect();
-        return prospect != null && prospect.becomes().equals(MemberProspect.VOTER) && prospect.waitsFor() == null;
+        PendingRole pendingRole = member.pendingRole();
+        return pendingRole != null && pendingRole.becomes().equals(PendingRole.VOTER) && pendingRole.waitsFor() == null;
     }
 }

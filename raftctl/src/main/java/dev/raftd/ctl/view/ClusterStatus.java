@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// Status reports of all members that answered.
 ///
 /// @param busy           members that answered although their raft loop does not
-/// @param prospects      members whose role is about to change
+/// @param pendingRoles      members whose role is about to change
 /// @param reportedLeader the leader if it did not answer and its followers did; null otherwise
 public record ClusterStatus(List<StatusResponse> members, List<UnreachableMember> unreachable, List<BusyMember> busy,
-        List<Member> prospects,
+        List<Member> pendingRoles,
         @Nullable ReportedLeader reportedLeader) {
 
     /// A member without a report.
@@ -35,9 +35,9 @@ public record ClusterStatus(List<StatusResponse> members, List<UnreachableMember
         survey.silent().forEach(s -> unreachable.add(new UnreachableMember(s.id(), s.url(), s.detail())));
         List<BusyMember> busy = survey.evidence().stream().filter(e -> e.status() == null)
                 .map(e -> new BusyMember(e.id(), e.role(), e.term(), e.lead())).toList();
-        List<Member> prospects = survey.evidence().stream().max(Comparator.comparing((Evidence e) -> e.role().equals(StateName.LEADER))
+        List<Member> pendingRoles = survey.evidence().stream().max(Comparator.comparing((Evidence e) -> e.role().equals(StateName.LEADER))
                 .thenComparing(Evidence::term)).map(Evidence::members).orElse(List.of());
-        return new ClusterStatus(members, List.copyOf(unreachable), busy, prospects.stream().filter(m -> m.prospect() != null).toList(),
+        return new ClusterStatus(members, List.copyOf(unreachable), busy, pendingRoles.stream().filter(m -> m.pendingRole() != null).toList(),
                 Why.reportedLeader(survey).orElse(null));
     }
 

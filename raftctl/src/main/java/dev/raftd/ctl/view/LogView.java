@@ -16,7 +16,7 @@ public final class LogView {
 
     public static void print(LogResponse answer, LineOutput out) {
         out.line(Style.HEADING, MemberIds.member(answer.node()) + "  " + ViewText.of(answer.log()));
-        TextTable table = new TextTable("INDEX", "TERM", "TYPE", "SIZE", "PLACE", "COMMITTED", "APPLIED", "TEXT");
+        TextTable table = new TextTable("INDEX", "TERM", "TYPE", "SIZE", "STATE", "COMMITTED", "APPLIED", "TEXT");
         for (LogEntry entry : answer.entries()) {
             table.row(entry.index(), entry.term(), entry.type(), entry.sizeBytes(), entry.place(), ViewText.yes(entry.committed()),
                     ViewText.yes(entry.applied()), Printable.cut(entry.text(), TEXT_CHARACTERS_MAX));

@@ -1,7 +1,7 @@
 package dev.raftd.ctl.view;
 
 import dev.raftd.MemberIds;
-import dev.raftd.api.Member.MemberProspect;
+import dev.raftd.api.Member.PendingRole;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.TransferResponse;
@@ -23,14 +23,14 @@ public final class MembersView {
                     ViewText.yes(member.leader()), member.peerUrl(), member.clientUrl() == null ? "-" : member.clientUrl());
         }
         out.table(table);
-        prospects(answer.members(), out);
+        pendingRoles(answer.members(), out);
     }
 
     /// Role changes that will happen automatically, one line per member.
-    static void prospects(List<Member> members, LineOutput out) {
+    static void pendingRoles(List<Member> members, LineOutput out) {
         for (Member member : members) {
-            if (member.prospect() != null) {
-                out.line(Printable.line(MemberIds.member(member.id()) + " " + prospect(member.prospect())));
+            if (member.pendingRole() != null) {
+                out.line(Printable.line(MemberIds.member(member.id()) + " " + pendingRole(member.pendingRole())));
             }
         }
     }
@@ -44,14 +44,14 @@ public final class MembersView {
     }
 
     /// A description such as `becomes a voter when caught up: 120 entries behind`.
-    private static String prospect(MemberProspect prospect) {
-        if (!prospect.becomes().equals(MemberProspect.VOTER)) {
-            return prospect.replacedBy() == 0
+    private static String pendingRole(PendingRole pendingRole) {
+        if (!pendingRole.becomes().equals(PendingRole.VOTER)) {
+            return pendingRole.replacedBy() == 0
                     ? "is being removed"
-                    : "will be removed when member " + ViewText.id(prospect.replacedBy()) + " has caught up";
+                    : "will be removed when member " + ViewText.id(pendingRole.replacedBy()) + " has caught up";
         }
-        String becomes = prospect.replaces() == 0 ? "becomes a voter" : "replaces member " + ViewText.id(prospect.replaces());
-        return becomes + " when caught up" + (prospect.waitsFor() == null ? "" : ": " + prospect.waitsFor());
+        String becomes = pendingRole.replaces() == 0 ? "becomes a voter" : "replaces member " + ViewText.id(pendingRole.replaces());
+        return becomes + " when caught up" + (pendingRole.waitsFor() == null ? "" : ": " + pendingRole.waitsFor());
     }
 
     public static void transferred(TransferResponse answer, LineOutput out) {

@@ -59,7 +59,7 @@ public final class StatusView {
                     + (member.clientUrl() == null ? "" : member.clientUrl() + ": ") + member.reason()));
         }
         alarms(status, out);
-        MembersView.prospects(status.prospects(), out);
+        MembersView.pendingRoles(status.pendingRoles(), out);
         processes(status.members(), out);
         store(status, out);
         if (status.reportedLeader() != null) {

@@ -20,9 +20,9 @@ public final class WhyView {
     private WhyView() {}
 
     public static void print(Diagnosis diagnosis, LineOutput out) {
-        out.line(diagnosis.well() ? Style.GOOD : Style.BAD, Printable.line(diagnosis.answer()));
+        out.line(diagnosis.healthy() ? Style.GOOD : Style.BAD, Printable.line(diagnosis.answer()));
         diagnosis.quorum().forEach(line -> out.line("  " + Printable.line(line)));
-        if (!diagnosis.well() || diagnosis.first().code() != CauseCode.NOTHING_WAITS) {
+        if (!diagnosis.healthy() || diagnosis.first().code() != CauseCode.NOTHING_WAITS) {
             first(diagnosis.first(), out);
         }
         voters(diagnosis, out);

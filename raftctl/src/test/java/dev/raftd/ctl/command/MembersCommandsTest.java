@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.api.ChangePreview.ConfigStage;
 import dev.raftd.api.ChangePreview;
 import dev.raftd.api.ErrorCode;
-import dev.raftd.api.Member.MemberProspect;
+import dev.raftd.api.Member.PendingRole;
 import dev.raftd.api.Member;
 import dev.raftd.api.Outcome;
 import dev.raftd.ctl.client.FakeMember;
@@ -143,7 +143,7 @@ class MembersCommandsTest {
         try (FakeMember leader = new FakeMember()) {
             member.on("GET /v1/members", Samples.members(Samples.member(1, leader.url(), true), waiting(null)));
             leader.on("GET /v1/members", Samples.members(Samples.member(1, "http://127.0.0.1:1", true), waiting("12 entries behind"),
-                    new Member(5, "http://h:5", null, false, false, new MemberProspect("removed", 0, 6, null), null, List.of())));
+                    new Member(5, "http://h:5", null, false, false, new PendingRole("removed", 0, 6, null), null, List.of())));
             assertThat(run("members").out()).isEqualTo("""
                     ID  ROLE     LEADER  PEER URL               CLIENT URL
                     1   voter    yes     http://127.0.0.1:2381  http://127.0.0.1:1
@@ -156,7 +156,7 @@ class MembersCommandsTest {
     }
 
     private static Member waiting(String waitsFor) {
-        return new Member(4, "http://h:4", null, true, false, new MemberProspect("voter", 0, 0, waitsFor), null, List.of());
+        return new Member(4, "http://h:4", null, true, false, new PendingRole("voter", 0, 0, waitsFor), null, List.of());
     }
 
     @Test

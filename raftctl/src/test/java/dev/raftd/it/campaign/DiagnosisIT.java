@@ -111,7 +111,7 @@ final class DiagnosisIT {
         Map<String, String> problems = new HashMap<>();
         for (int i = 0; i < HEALTHY_CALLS / 2; i++) {
             JsonNode diagnosis = Raftctl.why(DiagnosisSite.urls(cluster.hosts()));
-            if (!diagnosis.get("well").asBoolean()) {
+            if (!diagnosis.get("healthy").asBoolean()) {
                 for (JsonNode cause : diagnosis.get("causes")) {
                     CauseCode code = DiagnosisSite.code(cause);
                     if (code == CauseCode.IN_FLIGHT) {

@@ -196,7 +196,7 @@ final class DiagnosisSite implements AutoCloseable {
     }
 
     private boolean isHealthy(JsonNode diagnosis) {
-        return diagnosis.get("well").asBoolean() || isExplained(code(first(diagnosis, Set.of())));
+        return diagnosis.get("healthy").asBoolean() || isExplained(code(first(diagnosis, Set.of())));
     }
 
     static String name(JsonNode cause) {

@@ -3,7 +3,7 @@ package dev.raftd.server.etcd;
 import com.google.protobuf.MessageLite;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Member;
-import dev.raftd.api.Member.MemberProspect;
+import dev.raftd.api.Member.PendingRole;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.server.http.GrpcCall;
 import dev.raftd.server.http.GrpcException;
@@ -74,9 +74,9 @@ final class ClusterService {
 
     /// A member without a client URL was never started. etcd's clients recognise this by the missing name.
     private static EtcdApi.Member member(Member m) {
-        MemberProspect prospect = m.prospect();
+        PendingRole pendingRole = m.pendingRole();
         // a learner that was added as a voter is promoted automatically, so clients see it as a voter
-        boolean becomesVoter = prospect != null && prospect.becomes().equals(MemberProspect.VOTER);
+        boolean becomesVoter = pendingRole != null && pendingRole.becomes().equals(PendingRole.VOTER);
         EtcdApi.Member.Builder member = EtcdApi.Member.newBuilder().setID(m.id()).addPeerURLs(m.peerUrl())
                 .setIsLearner(m.learner() && !becomesVoter);
         String clientUrl = m.clientUrl();

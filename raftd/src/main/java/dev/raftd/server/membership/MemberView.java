@@ -1,6 +1,6 @@
 package dev.raftd.server.membership;
 
-import dev.raftd.api.Member.MemberProspect;
+import dev.raftd.api.Member.PendingRole;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.raft.StateType;
@@ -74,20 +74,20 @@ public record MemberView(StoreState store, Supplier<StoreView> reader, ConfState
         MemberInfo info = store.members().get(id);
         String peerUrl = info == null ? "" : info.peerUrl();
         return new Member(id, peerUrl, info == null ? null : info.clientUrl(), isLearner(id), leader == id,
-                info == null ? null : prospect(info), info == null || info.name().isEmpty() ? null : info.name(),
+                info == null ? null : pendingRole(info), info == null || info.name().isEmpty() ? null : info.name(),
                 info == null ? List.of() : info.furtherClientUrls());
     }
 
-    private @Nullable MemberProspect prospect(MemberInfo info) {
+    private @Nullable PendingRole pendingRole(MemberInfo info) {
         PlannedRole planned = info.plannedRole();
         if (planned.willBePromoted()) {
-            return new MemberProspect(MemberProspect.VOTER, planned.member(), 0, waits.get(info.id()));
+            return new PendingRole(PendingRole.VOTER, planned.member(), 0, waits.get(info.id()));
         }
         PlannedRole replaced = PlannedRole.replaces(info.id());
         long by = store.members().values().stream().filter(m -> m.plannedRole().equals(replaced)).mapToLong(MemberInfo::id).findFirst()
                 .orElse(0);
         boolean leaves = by != 0 || planned.equals(PlannedRole.LEAVES);
-        return leaves ? new MemberProspect(MemberProspect.REMOVED, 0, by, null) : null;
+        return leaves ? new PendingRole(PendingRole.REMOVED, 0, by, null) : null;
     }
 
     @Nullable

@@ -250,13 +250,13 @@ class MembershipTest {
         cluster.tick(3);
         Member waiting = ok(cluster.ask(cluster.replica(cluster.leader())::members)).members().getLast();
         assertThat(waiting.learner()).isTrue();
-        assertThat(waiting.prospect().becomes()).isEqualTo("voter");
-        assertThat(waiting.prospect().waitsFor()).contains("not responding");
+        assertThat(waiting.pendingRole().becomes()).isEqualTo("voter");
+        assertThat(waiting.pendingRole().waitsFor()).contains("not responding");
         assertThat(voters()).containsExactly(1L, 2L, 3L);
         cluster.join(4);
         cluster.until("the promotion", () -> voters().size() == 4);
         cluster.converge();
-        assertThat(ok(cluster.ask(cluster.replica(4)::members)).members()).allMatch(m -> !m.learner() && m.prospect() == null);
+        assertThat(ok(cluster.ask(cluster.replica(4)::members)).members()).allMatch(m -> !m.learner() && m.pendingRole() == null);
     }
 
     @Test
@@ -312,7 +312,7 @@ class MembershipTest {
         long old = cluster.follower();
         MembersResponse started = ok(ask(new MemberChange.Replace(old, 4, peerUrl(4))));
         assertThat(started.members()).hasSize(4);
-        assertThat(started.members().stream().filter(m -> m.id() == old).findFirst().orElseThrow().prospect().replacedBy()).isEqualTo(4);
+        assertThat(started.members().stream().filter(m -> m.id() == old).findFirst().orElseThrow().pendingRole().replacedBy()).isEqualTo(4);
         cluster.join(4);
         cluster.until("the replacement", () -> cluster.store(4).wasRemoved(old));
         assertThat(voters()).hasSize(3).contains(4L).doesNotContain(old);
@@ -383,7 +383,7 @@ class MembershipTest {
                 .isEqualTo("member 4 is already replacing member " + old);
         ok(remove(4));
         cluster.tick(3 * TestCluster.ELECTION_TICKS);
-        assertThat(ok(cluster.ask(cluster.replica(old)::members)).members()).hasSize(3).allMatch(m -> m.prospect() == null);
+        assertThat(ok(cluster.ask(cluster.replica(old)::members)).members()).hasSize(3).allMatch(m -> m.pendingRole() == null);
         assertThat(failure(ask(new MemberChange.Replace(old, 4, peerUrl(4)))).detail()).contains("choose an id that was never used");
     }
 

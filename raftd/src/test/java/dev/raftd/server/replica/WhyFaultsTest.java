@@ -84,7 +84,7 @@ class WhyFaultsTest {
     void theFirstCauseIsTheInjectedFault(Fault fault) {
         Diagnosis diagnosis = fault.injected.get();
         assertThat(diagnosis.first().code()).as("%s: %s", fault.name, diagnosis).isEqualTo(fault.cause);
-        assertThat(diagnosis.well()).as("%s: %s", fault.name, diagnosis).isFalse();
+        assertThat(diagnosis.healthy()).as("%s: %s", fault.name, diagnosis).isFalse();
     }
 
     @Test
@@ -95,12 +95,12 @@ class WhyFaultsTest {
         Diagnosis newest = why(cluster, NEWEST);
         assertThat(newest.answer()).endsWith("the newest, is committed and applied everywhere");
         assertThat(newest.first().code()).isEqualTo(CauseCode.NOTHING_WAITS);
-        assertThat(newest.well()).isTrue();
-        assertThat(why(cluster, new WhyQuestion.AboutEntry(written.index())).well()).isTrue();
+        assertThat(newest.healthy()).isTrue();
+        assertThat(why(cluster, new WhyQuestion.AboutEntry(written.index())).healthy()).isTrue();
         assertThat(why(cluster, READ).answer()).startsWith("no read is waiting");
         Diagnosis later = why(cluster, new WhyQuestion.AboutEntry(1_000_000));
         assertThat(later.first().code()).isEqualTo(CauseCode.NOT_THERE);
-        assertThat(later.well()).isTrue();
+        assertThat(later.healthy()).isTrue();
     }
 
     @Test
@@ -108,7 +108,7 @@ class WhyFaultsTest {
         TestCluster cluster = of(2);
         Diagnosis diagnosis = whileQueued(cluster, cluster.follower());
         assertThat(diagnosis.first().code()).isEqualTo(CauseCode.IN_FLIGHT);
-        assertThat(diagnosis.well()).isTrue();
+        assertThat(diagnosis.healthy()).isTrue();
     }
 
     @Test
@@ -118,7 +118,7 @@ class WhyFaultsTest {
         cluster.converge();
         Diagnosis diagnosis = why(cluster, new WhyQuestion.AboutEntry(2));
         assertThat(diagnosis.first().code()).isEqualTo(CauseCode.COMPACTED);
-        assertThat(diagnosis.well()).isTrue();
+        assertThat(diagnosis.healthy()).isTrue();
     }
 
     @Test
@@ -456,7 +456,7 @@ class WhyFaultsTest {
         TestCluster cluster = of(3);
         cluster.replica(1).inspection().sample();
         for (int i = 0; i < 5; i++) {
-            assertThat(why(cluster, NEWEST).well()).as("after %d changes", i).isTrue();
+            assertThat(why(cluster, NEWEST).healthy()).as("after %d changes", i).isTrue();
             long old = cluster.leader();
             long next = cluster.follower();
             ok(cluster.ask((Reply<TransferResponse> reply) -> cluster.replica(old).transfer(next, reply)));
