@@ -19,7 +19,7 @@ final class LostDataException extends Exception {
     /// @param reportedBy the member that remembers a different data directory
     static LostDataException missing(long id, long reportedBy, Path dataDir) {
         return new LostDataException("data_missing",
-                MemberIds.member(id) + " used another data directory than " + dataDir + " when " + MemberIds.member(reportedBy)
+                MemberIds.member(id) + " used a data directory other than " + dataDir + " when " + MemberIds.member(reportedBy)
                         + " last heard from it; specify the original directory with --data-dir. " + ifImpersonated(id) + ", then "
                         + replace(id));
     }

@@ -12,7 +12,7 @@ public record Incarnation(long directoryId, long startCount, long startId) {
         }
     }
 
-    /// The data lost between the latest known incarnation and this one of the same member.
+    /// How much data the member has lost since `seen`, its latest known incarnation.
     Loss since(Incarnation seen) {
         if (directoryId != seen.directoryId) {
             return Loss.ALL;

@@ -17,11 +17,11 @@ public final class KnownPeers {
     public enum HandshakeVerdict {
         /// No data loss is known.
         ACCEPTED,
-        /// The sender uses another data directory than before.
+        /// The sender uses a different data directory than before.
         SENDER_DATA_MISSING,
         /// The sender's data directory is an older copy.
         SENDER_DATA_ROLLED_BACK,
-        /// This member uses another data directory than the sender knows.
+        /// This member uses a different data directory than the one the sender remembers.
         OWN_DATA_MISSING,
         /// This member's data directory is older than the sender knows.
         OWN_DATA_ROLLED_BACK,

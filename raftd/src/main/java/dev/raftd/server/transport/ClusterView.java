@@ -26,7 +26,7 @@ public interface ClusterView {
     /// Another member reports that this one was removed from the cluster. May be called repeatedly.
     void removed(long reportedBy);
 
-    /// Another member knows this member with a different data directory, so this member must stop. May be called repeatedly.
+    /// Another member remembers a different data directory for this member, which must stop. May be called repeatedly.
     void dataMissing(long reportedBy);
 
     /// Another member knows a later state of this member's data directory, so this member must stop. May be called repeatedly.

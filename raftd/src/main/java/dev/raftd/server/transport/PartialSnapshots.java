@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Partially received snapshots of broken connections, which later connections can resume. Thread-safe; all methods may block for the disk.
+/// Snapshots whose transfer was interrupted and can be resumed by a later connection. Thread-safe; all methods may block on disk I/O.
 ///
 ///     claim ──> nothing, or the existing part ──> receiving ──> release (complete or invalid) or keep ──> claim or expire
 final class PartialSnapshots {
@@ -83,7 +83,7 @@ final class PartialSnapshots {
         notifyAll();
     }
 
-    /// Releases a snapshot of which nothing was received since it was claimed.
+    /// Releases a snapshot that has received no data since it was claimed.
     synchronized void releaseUnchanged(SnapshotName name, @Nullable Partial partial) {
         if (partial == null) {
             release(name);

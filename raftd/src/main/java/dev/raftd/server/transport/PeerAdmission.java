@@ -13,18 +13,18 @@ import org.jspecify.annotations.Nullable;
 
 /// Limits the number of connections. Thread-safe.
 ///
-///     pending ── request received ──> heard ── accepted as a member's ──> known
+///     pending ── request received ──> unidentified ── handshake accepted ──> identified
 ///
-/// Connections from outside cannot lock out members: a new connection replaces the oldest unknown one from the address with the most
-/// unknown connections.
+/// Connections from outside cannot lock out members: a new connection replaces the oldest unidentified one from the address with the most
+/// unidentified connections.
 final class PeerAdmission {
     private enum AdmissionState {
         /// No request received yet.
         PENDING,
         /// The request is being answered or was rejected.
-        HEARD,
+        UNIDENTIFIED,
         /// The connection of a member.
-        KNOWN
+        IDENTIFIED
     }
 
     private final TransportLimits limits;
@@ -59,7 +59,7 @@ final class PeerAdmission {
     private Channel oldest(boolean pendingOnly) {
         Map<Object, List<Channel>> unidentified = new HashMap<>();
         connections.forEach((channel, state) -> {
-            if (state == AdmissionState.PENDING || !pendingOnly && state == AdmissionState.HEARD) {
+            if (state == AdmissionState.PENDING || !pendingOnly && state == AdmissionState.UNIDENTIFIED) {
                 unidentified.computeIfAbsent(address(channel), a -> new ArrayList<>()).add(channel);
             }
         });
@@ -76,16 +76,16 @@ final class PeerAdmission {
     }
 
     /// A request was received.
-    synchronized void heard(Channel channel) {
-        connections.replace(channel, AdmissionState.PENDING, AdmissionState.HEARD);
+    synchronized void requestReceived(Channel channel) {
+        connections.replace(channel, AdmissionState.PENDING, AdmissionState.UNIDENTIFIED);
     }
 
     /// The connection belongs to a member.
-    synchronized void known(Channel channel) {
-        connections.replace(channel, AdmissionState.KNOWN);
+    synchronized void identified(Channel channel) {
+        connections.replace(channel, AdmissionState.IDENTIFIED);
     }
 
-    synchronized void gone(Channel channel) {
+    synchronized void closed(Channel channel) {
         connections.remove(channel);
     }
 

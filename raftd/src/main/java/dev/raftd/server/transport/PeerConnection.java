@@ -107,14 +107,14 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         if (snapshot != null) {
             snapshot.abort();
         }
-        admission.gone(ctx.channel());
+        admission.closed(ctx.channel());
     }
 
     /// Called when the connection is closed, or when the handlers for forwarded requests replace this one.
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
         state = PeerConnectionState.DONE;
-        admission.gone(ctx.channel());
+        admission.closed(ctx.channel());
     }
 
     @Override
@@ -149,7 +149,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void request(ChannelHandlerContext ctx, HttpRequest request) {
-        admission.heard(ctx.channel());
+        admission.requestReceived(ctx.channel());
         boolean post = HttpMethod.POST.equals(request.method());
         if (BrowserCheck.isFromPage(request.headers())) {
             refuse(ctx, PeerRejection.ORIGIN_REFUSED, "the request comes from a web page");
@@ -242,7 +242,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         switch (verdict) {
             case ACCEPTED -> accept(ctx, h, newest, offset);
             case SENDER_DATA_MISSING -> refuse(ctx, PeerRejection.DATA_MISSING,
-                    MemberIds.member(h.from()) + " used another data directory when " + MemberIds.member(h.to())
+                    MemberIds.member(h.from()) + " used a different data directory when " + MemberIds.member(h.to())
                             + " last heard from it");
             case SENDER_DATA_ROLLED_BACK -> refuse(ctx, PeerRejection.DATA_ROLLED_BACK,
                     "the data directory of " + MemberIds.member(h.from()) + " is older than what " + MemberIds.member(h.to())
@@ -250,7 +250,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             // Any client could claim this, so this member does not stop because of it. It stops only if the other member rejects its
             // connection for this reason.
             case OWN_DATA_MISSING, OWN_DATA_ROLLED_BACK -> refuse(ctx, PeerRejection.RECEIVER_LOST_DATA,
-                    MemberIds.member(h.from()) + " knows another data directory of " + MemberIds.member(h.to())
+                    MemberIds.member(h.from()) + " remembers a different data directory for " + MemberIds.member(h.to())
                             + ", or a newer state of it");
             case TOO_MANY -> refuse(ctx, PeerRejection.UNAVAILABLE, "this member already knows " + KnownPeers.MEMBERS_MAX + " others");
         }
@@ -265,7 +265,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         }
         stream = opened;
         server.senders().notices().connected(h.from());
-        admission.known(ctx.channel());
+        admission.identified(ctx.channel());
         if (offset == SnapshotOffset.NONE) {
             startReceiving(ctx, PeerConnectionState.STREAM);
             return;
@@ -449,7 +449,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void respond(ChannelHandlerContext ctx, FullHttpResponse response) {
-        admission.heard(ctx.channel());
+        admission.requestReceived(ctx.channel());
         state = PeerConnectionState.DONE;
         ctx.writeAndFlush(response).addListener(written -> linger(ctx));
     }

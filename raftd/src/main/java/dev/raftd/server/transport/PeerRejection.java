@@ -21,13 +21,13 @@ enum PeerRejection {
     UNKNOWN_MEMBER(403, "add the member before you start it"),
     /// The sender was removed from the cluster.
     MEMBER_REMOVED(ErrorCode.MEMBER_REMOVED.httpStatus(), "stop this member, which was removed from the cluster"),
-    /// The sender uses another data directory than before.
+    /// The sender uses a different data directory than before.
     DATA_MISSING(409,
             "restore this member's original data directory; if it never had another one, another program has connected under its id: block "
                     + "that program and replace the member: raftctl members replace"),
     /// The sender's data directory is an older copy.
     DATA_ROLLED_BACK(409, "do not restore data directories from a copy; replace this member: raftctl members replace"),
-    /// The sender knows another data directory of this member, or a newer state of it.
+    /// The sender remembers a different data directory for this member, or a newer state of it.
     RECEIVER_LOST_DATA(409, "replace the member that rejected this request, because it lost data"),
     /// The handshake is not newer than the last one.
     REPLAYED(409, "reconnect"),

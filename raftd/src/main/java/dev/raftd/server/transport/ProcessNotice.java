@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reports to the other members why this member's process ends, or what it lacks while it runs. They use it only for `raftctl why`, because
-/// anyone can send it.
+/// Reports to the other members why this process is exiting, or that it is short of CPU or memory. The notice is not authenticated, so
+/// they use it only for `raftctl why`.
 ///
 /// @param status  the exit status; null while the process runs
 /// @param code    of the reason, in lower case

@@ -32,8 +32,7 @@ final class SnapshotReceiver {
     private final SnapshotName name;
     private final Consumer<Boolean> answer;
     private final ChunkQueue chunks;
-    /// Owned by the event loop until it starts a thread, which then owns it: when the snapshot starts, or when the connection ends before
-    /// that.
+    /// Owned by the event loop at first. A virtual thread takes ownership when the transfer starts or is aborted.
     private final @Nullable Partial existing;
     private boolean opened;
     /// Confined to the event loop.
@@ -149,7 +148,7 @@ final class SnapshotReceiver {
         }
         server.streams().partials().keep(name, partial);
         Runnable expire = () -> Thread.ofVirtual().start(() -> server.streams().partials().expire(name, partial));
-        later(expire, server.config().limits().snapshots().partMillis());
+        later(expire, server.config().limits().snapshots().resumeMillis());
     }
 
     private void later(Runnable task, long millis) {

@@ -166,7 +166,7 @@ final class SnapshotSender {
         private final Message message;
         private final Snapshots.SnapshotBytes source;
         private final long offset;
-        /// Read by the calling thread after the request has ended.
+        /// Bytes sent so far. Other threads read it to report progress.
         private volatile long sent;
 
         SnapshotBody(Message message, Snapshots.SnapshotBytes source, long offset) {
@@ -206,7 +206,7 @@ final class SnapshotSender {
             return Math.clamp(limits.snapshots().bytesPerSecond() / 4, 1, limits.snapshots().chunkBytes());
         }
 
-        /// Waits until this many bytes may have been sent.
+        /// Waits until the rate limit allows this many bytes.
         private void throttle(long sent, long startNanos) {
             double dueNanos = (double) sent / context.limits().snapshots().bytesPerSecond() * TimeUnit.SECONDS.toNanos(1);
             long waitNanos = (long) dueNanos - (System.nanoTime() - startNanos);

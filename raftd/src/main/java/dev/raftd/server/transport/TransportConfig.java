@@ -50,7 +50,7 @@ public record TransportConfig(long id, String clusterId, String listenHost, int 
         /// @param bytesPerSecond 0 for no limit
         public TransportLimits withSnapshotRate(long bytesPerSecond) {
             return new TransportLimits(frameBytesMax, queue, admission, link, new SnapshotLimits(snapshots.bytesMax, snapshots.chunkBytes,
-                    bytesPerSecond == 0 ? Long.MAX_VALUE : bytesPerSecond, snapshots.timeoutMillis, snapshots.partMillis));
+                    bytesPerSecond == 0 ? Long.MAX_VALUE : bytesPerSecond, snapshots.timeoutMillis, snapshots.resumeMillis));
         }
     }
 
@@ -94,10 +94,10 @@ public record TransportConfig(long id, String clusterId, String listenHost, int 
     /// @param chunkBytes     size of the chunks of a sent file
     /// @param bytesPerSecond maximum rate for sending a file
     /// @param timeoutMillis  timeout for the next chunk, and for the receiver to make the snapshot durable
-    /// @param partMillis     how long to keep a partially received snapshot for its sender to resume
-    public record SnapshotLimits(long bytesMax, int chunkBytes, long bytesPerSecond, int timeoutMillis, int partMillis) {
+    /// @param resumeMillis     how long to keep a partially received snapshot for its sender to resume
+    public record SnapshotLimits(long bytesMax, int chunkBytes, long bytesPerSecond, int timeoutMillis, int resumeMillis) {
         public SnapshotLimits {
-            positive(bytesMax, chunkBytes, bytesPerSecond, timeoutMillis, partMillis);
+            positive(bytesMax, chunkBytes, bytesPerSecond, timeoutMillis, resumeMillis);
         }
     }
 

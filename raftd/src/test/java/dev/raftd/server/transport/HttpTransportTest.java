@@ -44,7 +44,7 @@ class HttpTransportTest {
                 new AdmissionLimits(d.admission().connectTimeoutMillis(), TestPeer.WAIT_SECONDS * 1_000,
                         d.admission().pendingHandshakesMax(), d.admission().connectionsMax()),
                 d.link(), new SnapshotLimits(d.snapshots().bytesMax(), 1_000, d.snapshots().bytesPerSecond(), d.snapshots().timeoutMillis(),
-                        d.snapshots().partMillis()));
+                        d.snapshots().resumeMillis()));
     }
 
     @Test

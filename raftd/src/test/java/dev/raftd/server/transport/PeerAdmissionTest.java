@@ -47,7 +47,7 @@ class PeerAdmissionTest {
         for (int i = 0; i < CONNECTIONS_MAX; i++) {
             Channel member = from(1);
             admission.admit(member);
-            admission.known(member);
+            admission.identified(member);
         }
         Channel unidentified = from(2);
         assertThat(admission.admit(unidentified)).isSameAs(unidentified);

@@ -95,7 +95,7 @@ class SnapshotTransferTest {
         return new TransportLimits(d.frameBytesMax(), d.queue(), d.admission(),
                 new LinkLimits(d.link().writeTimeoutMillis(), d.link().silenceMillis(), 10, 20),
                 new SnapshotLimits(d.snapshots().bytesMax(),
-                        chunkBytes, bytesPerSecond, d.snapshots().timeoutMillis(), d.snapshots().partMillis()));
+                        chunkBytes, bytesPerSecond, d.snapshots().timeoutMillis(), d.snapshots().resumeMillis()));
     }
 
     /// A file whose content is generated while it is read.
