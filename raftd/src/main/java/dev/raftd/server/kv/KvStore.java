@@ -458,7 +458,7 @@ public final class KvStore {
     ///
     /// @param sole      the member; its id must not be that of a removed member
     /// @param revisions how far to advance the store's revision; the keys keep theirs
-    public void foundCluster(MemberInfo sole, long revisions) {
+    public void startNewCluster(MemberInfo sole, long revisions) {
         Invariant.check(!membership.removed().containsKey(sole.id()), "removed member %d cannot found a cluster", sole.id());
         Invariant.check(revisions >= 0, "the revision must not be advanced by %d", revisions);
         membership.members().keySet().stream().filter(id -> id != sole.id()).toList().forEach(id -> remove(id, appliedIndex));

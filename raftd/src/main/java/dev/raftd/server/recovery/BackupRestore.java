@@ -54,7 +54,7 @@ public final class BackupRestore {
 
     private static List<String> make(KvStore store, long term, TargetDirectory target, String from, long formerCluster)
             throws RecoveryException {
-        store.foundCluster(RecoveredStore.onlyMember(store, target.identity().memberId(), target.peerUrl()), target.revisions());
+        store.startNewCluster(RecoveredStore.onlyMember(store, target.identity().memberId(), target.peerUrl()), target.revisions());
         ClusterSeed withoutReport = new ClusterSeed(target.identity(), store, term, List.of());
         List<String> report = target.report(from, formerCluster, withoutReport, List.of());
         NewCluster.make(target.parent(), target.name(), new ClusterSeed(target.identity(), store, term, report));
@@ -64,7 +64,7 @@ public final class BackupRestore {
     private static RecoveryException refusal(String path, BackupException e) {
         return switch (e.kind()) {
             case NOT_A_SNAPSHOT -> new RecoveryException(RecoveryFault.NOT_A_SNAPSHOT,
-                    path + ": " + e.getMessage() + "; give a file that 'raftctl snapshot save' or 'etcdctl snapshot save' wrote");
+                    path + ": " + e.getMessage() + "; use a file written by 'raftctl snapshot save' or 'etcdctl snapshot save'");
             case NEWER_FORMAT -> new RecoveryException(RecoveryFault.NEWER_FORMAT, path + ": " + e.getMessage() + "; use a newer raftd");
             case DAMAGED ->
                 new RecoveryException(RecoveryFault.CORRUPT, path + " is " + e.sentence() + "; nothing was created; use another backup");

@@ -73,7 +73,7 @@ public final class ClusterRecovery {
                     + (from.lastIndex() == 0 ? "" : " that is certainly committed") + "; use another directory, or restore a backup");
         }
         KvStore store = RecoveredStore.of(from, last);
-        store.foundCluster(RecoveredStore.onlyMember(store, target.identity().memberId(), target.peerUrl()), target.revisions());
+        store.startNewCluster(RecoveredStore.onlyMember(store, target.identity().memberId(), target.peerUrl()), target.revisions());
         HardState state = from.member().hardState();
         ClusterSeed withoutReport = new ClusterSeed(target.identity(), store, from.member().term(last), List.of());
         String what = MemberIds.member(from.id()) + "'s directory " + from.directory() + " (term " + state.term()

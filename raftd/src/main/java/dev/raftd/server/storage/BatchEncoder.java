@@ -23,7 +23,7 @@ final class BatchEncoder {
 
     /// The size of a batch in the file.
     static long sizeOf(long bodyBytes) {
-        return SegmentFormat.sectorUp(BatchHeader.BYTES + bodyBytes);
+        return SegmentFormat.alignToSector(BatchHeader.BYTES + bodyBytes);
     }
 
     /// Only the end marker, without a batch.

@@ -37,6 +37,6 @@ record BatchHeader(int bodyBytes, LogPosition durable, long beforeIndex) {
 
     /// The start of the next batch.
     long end(long offset) {
-        return SegmentFormat.sectorUp(offset + BYTES + bodyBytes);
+        return SegmentFormat.alignToSector(offset + BYTES + bodyBytes);
     }
 }

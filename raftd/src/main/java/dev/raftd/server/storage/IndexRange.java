@@ -32,7 +32,7 @@ final class IndexRange implements SegmentReader.BatchVisitor {
         for (LogRecord record : batch.records()) {
             switch (record) {
                 case LogRecord.AppendedEntry a -> entry(a.entry().index());
-                case LogRecord.StateSet s -> commit = s.state().commit();
+                case LogRecord.HardStateSet s -> commit = s.state().commit();
                 case LogRecord.Truncated t -> last = t.index();
                 case LogRecord.SnapshotInstalled i -> last = i.metadata().index();
                 case LogRecord.SnapshotTaken t -> {

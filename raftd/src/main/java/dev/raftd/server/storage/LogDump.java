@@ -86,7 +86,7 @@ final class LogDump {
             if (files.isEmpty()) {
                 return null;
             }
-            for (SegmentReader.Batch batch : scan.run(files, null).doubtful()) {
+            for (SegmentReader.Batch batch : scan.run(files, null).unconfirmed()) {
                 log.apply(batch.records(), batch.offsets());
             }
             return null;

@@ -3,7 +3,7 @@ package dev.raftd.server.storage;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.server.storage.LogScan.SegmentFile;
 import dev.raftd.server.storage.SegmentReader.End;
-import dev.raftd.server.storage.SegmentReader.Later;
+import dev.raftd.server.storage.SegmentReader.LaterBatches;
 import dev.raftd.server.storage.StorageException.Damage;
 import dev.raftd.server.storage.StorageException.StorageFault;
 import java.io.IOException;
@@ -112,7 +112,7 @@ public final class LogInspection {
         }
     }
 
-    /// Missing segments in the sequence. Each must be missing twice, because listing a directory is not atomic.
+    /// Missing segments in the sequence. Listing a directory is not atomic, so a gap counts only if two listings show it.
     private List<LogProblem> missing() {
         try {
             List<LogProblem> first = missingOnce();
@@ -246,8 +246,8 @@ public final class LogInspection {
     }
 
     /// @param next  header of the next segment, null if there is none or it is invalid
-    /// @param isOld whether a newer segment exists
-    private CheckedSegment check(SegmentFile file, DiskFile opened, SegmentHeader header, @Nullable SegmentHeader next, boolean isOld)
+    /// @param isSealed whether a newer segment exists
+    private CheckedSegment check(SegmentFile file, DiskFile opened, SegmentHeader header, @Nullable SegmentHeader next, boolean isSealed)
             throws IOException {
         long sizeBytes = opened.size();
         SegmentReader reader = new SegmentReader(opened, header, sizeBytes);
@@ -257,10 +257,10 @@ public final class LogInspection {
             range.batch(batch);
             newest[0] = Math.max(newest[0], batch.header().durable().sequence());
         });
-        Later later = reader.after(end.offset());
-        boolean lostNext = !isOld && newest[0] > file.sequence();
-        String problem = lostNext ? "the next segment is missing" : problem(header, next, isOld, sizeBytes, end, later);
-        SegmentState state = isOld ? SegmentState.SEALED : SegmentState.ACTIVE;
+        LaterBatches later = reader.after(end.offset());
+        boolean lostNext = !isSealed && newest[0] > file.sequence();
+        String problem = lostNext ? "the next segment is missing" : problem(header, next, isSealed, sizeBytes, end, later);
+        SegmentState state = isSealed ? SegmentState.SEALED : SegmentState.ACTIVE;
         LogProblem finding = problem == null
                 ? null
                 : new LogProblem(wal.path(file.name()), Math.min(end.badOffset(), sizeBytes), range.firstAffected(),
@@ -269,7 +269,7 @@ public final class LogInspection {
                 problem == null ? state : SegmentState.DAMAGED), finding);
     }
 
-    private static long lastAffected(long first, @Nullable SegmentHeader next, @Nullable Later later) {
+    private static long lastAffected(long first, @Nullable SegmentHeader next, @Nullable LaterBatches later) {
         if (later != null) {
             return Math.max(first, later.beforeIndex());
         }
@@ -277,9 +277,9 @@ public final class LogInspection {
     }
 
     /// Applies the same rules as recovery; null if there is no problem.
-    private static @Nullable String problem(SegmentHeader header, @Nullable SegmentHeader next, boolean isOld, long sizeBytes, End end,
-            @Nullable Later later) {
-        if (next == null && isOld) {
+    private static @Nullable String problem(SegmentHeader header, @Nullable SegmentHeader next, boolean isSealed, long sizeBytes, End end,
+            @Nullable LaterBatches later) {
+        if (next == null && isSealed) {
             // the required end is unknown, and the problem is reported for the next segment
             return null;
         }

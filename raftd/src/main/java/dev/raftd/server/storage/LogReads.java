@@ -73,7 +73,7 @@ final class LogReads {
         try {
             new EntryCursor(span, visitor).run();
         } finally {
-            if (log.unretain(span.segment())) {
+            if (log.dropReference(span.segment())) {
                 close(span.segment());
             }
         }
@@ -120,7 +120,7 @@ final class LogReads {
                 for (long index = first; index < end && !ended;) {
                     int payloadBytes = payloadBytes(at);
                     if (payloadBytes == 0 || payloadBytes == BatchHeader.MAGIC) {
-                        at = payloadBytes == 0 ? SegmentFormat.sectorUp(at + 1) : at + BatchHeader.BYTES;
+                        at = payloadBytes == 0 ? SegmentFormat.alignToSector(at + 1) : at + BatchHeader.BYTES;
                         continue;
                     }
                     index = readRecord(at, payloadBytes, index);

@@ -10,7 +10,7 @@ public sealed interface LogRecord {
     record AppendedEntry(Entry entry) implements LogRecord {}
 
     /// Replaces the hard state.
-    record StateSet(HardState state) implements LogRecord {}
+    record HardStateSet(HardState state) implements LogRecord {}
 
     /// Truncates the log after `index`, which has `term`, because the following entries conflict with the leader's.
     record Truncated(long index, long term) implements LogRecord {}

@@ -2,7 +2,7 @@ package dev.raftd.server.storage;
 
 import dev.raftd.server.storage.SegmentReader.Batch;
 import dev.raftd.server.storage.SegmentReader.End;
-import dev.raftd.server.storage.SegmentReader.Later;
+import dev.raftd.server.storage.SegmentReader.LaterBatches;
 import dev.raftd.server.storage.SegmentReader.Stop;
 import dev.raftd.server.storage.StorageException.Damage;
 import java.io.IOException;
@@ -25,12 +25,12 @@ final class LogScan {
     /// The end of the newest segment.
     ///
     /// @param durableEnd end of the batches that are known to be durable and were applied
-    /// @param doubtful   the following valid batches
+    /// @param unconfirmed   the valid batches after that, which are not known to be durable
     /// @param end        end of the valid batches
     /// @param later      remains of later batches, null if there are none
-    record SegmentEnd(Segment segment, SegmentReader reader, long durableEnd, List<Batch> doubtful, End end, @Nullable Later later) {
-        List<LogRecord> doubtfulRecords() {
-            return doubtful.stream().flatMap(b -> b.records().stream()).toList();
+    record SegmentEnd(Segment segment, SegmentReader reader, long durableEnd, List<Batch> unconfirmed, End end, @Nullable LaterBatches later) {
+        List<LogRecord> unconfirmedRecords() {
+            return unconfirmed.stream().flatMap(b -> b.records().stream()).toList();
         }
 
         /// True if there is an unfinished write after the valid batches. It was never acknowledged.
@@ -133,7 +133,7 @@ final class LogScan {
         SegmentReader reader = new SegmentReader(segment.file(), segment.header(), sizeBytes);
         End end = reader.walk(Math.min(next.previousEnd(), sizeBytes), batch -> log.apply(batch.records(), batch.offsets()));
         if (end.offset() != next.previousEnd()) {
-            Later later = reader.after(end.offset());
+            LaterBatches later = reader.after(end.offset());
             String problem = end.problem().isEmpty()
                     ? "the file ends before offset " + next.previousEnd() + ", up to which it had batches"
                     : end.problem();
@@ -168,7 +168,7 @@ final class LogScan {
             held.add(batch);
             applyDurable(held, new LogPosition(segment.sequence(), header.initialEnd()), segment.sequence());
         });
-        Later later = reader.after(end.offset());
+        LaterBatches later = reader.after(end.offset());
         requireNewest(segment, Math.max(newest[0], later == null ? 0 : later.durable().sequence()));
         requireNotDurable(segment, end, later);
         long durableEnd = held.isEmpty() ? end.offset() : held.getFirst().offset();
@@ -191,7 +191,7 @@ final class LogScan {
     }
 
     /// Invalid data after the valid batches is a torn write only if it was never durable; otherwise it is damage.
-    private void requireNotDurable(Segment segment, End end, @Nullable Later later) {
+    private void requireNotDurable(Segment segment, End end, @Nullable LaterBatches later) {
         boolean isProvedDurable = later != null && later.durable().compareTo(new LogPosition(segment.sequence(), end.offset())) > 0;
         if (isProvedDurable || end.offset() < segment.header().initialEnd()) {
             throw corrupt(segment.path(), end.badOffset(), isProvedDurable ? later.beforeIndex() : Damage.UNKNOWN, end.problem());

@@ -49,7 +49,7 @@ final class PendingBatch {
         HardState state = isOlder ? new HardState(ahead.term(), ahead.vote(), newState.commit()) : newState;
         if (!state.equals(hardState)) {
             hardState = state;
-            add(new LogRecord.StateSet(state));
+            add(new LogRecord.HardStateSet(state));
         }
     }
 

@@ -250,7 +250,7 @@ public final class RealDisk implements Disk {
                 return channel;
             }
         } catch (OverlappingFileLockException e) {
-            // this process already holds the lock, which has the same meaning
+            // this process already holds the lock; treat it like a lock of another process
         } catch (IOException e) {
             channel.close();
             throw translate(e);

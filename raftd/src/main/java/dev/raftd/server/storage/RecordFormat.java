@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 /// Encodes and decodes records: payload length, checksum, type, payload, zeros up to the next multiple of 4.
 final class RecordFormat {
     private static final byte ENTRY = 1;
-    private static final byte STATE_SET = 2;
+    private static final byte HARD_STATE_SET = 2;
     private static final byte TRUNCATED = 3;
     private static final byte SNAPSHOT_TAKEN = 4;
     private static final byte SNAPSHOT_INSTALLED = 5;
@@ -24,9 +24,9 @@ final class RecordFormat {
 
     /// The size with header and padding.
     static int sizeOf(LogRecord record) {
-        return SegmentFormat.recordUp(SegmentFormat.RECORD_HEADER_BYTES + switch (record) {
+        return SegmentFormat.alignRecord(SegmentFormat.RECORD_HEADER_BYTES + switch (record) {
             case LogRecord.AppendedEntry a -> entryBytes(a.entry());
-            case LogRecord.StateSet s -> STATE_BYTES;
+            case LogRecord.HardStateSet s -> STATE_BYTES;
             case LogRecord.Truncated t -> TRUNCATED_BYTES;
             case LogRecord.SnapshotTaken t -> Codec.sizeOf(t.metadata());
             case LogRecord.SnapshotInstalled i -> Codec.sizeOf(i.metadata());
@@ -35,7 +35,7 @@ final class RecordFormat {
 
     /// The size of an entry's record with header and padding.
     static int sizeOf(Entry entry) {
-        return SegmentFormat.recordUp(SegmentFormat.RECORD_HEADER_BYTES + entryBytes(entry));
+        return SegmentFormat.alignRecord(SegmentFormat.RECORD_HEADER_BYTES + entryBytes(entry));
     }
 
     private static int entryBytes(Entry entry) {
@@ -48,7 +48,7 @@ final class RecordFormat {
         out.putInt(0).putInt(0);
         switch (record) {
             case LogRecord.AppendedEntry a -> encode(a.entry(), out.put(ENTRY));
-            case LogRecord.StateSet s -> encode(s.state(), out.put(STATE_SET));
+            case LogRecord.HardStateSet s -> encode(s.state(), out.put(HARD_STATE_SET));
             case LogRecord.Truncated t -> out.put(TRUNCATED).putLong(t.index()).putLong(t.term());
             case LogRecord.SnapshotTaken t -> out.put(SNAPSHOT_TAKEN).put(Codec.encode(t.metadata()));
             case LogRecord.SnapshotInstalled i -> out.put(SNAPSHOT_INSTALLED).put(Codec.encode(i.metadata()));
@@ -56,7 +56,7 @@ final class RecordFormat {
         int end = out.position();
         out.putInt(start, end - start - SegmentFormat.RECORD_HEADER_BYTES);
         out.putInt(start + CHECKSUM_AT, checksum(out, start, end, checksum.at(sequence, offset)));
-        while (out.position() < SegmentFormat.recordUp(end)) {
+        while (out.position() < SegmentFormat.alignRecord(end)) {
             out.put((byte) 0);
         }
     }
@@ -84,7 +84,7 @@ final class RecordFormat {
 
     /// The start of the next record.
     static int end(int start, int payloadBytes) {
-        return SegmentFormat.recordUp(start + SegmentFormat.RECORD_HEADER_BYTES + payloadBytes);
+        return SegmentFormat.alignRecord(start + SegmentFormat.RECORD_HEADER_BYTES + payloadBytes);
     }
 
     /// Decodes and verifies the record at `in[start…]`, which is at `offset` in the segment.
@@ -111,9 +111,9 @@ final class RecordFormat {
     private static LogRecord decodePayload(byte type, ByteBuffer payload, long offset) throws BadBytesException {
         return switch (type) {
             case ENTRY -> new LogRecord.AppendedEntry(decodeEntry(payload, offset));
-            case STATE_SET -> {
+            case HARD_STATE_SET -> {
                 requireBytes(payload, STATE_BYTES, offset);
-                yield new LogRecord.StateSet(new HardState(payload.getLong(), payload.getLong(), payload.getLong()));
+                yield new LogRecord.HardStateSet(new HardState(payload.getLong(), payload.getLong(), payload.getLong()));
             }
             case TRUNCATED -> {
                 requireBytes(payload, TRUNCATED_BYTES, offset);

@@ -153,17 +153,17 @@ public final class Recovery {
         return new Recovered(log, snapshots, snapshot, List.copyOf(notes), scrub);
     }
 
-    /// The log's range including the doubtful records.
+    /// The log's range including the unconfirmed records.
     private TermIndex finalTerms(SegmentEnd tail) {
         TermIndex terms = stable.copyTerms();
         HardState state = stable.hardState();
-        for (LogRecord record : tail.doubtfulRecords()) {
+        for (LogRecord record : tail.unconfirmedRecords()) {
             String problem = terms.problem(record);
             if (problem != null) {
                 throw corrupt(tail, terms, problem);
             }
             terms.apply(record);
-            state = record instanceof LogRecord.StateSet set ? set.state() : state;
+            state = record instanceof LogRecord.HardStateSet set ? set.state() : state;
         }
         if (state.commit() > terms.last()) {
             throw corrupt(tail, terms, "commit " + state.commit() + " is beyond the last entry " + terms.last());
@@ -195,9 +195,9 @@ public final class Recovery {
             // the previous process may have crashed between naming the newest segment and writing this mark
             end.markFollowed(segments.get(segments.size() - 2), tail.segment().header());
         }
-        List<LogRecord> doubtful = tail.doubtfulRecords();
-        if (doubtful.isEmpty() && !tail.isTorn()) {
-            if (!tail.doubtful().isEmpty()) {
+        List<LogRecord> unconfirmed = tail.unconfirmedRecords();
+        if (unconfirmed.isEmpty() && !tail.isTorn()) {
+            if (!tail.unconfirmed().isEmpty()) {
                 // the last batch is a sync mark that the previous process may have failed to sync; write it again to make it durable
                 end.writeMark(stable.last());
             }
@@ -206,10 +206,10 @@ public final class Recovery {
         if (tail.isTorn()) {
             saveTorn(tail);
         }
-        LogTail.WrittenBatch written = end.restart(doubtful);
+        LogTail.WrittenBatch written = end.restart(unconfirmed);
         stable.roll(written.segment());
         try {
-            stable.apply(doubtful, written.offsets());
+            stable.apply(unconfirmed, written.offsets());
         } catch (BadBytesException e) {
             throw new IllegalStateException("the record was already validated", e);
         }

@@ -107,7 +107,7 @@ final class Segment {
     }
 
     /// Unregisters a reader. Returns true if it was the last reader of a released segment; then the caller must close the file.
-    boolean unretain() {
+    boolean dropReference() {
         readers--;
         return released && readers == 0;
     }

@@ -39,11 +39,11 @@ final class SegmentFormat {
         return isSegment ? OptionalLong.of(Long.parseLong(name, 0, NAME_DIGITS, 10)) : OptionalLong.empty();
     }
 
-    static long sectorUp(long offset) {
+    static long alignToSector(long offset) {
         return (offset + SECTOR_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES;
     }
 
-    static int recordUp(int offset) {
+    static int alignRecord(int offset) {
         return (offset + RECORD_ALIGNMENT - 1) / RECORD_ALIGNMENT * RECORD_ALIGNMENT;
     }
 

@@ -62,7 +62,7 @@ final class SegmentReader {
     /// @param durable     the highest position that any of them states as durable
     /// @param beforeIndex the last log index before the first of them
     /// @param end         the end of the last of them, including its body
-    record Later(LogPosition durable, long beforeIndex, long end) {}
+    record LaterBatches(LogPosition durable, long beforeIndex, long end) {}
 
     private final SegmentHeader header;
     private final FileWindow window;
@@ -154,15 +154,15 @@ final class SegmentReader {
 
     /// Searches for valid batch headers after `offset`, which may be remains of an unfinished write; null if there are none.
     @Nullable
-    Later after(long offset) throws IOException {
-        Later later = null;
+    LaterBatches after(long offset) throws IOException {
+        LaterBatches later = null;
         for (long at = offset + SegmentFormat.SECTOR_BYTES; at < window.sizeBytes(); at += SegmentFormat.SECTOR_BYTES) {
             int start = window.at(at, SegmentFormat.SECTOR_BYTES);
             BatchHeader found = BatchHeader.decode(window.buffer(), start, checksum, header.sequence(), at);
             if (found != null) {
                 later = later == null
-                        ? new Later(found.durable(), found.beforeIndex(), found.end(at))
-                        : new Later(max(later.durable(), found.durable()), later.beforeIndex(), found.end(at));
+                        ? new LaterBatches(found.durable(), found.beforeIndex(), found.end(at))
+                        : new LaterBatches(max(later.durable(), found.durable()), later.beforeIndex(), found.end(at));
             }
         }
         return later;

@@ -1,7 +1,7 @@
 package dev.raftd.server.storage;
 
 import dev.raftd.server.storage.SegmentReader.Batch;
-import dev.raftd.server.storage.SegmentReader.Later;
+import dev.raftd.server.storage.SegmentReader.LaterBatches;
 import dev.raftd.server.storage.StableLog.RetainedSegment;
 import dev.raftd.server.storage.StorageException.Damage;
 import java.io.IOException;
@@ -31,7 +31,7 @@ final class SegmentScrub {
         offset = 0;
     }
 
-    /// Reads approximately the given number of bytes; returns the number, 0 at the end of the log.
+    /// Reads approximately the given number of bytes; returns the number of bytes read, 0 at the end of the log.
     ///
     /// @throws StorageException CORRUPT
     long step(long bytesMax) throws IOException {
@@ -48,7 +48,7 @@ final class SegmentScrub {
                 sequence++;
                 offset = 0;
             } finally {
-                if (log.unretain(held.segment())) {
+                if (log.dropReference(held.segment())) {
                     LogReads.close(held.segment());
                 }
             }
@@ -109,7 +109,7 @@ final class SegmentScrub {
     }
 
     private StorageException damage(RetainedSegment held, SegmentReader reader, IndexRange found, BadBytesException e) throws IOException {
-        Later later = reader.after(offset);
+        LaterBatches later = reader.after(offset);
         long first = found.firstAffected();
         long last = later != null ? later.beforeIndex() : held.next() != null ? held.next().before().index() : log.last();
         return StorageException.corrupt(new Damage(held.segment().path(), e.offset(), first, Math.max(first, last)),

@@ -71,7 +71,7 @@ final class StableLog {
             }
             // a newer snapshot may have been recorded ahead of this batch
             case LogRecord.SnapshotTaken t -> snapshot = t.metadata().index() > snapshot.index() ? t.metadata() : snapshot;
-            case LogRecord.StateSet s -> hardState = s.state();
+            case LogRecord.HardStateSet s -> hardState = s.state();
         }
     }
 
@@ -198,8 +198,8 @@ final class StableLog {
     }
 
     /// True if the caller must close the file.
-    synchronized boolean unretain(Segment segment) {
-        return segment.unretain();
+    synchronized boolean dropReference(Segment segment) {
+        return segment.dropReference();
     }
 
     /// Adds the cached entries `lo <= index < hi` up to the size limit; returns false if `lo` is not cached.

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads the data of a stopped member without changing it: the log, including doubtful batches at its end, and the newest usable snapshot.
+/// Reads the data of a stopped member without changing it: the log, including unconfirmed batches at its end, and the newest usable snapshot.
 /// Applies the same rules as [Recovery]. Holds the directory's lock until it is closed, so that the member cannot be started.
 ///
 /// Confined to one thread.
@@ -99,7 +99,7 @@ public final class StoppedMember implements AutoCloseable {
         }
         LogScan.SegmentEnd tail = scan.run(files, identity);
         try {
-            for (SegmentReader.Batch batch : tail.doubtful()) {
+            for (SegmentReader.Batch batch : tail.unconfirmed()) {
                 log.apply(batch.records(), batch.offsets());
             }
         } catch (BadBytesException e) {

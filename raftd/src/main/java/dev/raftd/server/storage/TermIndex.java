@@ -90,7 +90,7 @@ final class TermIndex {
             case LogRecord.AppendedEntry a ->
                 a.entry().index() == last + 1 ? null : "entry " + a.entry().index() + " follows entry " + last;
             case LogRecord.Truncated t -> truncationProblem(t.index(), t.term());
-            case LogRecord.StateSet _,LogRecord.SnapshotTaken _,LogRecord.SnapshotInstalled _ -> null;
+            case LogRecord.HardStateSet _,LogRecord.SnapshotTaken _,LogRecord.SnapshotInstalled _ -> null;
         };
     }
 
@@ -108,7 +108,7 @@ final class TermIndex {
             case LogRecord.AppendedEntry a -> append(a.entry().term());
             case LogRecord.Truncated t -> truncate(t.index(), t.term());
             case LogRecord.SnapshotInstalled i -> reset(i.metadata().index(), i.metadata().term());
-            case LogRecord.StateSet s -> {
+            case LogRecord.HardStateSet s -> {
                 // no entry
             }
             case LogRecord.SnapshotTaken t -> {

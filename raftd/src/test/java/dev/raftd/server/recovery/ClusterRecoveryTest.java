@@ -141,7 +141,7 @@ final class ClusterRecoveryTest {
         salvage(NONE, old);
         try (Survivor before = old.survivor(); Survivor after = Survivor.open("new", parent.subdirectory("new"))) {
             KvStore expected = RecoveredStore.of(before, 7);
-            expected.foundCluster(new MemberInfo(9, "http://new", null), 0);
+            expected.startNewCluster(new MemberInfo(9, "http://new", null), 0);
             assertThat(RecoveredStore.of(after, 7).hash()).isEqualTo(expected.hash());
         }
     }
