@@ -23,14 +23,14 @@ final class Candidate implements Role {
         this.awaited = state == StateType.PRE_CANDIDATE ? MessageType.MSG_PRE_VOTE_RESP : MessageType.MSG_VOTE_RESP;
     }
 
-    Candidate(Raft raft, NodeImage.Campaigning image) {
+    Candidate(Raft raft, NodeImage.CandidateImage image) {
         this(raft, image.pre() ? StateType.PRE_CANDIDATE : StateType.CANDIDATE);
         hasOwnVote = image.hasOwnVote();
     }
 
     @Override
     public NodeImage.RoleImage image() {
-        return new NodeImage.Campaigning(state == StateType.PRE_CANDIDATE, hasOwnVote);
+        return new NodeImage.CandidateImage(state == StateType.PRE_CANDIDATE, hasOwnVote);
     }
 
     @Override

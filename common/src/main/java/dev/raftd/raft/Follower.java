@@ -26,7 +26,7 @@ final class Follower implements Role {
 
     @Override
     public NodeImage.RoleImage image() {
-        return new NodeImage.Following();
+        return new NodeImage.FollowerImage();
     }
 
     @Override

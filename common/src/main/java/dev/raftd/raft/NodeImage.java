@@ -21,9 +21,9 @@ public record NodeImage(long term, long vote, long lead, int electionElapsed, in
     /// State that belongs to the node's role.
     public sealed interface RoleImage {}
 
-    public record Following() implements RoleImage {}
+    public record FollowerImage() implements RoleImage {}
 
-    public record Campaigning(boolean pre, boolean hasOwnVote) implements RoleImage {}
+    public record CandidateImage(boolean pre, boolean hasOwnVote) implements RoleImage {}
 
     public record LeaderImage(long pendingConfIndex, long transferee, long uncommittedBytes, int heartbeatElapsed, List<Message> earlyReads,
             Reads reads) implements RoleImage {}

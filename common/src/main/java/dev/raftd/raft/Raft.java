@@ -76,8 +76,8 @@ final class Raft {
         electionElapsed = image.electionElapsed();
         randomizedElectionTimeout = image.randomizedElectionTimeout();
         role = switch (image.role()) {
-            case NodeImage.Following f -> new Follower(this);
-            case NodeImage.Campaigning c -> new Candidate(this, c);
+            case NodeImage.FollowerImage f -> new Follower(this);
+            case NodeImage.CandidateImage c -> new Candidate(this, c);
             case NodeImage.LeaderImage l -> new Leader(this, l);
         };
     }

@@ -36,7 +36,7 @@ final class ByteReader {
         return offset;
     }
 
-    int left() {
+    int remaining() {
         return end - offset;
     }
 
@@ -54,13 +54,13 @@ final class ByteReader {
         }
     }
 
-    int take() throws RecordingException {
+    int readByte() throws RecordingException {
         need(1);
         return array[offset++] & 0xff;
     }
 
     boolean flag() throws RecordingException {
-        int b = take();
+        int b = readByte();
         if (b > 1) {
             throw invalid("invalid boolean");
         }
@@ -70,7 +70,7 @@ final class ByteReader {
     long number() throws RecordingException {
         long n = 0;
         for (int shift = 0; shift < Long.SIZE; shift += 7) {
-            int b = take();
+            int b = readByte();
             n |= (b & 0x7fL) << shift;
             if (b < 0x80) {
                 return n;
@@ -82,13 +82,13 @@ final class ByteReader {
     /// Reads the number of elements of a list. Each element takes at least one byte, which limits the number.
     int count() throws RecordingException {
         long n = number();
-        if (n < 0 || n > left()) {
+        if (n < 0 || n > remaining()) {
             throw invalid("a list is longer than the remaining data");
         }
         return (int) n;
     }
 
-    int small() throws RecordingException {
+    int intNumber() throws RecordingException {
         long n = number();
         if (n < 0 || n > Integer.MAX_VALUE) {
             throw invalid("a number is too large");
@@ -116,7 +116,7 @@ final class ByteReader {
     }
 
     /// A reader for the next `length` bytes.
-    ByteReader part(int length) throws RecordingException {
+    ByteReader slice(int length) throws RecordingException {
         need(length);
         offset += length;
         return new ByteReader(array, offset - length, offset);
@@ -127,7 +127,7 @@ final class ByteReader {
     }
 
     <E extends Enum<E>> E constant(E[] constants) throws RecordingException {
-        int n = take();
+        int n = readByte();
         if (n >= constants.length) {
             throw invalid("unknown enum value; the recording may be from a newer version");
         }

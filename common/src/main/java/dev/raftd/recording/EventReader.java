@@ -54,8 +54,8 @@ final class EventReader {
             Recording.FrameRecords r = section.events().get(range);
             in = new ByteReader(bytes, r.from(), r.to());
         }
-        pending = in.part(in.fixed32());
-        pendingKind = RecordKind.of(pending.take());
+        pending = in.slice(in.fixed32());
+        pendingKind = RecordKind.of(pending.readByte());
     }
 
     /// The next event, null after the last one.
@@ -82,8 +82,8 @@ final class EventReader {
         byte[] ready = null;
         while (pending != null && pendingKind != null && !pendingKind.isInput()) {
             switch (pendingKind) {
-                case TIMEOUT_DRAWN -> timeouts = with(timeouts, pending.small());
-                case READY -> ready = pending.raw(pending.left());
+                case TIMEOUT_DRAWN -> timeouts = with(timeouts, pending.intNumber());
+                case READY -> ready = pending.raw(pending.remaining());
                 default -> stored = with(stored, stored(pendingKind, pending));
             }
             nextRecord();
@@ -106,7 +106,7 @@ final class EventReader {
             case LOCAL_REQUEST -> new RecordedInput.LocalRequest(in.message());
             case PROPOSE -> new RecordedInput.Propose(in.list(in::entry));
             case APPLY_CONF_CHANGE -> new RecordedInput.ApplyConfChange(change(in));
-            case SET_TIMEOUT -> new RecordedInput.SetTimeout(in.small());
+            case SET_TIMEOUT -> new RecordedInput.SetTimeout(in.intNumber());
             case TAKE_READY -> new RecordedInput.TakeReady();
             case ADVANCE -> new RecordedInput.Advance();
             case TIMEOUT_DRAWN, FIRST_INDEX, LAST_INDEX, SNAPSHOT, TERM, ENTRIES, ENTRIES_CUT, READY ->
@@ -123,14 +123,14 @@ final class EventReader {
     }
 
     private static RecordedResults.Stored stored(RecordKind kind, ByteReader in) throws RecordingException {
-        int call = in.small();
+        int call = in.intNumber();
         return new RecordedResults.Stored(call, switch (kind) {
             case FIRST_INDEX -> new RecordedResults.FirstIndex(in.number());
             case LAST_INDEX -> new RecordedResults.LastIndex(in.number());
             case SNAPSHOT -> new RecordedResults.TheSnapshot(ImageCodec.snapshot(in));
             case TERM -> new RecordedResults.Term(in.number() + Storage.UNAVAILABLE);
             case ENTRIES -> new RecordedResults.EntryList(in.list(in::entry));
-            case ENTRIES_CUT -> new RecordedResults.Cut(in.small());
+            case ENTRIES_CUT -> new RecordedResults.Cut(in.intNumber());
             case TICK, STEP, APPLIED, LOCAL_REQUEST, PROPOSE, APPLY_CONF_CHANGE, SET_TIMEOUT, TAKE_READY, ADVANCE, TIMEOUT_DRAWN, READY ->
                 throw in.invalid("the record is not a storage result");
         });

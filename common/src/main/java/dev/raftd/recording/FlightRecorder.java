@@ -40,7 +40,7 @@ public final class FlightRecorder implements InputObserver {
     private final ReadyCodec readys = new ReadyCodec();
     private final ObservedStorage storage = new ObservedStorage(this);
     private @Nullable RawNode node;
-    private byte @Nullable [] opening;
+    private byte @Nullable [] preamble;
     private @Nullable CheckpointChunk chunk;
     private @Nullable ByteWriter spare;
     private long seq;
@@ -80,7 +80,7 @@ public final class FlightRecorder implements InputObserver {
     /// Starts recording the node.
     public void attach(RawNode recorded, Config nodeConfig) {
         node = recorded;
-        opening = RecordingFormat.opening(config.about(), nodeConfig);
+        preamble = RecordingFormat.preamble(config.about(), nodeConfig);
         recorded.observe(this);
         startChunk();
     }
@@ -97,11 +97,11 @@ public final class FlightRecorder implements InputObserver {
     }
 
     /// The start of a recording file.
-    byte[] opening() {
-        if (opening == null) {
+    byte[] preamble() {
+        if (preamble == null) {
             throw new IllegalStateException("attach must be called before the recording is read");
         }
-        return opening;
+        return preamble;
     }
 
     /// A snapshot of the ring as parts of a file, in order. The parts are immutable; checksums are computed on demand.
@@ -112,7 +112,7 @@ public final class FlightRecorder implements InputObserver {
             parts.add(c.save(c == chunk));
             events += c.events;
         }
-        return new SavedRing(opening(), parts, events);
+        return new SavedRing(preamble(), parts, events);
     }
 
     // inputs
@@ -311,7 +311,7 @@ public final class FlightRecorder implements InputObserver {
         chunk = new CheckpointChunk(out, out.size());
         chunks.addLast(chunk);
         applying.clear();
-        sinkBehind = !sink.offer(new RecordingSink.Piece(opening(), out.toBytes(), 0));
+        sinkBehind = !sink.offer(new RecordingSink.Piece(preamble(), out.toBytes(), 0));
         chunk.flushedBytes = out.size();
     }
 

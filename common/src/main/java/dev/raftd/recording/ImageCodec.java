@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Encodes a [NodeImage], component by component.
 final class ImageCodec {
-    private static final int FOLLOWING = 0;
-    private static final int CAMPAIGNING = 1;
-    private static final int LEADING = 2;
+    private static final int FOLLOWER = 0;
+    private static final int CANDIDATE = 1;
+    private static final int LEADER = 2;
 
     private ImageCodec() {}
 
@@ -69,14 +69,14 @@ final class ImageCodec {
 
     private static void write(NodeImage.RoleImage role, ByteWriter out) {
         switch (role) {
-            case NodeImage.Following f -> out.put(FOLLOWING);
-            case NodeImage.Campaigning c -> {
-                out.put(CAMPAIGNING);
+            case NodeImage.FollowerImage f -> out.put(FOLLOWER);
+            case NodeImage.CandidateImage c -> {
+                out.put(CANDIDATE);
                 out.flag(c.pre());
                 out.flag(c.hasOwnVote());
             }
             case NodeImage.LeaderImage l -> {
-                out.put(LEADING);
+                out.put(LEADER);
                 out.number(l.pendingConfIndex());
                 out.number(l.transferee());
                 out.number(l.uncommittedBytes());
@@ -201,8 +201,8 @@ final class ImageCodec {
         long term = in.number();
         long vote = in.number();
         long lead = in.number();
-        int elapsed = in.small();
-        int timeout = in.small();
+        int elapsed = in.intNumber();
+        int timeout = in.intNumber();
         NodeImage.RoleImage role = role(in);
         NodeImage.Log log = log(in);
         NodeImage.GroupImage group = group(in, config);
@@ -212,10 +212,10 @@ final class ImageCodec {
     }
 
     private static NodeImage.RoleImage role(ByteReader in) throws RecordingException {
-        return switch (in.take()) {
-            case FOLLOWING -> new NodeImage.Following();
-            case CAMPAIGNING -> new NodeImage.Campaigning(in.flag(), in.flag());
-            case LEADING -> new NodeImage.LeaderImage(in.number(), in.number(), in.number(), in.small(), in.list(in::message), reads(in));
+        return switch (in.readByte()) {
+            case FOLLOWER -> new NodeImage.FollowerImage();
+            case CANDIDATE -> new NodeImage.CandidateImage(in.flag(), in.flag());
+            case LEADER -> new NodeImage.LeaderImage(in.number(), in.number(), in.number(), in.intNumber(), in.list(in::message), reads(in));
             default -> throw in.invalid("unknown role; the recording may be from a newer version");
         };
     }

@@ -27,10 +27,10 @@ public record MessageSummary(MessageType type, long from, long to, long term, lo
         ByteReader in = new ByteReader(ready);
         Lists lists = new Lists();
         // Skips the fields before the messages, but reads the lists of entries, because messages refer to them.
-        int flags = in.take();
+        int flags = in.readByte();
         if ((flags & 1) != 0) {
             in.number();
-            in.take();
+            in.readByte();
         }
         for (int i = 0; i < 3; i++) {
             in.number();
@@ -71,7 +71,7 @@ public record MessageSummary(MessageType type, long from, long to, long term, lo
             long key = key(type, from, to, term, logTerm, index, list.hash, commit, snapshot, reject ? 1 : 0, rejectHint, context, vote);
             sent.add(new MessageSummary(type, from, to, term, logTerm, index, list.count, commit, reject, key));
         }
-        if (depth == 0 && in.left() > 0 && in.copy().count() > 0) {
+        if (depth == 0 && in.remaining() > 0 && in.copy().count() > 0) {
             throw in.invalid("responses are nested too deeply");
         }
         messages(in, lists, self, sent, depth - 1);
@@ -115,7 +115,7 @@ public record MessageSummary(MessageType type, long from, long to, long term, lo
         private final List<EntriesDigest> known = new ArrayList<>();
 
         EntriesDigest read(ByteReader in) throws RecordingException {
-            int position = in.small();
+            int position = in.intNumber();
             if (position == 0) {
                 return NO_ENTRIES;
             }
@@ -128,7 +128,7 @@ public record MessageSummary(MessageType type, long from, long to, long term, lo
             int count = in.count();
             long hash = count;
             for (int i = 0; i < count; i++) {
-                hash = mix(mix(mix(hash, in.take()), in.number()), in.number());
+                hash = mix(mix(mix(hash, in.readByte()), in.number()), in.number());
                 hash = mix(mix(hash, in.number()), in.fixed32());
             }
             known.add(new EntriesDigest(count, hash));

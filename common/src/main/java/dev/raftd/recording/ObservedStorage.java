@@ -48,7 +48,7 @@ final class ObservedStorage implements Storage {
         snapshot = null;
     }
 
-    /// Writes the results that a replay uses after a checkpoint until the recording contains different ones.
+    /// Writes the first and last index to a checkpoint. A replay uses them until new values are recorded.
     void write(ByteWriter out) {
         out.number(firstIndex);
         out.number(lastIndex);

@@ -44,10 +44,10 @@ final class ReadyDifference {
     }
 
     private void ready() throws DifferenceException, RecordingException {
-        int flags = same("softState, mustSync", recorded.take(), replayed.take());
+        int flags = same("softState, mustSync", recorded.readByte(), replayed.readByte());
         if ((flags & 1) != 0) {
             number("softState.lead");
-            same("softState.state", StateType.values()[recorded.take() % 4], StateType.values()[replayed.take() % 4]);
+            same("softState.state", StateType.values()[recorded.readByte() % 4], StateType.values()[replayed.readByte() % 4]);
         }
         number("hardState.term");
         number("hardState.vote");
@@ -71,8 +71,8 @@ final class ReadyDifference {
     }
 
     private void message(String name) throws DifferenceException, RecordingException {
-        MessageType type = same(name + ".type", MESSAGE_TYPES[recorded.take() % MESSAGE_TYPES.length],
-                MESSAGE_TYPES[replayed.take() % MESSAGE_TYPES.length]);
+        MessageType type = same(name + ".type", MESSAGE_TYPES[recorded.readByte() % MESSAGE_TYPES.length],
+                MESSAGE_TYPES[replayed.readByte() % MESSAGE_TYPES.length]);
         long to = number(name + " " + type + " to");
         String prefix = name + " " + type + " to " + Long.toUnsignedString(to) + ": ";
         number(prefix + "from");
@@ -112,7 +112,7 @@ final class ReadyDifference {
     }
 
     private void entry(String name) throws DifferenceException, RecordingException {
-        same(name + ".type", EntryType.values()[recorded.take() % 3], EntryType.values()[replayed.take() % 3]);
+        same(name + ".type", EntryType.values()[recorded.readByte() % 3], EntryType.values()[replayed.readByte() % 3]);
         number(name + ".term");
         number(name + ".index");
         number(name + ".data.length");

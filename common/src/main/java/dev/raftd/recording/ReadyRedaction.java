@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// Copies an encoded Ready (see [ReadyCodec]), replacing the checksums of redacted entries by those of zeros.
+/// Copies an encoded Ready (see [ReadyCodec]), and gives each redacted entry the checksum of its zeroed data.
 final class ReadyRedaction {
     private static final MessageType[] MESSAGE_TYPES = MessageType.values();
     private static final int SOFT_STATE = 1;
@@ -34,7 +34,7 @@ final class ReadyRedaction {
             copyNumbers(1);
             copyByte();
         }
-        copyNumbers(3);
+        copyNumbers(3); // term, vote, commit
         for (long reads = copyNumber(); reads > 0; reads--) {
             copyNumbers(1);
             out.bytes(in.bytes());
@@ -54,7 +54,7 @@ final class ReadyRedaction {
     private void message() throws RecordingException {
         MessageType type = in.constant(MESSAGE_TYPES);
         out.put(type.ordinal());
-        copyNumbers(5);
+        copyNumbers(5); // to, from, term, logTerm, index
         entries(RedactingWriter.hasKeys(type));
         copyNumbers(1);
         snapshot();
@@ -66,7 +66,7 @@ final class ReadyRedaction {
     }
 
     private void entries(boolean hasKeys) throws RecordingException {
-        int position = in.small();
+        int position = in.intNumber();
         if (position == 0) {
             out.put(0);
             return;
@@ -91,11 +91,11 @@ final class ReadyRedaction {
         int count = in.count();
         list.number(count);
         for (int i = 0; i < count; i++) {
-            int type = in.take();
+            int type = in.readByte();
             list.put(type);
             list.number(in.number());
             list.number(in.number());
-            int length = in.small();
+            int length = in.intNumber();
             list.number(length);
             int checksum = in.fixed32();
             list.fixed32(hasKeys && type == EntryType.NORMAL.ordinal() && length > 0 ? checksumOfZeros(length) : checksum);
@@ -118,7 +118,7 @@ final class ReadyRedaction {
     }
 
     private int copyByte() throws RecordingException {
-        int value = in.take();
+        int value = in.readByte();
         out.put(value);
         return value;
     }

@@ -147,7 +147,7 @@ public final class Recording {
             }
             at = RecordingFormat.MAGIC.length;
             ByteReader first = nextFrame();
-            if (first == null || first.take() != RecordingFormat.HEADER) {
+            if (first == null || first.readByte() != RecordingFormat.HEADER) {
                 throw new RecordingException("the header is incomplete", at);
             }
             RecordingFormat.Header header = RecordingFormat.header(first);
@@ -183,7 +183,7 @@ public final class Recording {
             if (length < 0) {
                 throw new RecordingException("invalid frame length", start);
             }
-            if (length > in.left() - 1) {
+            if (length > in.remaining() - 1) {
                 return null;
             }
             int typeAt = in.offset();
@@ -207,7 +207,7 @@ public final class Recording {
         }
 
         private void take(ByteReader frame) throws RecordingException {
-            switch (frame.take()) {
+            switch (frame.readByte()) {
                 case RecordingFormat.CHECKPOINT -> {
                     close();
                     isOpen = true;
@@ -236,8 +236,8 @@ public final class Recording {
         private static int count(ByteReader frame) throws RecordingException {
             int inputs = 0;
             while (!frame.atEnd()) {
-                ByteReader record = frame.part(frame.fixed32());
-                RecordKind kind = RecordKind.of(record.take());
+                ByteReader record = frame.slice(frame.fixed32());
+                RecordKind kind = RecordKind.of(record.readByte());
                 if (kind == null) {
                     throw record.invalid("unknown record type; the recording may be from a newer version");
                 }

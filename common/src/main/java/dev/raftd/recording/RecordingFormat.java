@@ -47,7 +47,7 @@ public final class RecordingFormat {
     }
 
     /// The start of a file: magic number and header.
-    static byte[] opening(RecorderConfig.About about, Config config) {
+    static byte[] preamble(RecorderConfig.About about, Config config) {
         ByteWriter out = new ByteWriter(256);
         out.number(VERSION);
         out.number(about.node());
@@ -62,7 +62,7 @@ public final class RecordingFormat {
     }
 
     /// The end frame of a completely saved file.
-    static byte[] closing(long events) {
+    static byte[] trailer(long events) {
         ByteWriter out = new ByteWriter(10);
         out.number(events);
         return frame(END, out.toBytes());
@@ -110,8 +110,8 @@ public final class RecordingFormat {
             throw in.invalid("unsupported recording version " + version + "; this program supports version " + VERSION);
         }
         RecorderConfig.About about = new RecorderConfig.About(in.number(), in.text(), in.text());
-        RecordedConfig settings = new RecordedConfig(in.number(), in.small(), in.small(), in.flag(),
-                new RecordedSizes(in.number(), in.number(), in.number(), in.small(), in.number()), in.flag(), in.flag(),
+        RecordedConfig settings = new RecordedConfig(in.number(), in.intNumber(), in.intNumber(), in.flag(),
+                new RecordedSizes(in.number(), in.number(), in.number(), in.intNumber(), in.number()), in.flag(), in.flag(),
                 in.constant(ReadOnlyOption.values()), in.flag(), in.flag(), in.flag());
         try {
             settings.config(new ReplayStorage(), ticks -> ticks);

@@ -27,7 +27,7 @@ final class RecordingRedaction {
             }
         }
         if (recording.isComplete()) {
-            copy.out.raw(RecordingFormat.closing(recording.eventCount()));
+            copy.out.raw(RecordingFormat.trailer(recording.eventCount()));
         }
         return copy.out.toBytes();
     }
@@ -44,9 +44,9 @@ final class RecordingRedaction {
 
     private void events(Recording.FrameRecords frame) throws RecordingException {
         ByteReader in = new ByteReader(recording.bytes(), frame.from(), frame.to());
-        ByteWriter body = new RedactingWriter(in.left());
+        ByteWriter body = new RedactingWriter(in.remaining());
         while (!in.atEnd()) {
-            ByteReader record = in.part(in.fixed32());
+            ByteReader record = in.slice(in.fixed32());
             int lengthAt = body.reserve32();
             record(record, body);
             body.fixed32(lengthAt, body.size() - lengthAt - Integer.BYTES);
@@ -55,7 +55,7 @@ final class RecordingRedaction {
     }
 
     private static void record(ByteReader in, ByteWriter body) throws RecordingException {
-        int number = in.take();
+        int number = in.readByte();
         body.put(number);
         RecordKind kind = RecordKind.of(number);
         if (kind == null) {
@@ -73,7 +73,7 @@ final class RecordingRedaction {
             case READY -> ReadyRedaction.copy(in, body);
             case TICK, APPLIED, APPLY_CONF_CHANGE, SET_TIMEOUT, TAKE_READY, ADVANCE, TIMEOUT_DRAWN, FIRST_INDEX, LAST_INDEX, SNAPSHOT, TERM,
                     ENTRIES_CUT ->
-                body.raw(in.raw(in.left()));
+                body.raw(in.raw(in.remaining()));
         }
     }
 }

@@ -2,16 +2,16 @@ package dev.raftd.recording;
 
 import org.jspecify.annotations.Nullable;
 
-/// Receives a recorder's data, in addition to its ring. Called on the node's thread, which it must not block.
+/// Receives a copy of the data that a recorder writes to its ring buffer. Called on the node's thread, which it must not block.
 @FunctionalInterface
 public interface RecordingSink {
     /// A piece of a recording. Pieces arrive in order.
     ///
-    /// @param opening the start of a file, if a new file can start with this piece; null if it has no checkpoint
+    /// @param preamble the start of a file, if a new file can start with this piece; null if it has no checkpoint
     /// @param body    a copy, to be framed by [RecordingFormat#frame]
-    record Piece(byte @Nullable [] opening, byte[] body, int events) {
+    record Piece(byte @Nullable [] preamble, byte[] body, int events) {
         public boolean isCheckpoint() {
-            return opening != null;
+            return preamble != null;
         }
     }
 

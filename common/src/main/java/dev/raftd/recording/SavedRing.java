@@ -14,19 +14,19 @@ public final class SavedRing {
         }
     }
 
-    private final byte[] opening;
+    private final byte[] preamble;
     private final List<SavedChunk> parts;
-    private final byte[] closing;
+    private final byte[] trailer;
 
-    SavedRing(byte[] opening, List<SavedChunk> parts, long events) {
-        this.opening = opening;
+    SavedRing(byte[] preamble, List<SavedChunk> parts, long events) {
+        this.preamble = preamble;
         this.parts = List.copyOf(parts);
-        this.closing = RecordingFormat.closing(events);
+        this.trailer = RecordingFormat.trailer(events);
     }
 
     /// Size of the file.
     public long sizeBytes() {
-        long size = (long) opening.length + closing.length;
+        long size = (long) preamble.length + trailer.length;
         for (SavedChunk part : parts) {
             size += part.end + (long) part.frames() * RecordingFormat.FRAME_HEADER_BYTES;
         }
@@ -49,7 +49,7 @@ public final class SavedRing {
                     throw new NoSuchElementException();
                 }
                 int position = next++;
-                return position < 0 ? opening : position == parts.size() ? closing : bytes(parts.get(position));
+                return position < 0 ? preamble : position == parts.size() ? trailer : bytes(parts.get(position));
             }
         };
     }

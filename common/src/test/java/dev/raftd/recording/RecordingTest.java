@@ -233,7 +233,7 @@ class RecordingTest {
             write(3, "tick " + i);
         }
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        all.writeBytes(recorder.opening());
+        all.writeBytes(recorder.preamble());
         frames.forEach(all::writeBytes);
         byte[] file = all.toByteArray();
         long whole = Recording.parse(file).eventCount();
@@ -335,7 +335,7 @@ class RecordingTest {
         node.tick();
 
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        all.writeBytes(recorder.opening());
+        all.writeBytes(recorder.preamble());
         taken.forEach(piece -> all.writeBytes(RecordingFormat.frame(piece)));
         Recording recording = Recording.parse(all.toByteArray());
         assertThat(recording.lastSeq() - recording.firstSeq() + 1).isEqualTo(recording.eventCount() + recorder.lostEvents());

@@ -52,9 +52,9 @@ final class RotatingFile {
     /// Skips data that cannot be written, up to the next checkpoint.
     void write(Piece piece) {
         try {
-            byte[] opening = piece.opening();
-            if (opening != null && (file == null || fileBytes >= fileBytesMax)) {
-                begin(opening);
+            byte[] preamble = piece.preamble();
+            if (preamble != null && (file == null || fileBytes >= fileBytesMax)) {
+                begin(preamble);
             }
             if (file == null) {
                 lostEvents += piece.events();
@@ -76,7 +76,7 @@ final class RotatingFile {
         close();
     }
 
-    private void begin(byte[] opening) throws IOException {
+    private void begin(byte[] preamble) throws IOException {
         list();
         close();
         makeRoom();
@@ -85,7 +85,7 @@ final class RotatingFile {
         fileBytes = 0;
         file = directory.open(name, Disk.OpenMode.CREATE);
         try {
-            append(opening);
+            append(preamble);
         } catch (IOException e) {
             abandon();
             throw e;

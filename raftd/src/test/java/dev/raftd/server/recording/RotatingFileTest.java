@@ -22,10 +22,10 @@ class RotatingFileTest {
     @TempDir
     private Path temporary;
 
-    private final byte[] opening = new byte[50];
+    private final byte[] preamble = new byte[50];
 
     private Piece checkpoint() {
-        return new Piece(opening, new byte[100], 0);
+        return new Piece(preamble, new byte[100], 0);
     }
 
     private static Piece events() {
