@@ -51,7 +51,7 @@ final class ElectionService {
 
     private final class Campaign implements GrpcHandler {
         private final GrpcCall call;
-        private OwnerQueue.@Nullable QueuedClient turn;
+        private OwnerQueue.@Nullable QueuedClient waiter;
         private boolean cancelled;
 
         Campaign(GrpcCall call) {
@@ -71,7 +71,7 @@ final class ElectionService {
             if (cancelled) {
                 return;
             }
-            turn = queue.join(call, Messages.bytes(request.getName()), lease, Messages.bytes(request.getValue()), (own, revision) -> {
+            waiter = queue.join(call, Messages.bytes(request.getName()), lease, Messages.bytes(request.getValue()), (own, revision) -> {
                 EtcdApi.LeaderKey leader = EtcdApi.LeaderKey.newBuilder()
                         .setName(request.getName())
                         .setKey(Messages.string(own.key()))
@@ -85,8 +85,8 @@ final class ElectionService {
         @Override
         public void cancelled() {
             cancelled = true;
-            if (turn != null) {
-                turn.cancelled();
+            if (waiter != null) {
+                waiter.cancelled();
             }
         }
     }
@@ -145,7 +145,7 @@ final class ElectionService {
         return EtcdApi.LeaderResponse.newBuilder().setHeader(headers.at(revision)).setKv(Messages.keyValue(leader)).build();
     }
 
-    /// Reports the leader and each change of it. Confined to the tasks of [#watches].
+    /// Reports the leader and each change of it. Confined to tasks run by [Watches#execute].
     private final class Observer implements GrpcHandler, WatchReceiver {
         private final GrpcCall call;
         private Bytes name = Bytes.EMPTY;

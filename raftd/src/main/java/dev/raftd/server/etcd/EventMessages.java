@@ -4,8 +4,8 @@ import dev.raftd.server.mvcc.KeyVersion;
 import dev.raftd.server.watch.WatchEvent;
 import java.util.List;
 
-/// Converts changes to messages. Keeps the latest ones, because all watches of one range receive the same. Confined to the tasks of
-/// [dev.raftd.server.watch.Watches#execute].
+/// Converts events to messages. Caches the last result, because all watches of one range receive the same events.
+/// Confined to tasks run by [dev.raftd.server.watch.Watches#execute].
 final class EventMessages {
     private List<WatchEvent> latest = List.of();
     private List<EtcdApi.Event> messages = List.of();

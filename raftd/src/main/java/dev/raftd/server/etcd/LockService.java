@@ -29,7 +29,7 @@ final class LockService {
 
     private final class LockWaiter implements GrpcHandler {
         private final GrpcCall call;
-        private OwnerQueue.@Nullable QueuedClient turn;
+        private OwnerQueue.@Nullable QueuedClient waiter;
         private boolean cancelled;
 
         LockWaiter(GrpcCall call) {
@@ -48,7 +48,7 @@ final class LockService {
 
         private void join(Bytes name, long lease) {
             if (!cancelled) {
-                turn = queue.join(call, name, lease, Bytes.EMPTY, (own, revision) -> call.respond(
+                waiter = queue.join(call, name, lease, Bytes.EMPTY, (own, revision) -> call.respond(
                         EtcdApi.LockResponse.newBuilder().setHeader(headers.at(revision)).setKey(Messages.string(own.key())).build()));
             }
         }
@@ -56,8 +56,8 @@ final class LockService {
         @Override
         public void cancelled() {
             cancelled = true;
-            if (turn != null) {
-                turn.cancelled();
+            if (waiter != null) {
+                waiter.cancelled();
             }
         }
     }

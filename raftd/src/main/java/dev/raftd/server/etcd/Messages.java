@@ -102,7 +102,7 @@ final class Messages {
                 operations(r.getFailureList(), operationsMax - largest));
     }
 
-    /// As in etcd, an unknown relation always holds, and an unknown field equals everything.
+    /// As in etcd, a comparison with an unknown operator is true, and an unknown target compares as equal.
     private static Compare compare(EtcdApi.Compare c) throws GrpcException {
         Compare.Operand operand = switch (c.getTarget()) {
             case VERSION -> new Compare.VersionOperand(c.getVersion());

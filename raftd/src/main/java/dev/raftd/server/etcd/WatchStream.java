@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One call of `Watch`, which carries any number of watches.
 ///
-/// Requests are handled in tasks of [Watches#execute], between the calls of receivers. Responses are therefore sent in the order of the
+/// Requests are handled by [Watches#execute], never while events are being delivered. Responses are therefore sent in the order of the
 /// requests, and no event of a watch is sent before the response that created it.
 final class WatchStream implements GrpcHandler {
     /// Maximum size of sent events that the client has not received. Above it, watches pause, and continue from the store later.
@@ -41,8 +41,8 @@ final class WatchStream implements GrpcHandler {
     /// Size of the data that the client has not received yet. Confined to the call's event loop.
     private int unreceivedBytes;
 
-    // confined to the tasks of [#watches]
-    private final Map<Long, Running> running = new HashMap<>();
+    // confined to tasks run by [Watches#execute]
+    private final Map<Long, RunningWatch> running = new HashMap<>();
     private long nextId;
 
     /// @param messages shared by all streams
@@ -86,7 +86,7 @@ final class WatchStream implements GrpcHandler {
             }
             id = nextId++;
         }
-        Running watch = new Running(id, request.getFragment(), request.getProgressNotify());
+        RunningWatch watch = new RunningWatch(id, request.getFragment(), request.getProgressNotify());
         running.put(id, watch);
         // as in etcd, a negative revision starts the watch at the first one
         long from = request.getStartRevision() < 0 ? 1 : request.getStartRevision();
@@ -114,7 +114,7 @@ final class WatchStream implements GrpcHandler {
     }
 
     private void cancel(long id) {
-        Running watch = running.remove(id);
+        RunningWatch watch = running.remove(id);
         if (watch != null) {
             watch.cancel();
             send(response(id, headers.revision().getAsLong()).setCanceled(true));
@@ -129,9 +129,9 @@ final class WatchStream implements GrpcHandler {
 
     // timing
 
-    /// Reports the current revision to clients of idle watches that requested it.
+    /// Sends the current revision for each idle watch that asked for progress notifications.
     void reportProgress() {
-        watches.execute(() -> running.values().forEach(Running::reportProgress));
+        watches.execute(() -> running.values().forEach(RunningWatch::reportProgress));
     }
 
     // end of the call
@@ -140,7 +140,7 @@ final class WatchStream implements GrpcHandler {
     public void cancelled() {
         ended.accept(this);
         watches.execute(() -> {
-            running.values().forEach(Running::cancel);
+            running.values().forEach(RunningWatch::cancel);
             running.clear();
         });
     }
@@ -175,7 +175,7 @@ final class WatchStream implements GrpcHandler {
     }
 
     /// One watch of the stream.
-    private final class Running implements WatchReceiver {
+    private final class RunningWatch implements WatchReceiver {
         private final long id;
         private final boolean fragments;
         private final boolean notifies;
@@ -184,7 +184,7 @@ final class WatchStream implements GrpcHandler {
         /// Whether a compaction ended the watch. As in etcd, it keeps its id until the client cancels it.
         private boolean compacted;
 
-        Running(long id, boolean fragments, boolean notifies) {
+        RunningWatch(long id, boolean fragments, boolean notifies) {
             this.id = id;
             this.fragments = fragments;
             this.notifies = notifies;

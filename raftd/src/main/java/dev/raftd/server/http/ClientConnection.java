@@ -118,7 +118,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         ConnectionLimits.ConnectionSlot taken = server.connectionLimits().enter(this, address);
         slot = taken;
         server.metrics().connections(1);
-        if (taken.excess() != null) {
+        if (taken.limitError() != null) {
             server.metrics().connectionExceeded();
         }
         server.open().channels().add(ctx.channel());
@@ -151,8 +151,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     /// The error message if a connection limit is exceeded, otherwise null.
     @Nullable
-    String excess() {
-        return slot == null ? null : slot.excess();
+    String limitError() {
+        return slot == null ? null : slot.limitError();
     }
 
     /// Closes this connection to make room for a newer one, because there are too many. Thread-safe.
@@ -166,7 +166,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void refuseExcess() {
-        refuse(new BadRequestException(ErrorCode.TOO_MANY_CONNECTIONS, String.valueOf(excess())));
+        refuse(new BadRequestException(ErrorCode.TOO_MANY_CONNECTIONS, String.valueOf(limitError())));
     }
 
     private void closing() {
@@ -276,7 +276,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         Exchange current = new Exchange(this, server.ids().next());
         exchange = current;
         request = head;
-        keepAlive = HttpUtil.isKeepAlive(head) && excess() == null;
+        keepAlive = HttpUtil.isKeepAlive(head) && limitError() == null;
         try {
             current.allowOrigin(server.check().check(head, channel().localAddress()));
             Route found = server.router().route(head.method(), head.uri());
@@ -284,8 +284,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
             if (server.open().draining().get()) {
                 throw new BadRequestException(ErrorCode.SHUTTING_DOWN, "this member is shutting down");
             }
-            if (excess() != null && !Router.isDiagnosis(found)) {
-                throw new BadRequestException(ErrorCode.TOO_MANY_CONNECTIONS, String.valueOf(excess()));
+            if (limitError() != null && !Router.isDiagnosis(found)) {
+                throw new BadRequestException(ErrorCode.TOO_MANY_CONNECTIONS, String.valueOf(limitError()));
             }
             route = found;
             requireBodyOf(found, head);
@@ -536,7 +536,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
                 if (decoder.isReadingHead() && ResponseOutput.hasElapsed(start, now, times.headMillis())) {
                     refuse(new BadRequestException(ErrorCode.REQUEST_TIMEOUT,
                             "the headers did not arrive within " + times.headMillis() + " ms"));
-                } else if (excess() != null && ResponseOutput.hasElapsed(start, now, times.headMillis())) {
+                } else if (limitError() != null && ResponseOutput.hasElapsed(start, now, times.headMillis())) {
                     refuseExcess();
                 } else if (!decoder.isReadingHead() && ResponseOutput.hasElapsed(start, now, times.idleMillis())) {
                     close();

@@ -219,11 +219,11 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
             HttpResponseEncoder encoder = new HttpResponseEncoder();
             ClientConnection connection = new ClientConnection(context, decoder);
             channel.pipeline().addLast(new ProtocolSelector(ctx -> {
-                String excess = connection.excess();
+                String limitError = connection.limitError();
                 Runnable leave = connection.switchToHttp2();
                 ctx.pipeline().remove(decoder);
                 ctx.pipeline().remove(encoder);
-                ctx.pipeline().replace(connection, null, GrpcConnection.create(context, grpc, excess, leave));
+                ctx.pipeline().replace(connection, null, GrpcConnection.create(context, grpc, limitError, leave));
             }), decoder, encoder, connection);
         }
     }

@@ -42,13 +42,13 @@ final class ConnectionLimits {
 
     /// A counted connection.
     ///
-    /// @param excess the error message if a limit is exceeded, otherwise null
+    /// @param limitError the error message if a limit is exceeded, otherwise null
     /// @param leave  called once when the connection is closed
-    record ConnectionSlot(@Nullable String excess, Runnable leave) {}
+    record ConnectionSlot(@Nullable String limitError, Runnable leave) {}
 
     ConnectionSlot enter(ClientConnection connection, InetAddress address) {
-        String excess = count(address);
-        if (excess == null) {
+        String limitError = count(address);
+        if (limitError == null) {
             return new ConnectionSlot(null, () -> leave(address));
         }
         ClientConnection replaced = null;
@@ -61,7 +61,7 @@ final class ConnectionLimits {
         if (replaced != null) {
             replaced.replace();
         }
-        return new ConnectionSlot(excess, () -> {
+        return new ConnectionSlot(limitError, () -> {
             synchronized (extra) {
                 extra.remove(connection);
             }

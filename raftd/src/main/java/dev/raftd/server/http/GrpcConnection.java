@@ -52,7 +52,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     private final ServerContext server;
     private final GrpcRouter router;
     private final Http2Connection.PropertyKey callKey;
-    private final @Nullable String excess;
+    private final @Nullable String limitError;
     private final Runnable closed;
     private final UnreadResponses unreadResponses;
     private @Nullable ChannelHandlerContext ctx;
@@ -67,13 +67,13 @@ final class GrpcConnection extends Http2ConnectionHandler {
     private boolean tasksScheduled;
     private final Object lock = new Object();
 
-    private GrpcConnection(ServerContext server, GrpcRouter router, @Nullable String excess, Runnable closed,
+    private GrpcConnection(ServerContext server, GrpcRouter router, @Nullable String limitError, Runnable closed,
             Http2ConnectionDecoder decoder,
             Http2ConnectionEncoder encoder, Http2Settings settings) {
         super(decoder, encoder, settings);
         this.server = server;
         this.router = router;
-        this.excess = excess;
+        this.limitError = limitError;
         this.closed = closed;
         unreadResponses = new UnreadResponses(server.largeResponses());
         callKey = encoder.connection().newKey();
@@ -95,24 +95,24 @@ final class GrpcConnection extends Http2ConnectionHandler {
         });
     }
 
-    /// @param excess the error message if a connection limit is exceeded, otherwise null
+    /// @param limitError the error message if a connection limit is exceeded, otherwise null
     /// @param closed called once when the connection is closed
-    static GrpcConnection create(ServerContext server, GrpcRouter router, @Nullable String excess, Runnable closed) {
-        return new GrpcHandlerBuilder(server, router, excess, closed).build();
+    static GrpcConnection create(ServerContext server, GrpcRouter router, @Nullable String limitError, Runnable closed) {
+        return new GrpcHandlerBuilder(server, router, limitError, closed).build();
     }
 
     private static final class GrpcHandlerBuilder extends AbstractHttp2ConnectionHandlerBuilder<GrpcConnection, GrpcHandlerBuilder> {
         private final ServerContext server;
         private final GrpcRouter router;
-        private final @Nullable String excess;
+        private final @Nullable String limitError;
         private final Runnable closed;
 
-        private GrpcHandlerBuilder(ServerContext server, GrpcRouter router, @Nullable String excess, Runnable closed) {
+        private GrpcHandlerBuilder(ServerContext server, GrpcRouter router, @Nullable String limitError, Runnable closed) {
             this.server = server;
             this.router = router;
-            this.excess = excess;
+            this.limitError = limitError;
             this.closed = closed;
-            connection(fair());
+            connection(fairConnection());
             initialSettings(Http2Settings.defaultSettings()
                     .maxConcurrentStreams(CALLS_MAX)
                     .initialWindowSize(WINDOW_BYTES)
@@ -125,7 +125,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
         }
 
         /// Calls share the connection equally. Netty's default keeps a tree of priorities, which gRPC clients do not use.
-        private static Http2Connection fair() {
+        private static Http2Connection fairConnection() {
             Http2Connection connection = new DefaultHttp2Connection(true);
             connection.remote()
                     .flowController(new DefaultHttp2RemoteFlowController(connection, new UniformStreamByteDistributor(connection)));
@@ -139,7 +139,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
         @Override
         protected GrpcConnection build(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings settings) {
-            GrpcConnection connection = new GrpcConnection(server, router, excess, closed, decoder, encoder, settings);
+            GrpcConnection connection = new GrpcConnection(server, router, limitError, closed, decoder, encoder, settings);
             frameListener(connection.new Frames());
             return connection;
         }
@@ -154,8 +154,8 @@ final class GrpcConnection extends Http2ConnectionHandler {
         window.incrementWindowSize(connectionStream, CONNECTION_WINDOW_BYTES - window.windowSize(connectionStream));
         int tickMillis = TICKS * server.config().limits().times().tickMillis();
         ticking = added.executor().scheduleAtFixedRate(this::tick, tickMillis, tickMillis, TimeUnit.MILLISECONDS);
-        if (excess != null) {
-            goAway(added, 0, Http2Error.ENHANCE_YOUR_CALM.code(), ByteBufUtil.writeUtf8(added.alloc(), excess), added.newPromise());
+        if (limitError != null) {
+            goAway(added, 0, Http2Error.ENHANCE_YOUR_CALM.code(), ByteBufUtil.writeUtf8(added.alloc(), limitError), added.newPromise());
             added.channel().close();
         }
     }
@@ -188,11 +188,11 @@ final class GrpcConnection extends Http2ConnectionHandler {
             context().channel().close();
             return;
         }
-        limitMessageTimes(TimeUnit.MILLISECONDS.toNanos(times.bodyMillis()));
+        enforceMessageTimeouts(TimeUnit.MILLISECONDS.toNanos(times.bodyMillis()));
         closeIfClientDisappeared();
     }
 
-    private void limitMessageTimes(long nanosMax) {
+    private void enforceMessageTimeouts(long nanosMax) {
         List<GrpcStream> calls = new ArrayList<>();
         try {
             connection().forEachActiveStream(stream -> {
@@ -202,7 +202,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
         } catch (Http2Exception e) {
             throw new IllegalStateException(e);
         }
-        calls.forEach(call -> call.limitMessageTime(nanosMax));
+        calls.forEach(call -> call.enforceMessageTimeout(nanosMax));
         flush(context());
     }
 

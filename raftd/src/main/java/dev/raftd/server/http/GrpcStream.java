@@ -205,7 +205,7 @@ final class GrpcStream implements GrpcCall {
     }
 
     /// Ends the call if the client does not finish a message in time.
-    void limitMessageTime(long nanosMax) {
+    void enforceMessageTimeout(long nanosMax) {
         if (!ended && messageStartNanos != 0 && System.nanoTime() - messageStartNanos > nanosMax) {
             cancel();
             finish(new GrpcStatus(GrpcStatus.GrpcCode.DEADLINE_EXCEEDED, "the request message did not arrive in time"));

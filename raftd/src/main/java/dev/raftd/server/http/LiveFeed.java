@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /// Creates the frames of the live view once for all clients, every 100 ms; does nothing while there are no clients.
 ///
-/// If there were only heartbeats since the last frame, the next one is sent after a second. If the member does not answer, a comment keeps
-/// the connection open.
+/// If there were only heartbeats since the last frame, the next frame is sent after a second. If the member does not answer, an SSE comment
+/// keeps the connection open.
 ///
 /// [#join] and [#leave] are thread-safe; everything else runs on one event loop.
 final class LiveFeed {
