@@ -267,13 +267,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     /// Responds with an error and closes the connection, because the following data cannot be parsed reliably.
     private void refuse(BadRequestException e) {
-        Exchange current = exchange == null ? new Exchange(this, server.ids().next()) : exchange;
+        Exchange current = exchange == null ? new Exchange(this, server.logging().ids().next()) : exchange;
         exchange = current;
         current.refuse(e, true);
     }
 
     private void begin(HttpRequest head) {
-        Exchange current = new Exchange(this, server.ids().next());
+        Exchange current = new Exchange(this, server.logging().ids().next());
         exchange = current;
         request = head;
         keepAlive = HttpUtil.isKeepAlive(head) && limitError() == null;

@@ -89,8 +89,9 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
                 new JsonGateway(services.json(), grpc));
         ChannelGroup connections = new DefaultChannelGroup("clients", GlobalEventExecutor.INSTANCE, true);
         context = new ServerContext(config, new HeadCheck(config, origins), router, metrics, new ConnectionLimits(limits),
-                new SlowRequestLog(limits.times().slowMicros()), new LargeResponses(limits.sizes().bufferedBytesMax()),
-                new RequestIds(), new ServerContext.OpenConnections(connections, new AtomicBoolean()));
+                new ServerContext.RequestLogging(new RequestIds(), new SlowRequestLog(limits.times().slowMicros())),
+                new LargeResponses(limits.sizes().bufferedBytesMax()),
+                new ServerContext.OpenConnections(connections, new AtomicBoolean()));
     }
 
     /// Listens for clients at the configured address.

@@ -370,7 +370,7 @@ final class GrpcStream implements GrpcCall {
         if (known) {
             long nanos = System.nanoTime() - startNanos;
             server.metrics().grpcEnded(path, code, nanos);
-            server.slowRequests().ended(path, connection.context().channel().remoteAddress(), code, nanos);
+            server.logging().slowRequests().ended(path, connection.context().channel().remoteAddress(), code, nanos);
         }
     }
 
