@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// smallest error is used.
 final class ClockOffsets {
     /// Assumed maximum clock drift: one part in 10,000, that is 100 ppm.
-    private static final long DRIFT_PART = 10_000;
+    private static final long DRIFT_DIVISOR = 10_000;
     private static final long UNBOUNDED = Long.MAX_VALUE / 4;
     private static final long NONE = Long.MIN_VALUE;
 
@@ -48,7 +48,7 @@ final class ClockOffsets {
         for (JourneyExchange leaderSide : leader.exchanges()) {
             JourneyExchange memberSide = leaderSide.peer() == member.member() ? counterpart(leaderSide) : null;
             if (memberSide != null) {
-                long slack = Math.abs(leaderSide.sentNanos() - entry) / DRIFT_PART;
+                long slack = Math.abs(leaderSide.sentNanos() - entry) / DRIFT_DIVISOR;
                 long above = at(member, memberSide.receivedNanos()) - at(leader, leaderSide.sentNanos()) + slack;
                 long below = at(member, memberSide.sentNanos()) - at(leader, leaderSide.receivedNanos()) - slack;
                 bound(below, above);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Problems of a member's process, CPU, memory or disk, according to its own evidence.
 final class ProcessTrouble {
     /// A write is stalled after half an election timeout. On a shared disk, a write occasionally takes a quarter of a second.
-    private static final int STALLED_PART = 2;
+    private static final int STALLED_DIVISOR = 2;
     /// Period for which members report their longest sync.
     private static final long SYNCS_MILLIS = 10_000;
     private static final long MEBIBYTE = 1 << 20;
@@ -103,7 +103,7 @@ final class ProcessTrouble {
     private static Optional<Cause> stalledDisk(Evidence e) {
         String name = MemberIds.member(e.id());
         Evidence.Writer disk = e.writer();
-        return disk.stalledMillis() >= e.electionMillis() / STALLED_PART
+        return disk.stalledMillis() >= e.electionMillis() / STALLED_DIVISOR
                 ? Optional.of(Cause.of(CauseCode.DISK_STALLED, e.id(),
                         name + "'s disk has been stalled for " + Phrases.time(disk.stalledMillis()),
                         name + ": a write does not finish, and " + disk.queued() + " more wait for it; the last sync took "

@@ -16,7 +16,7 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
     /// A member that lacks at least this many entries is behind; fewer are normal replication delay.
     private static final long BEHIND_ENTRIES = 100;
     /// A sync is slow if it takes a quarter of the election timeout. Other programs on the machine can cause shorter delays.
-    private static final int SLOW_SYNC_PART = 4;
+    private static final int SLOW_SYNC_DIVISOR = 4;
 
     Optional<PeerStatus> progress(long id) {
         return status.peers().stream().filter(p -> p.id() == id).findFirst();
@@ -82,7 +82,7 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
                 + Phrases.time(own.activity().disk().syncNanosMaxRecent() / 1_000_000);
         Cause normal = Cause.of(CauseCode.IN_FLIGHT, e.id(),
                 name + " is writing the entries after " + log.stable().stableIndex() + " to its disk", line);
-        if (slowestMillis < e.electionMillis() / SLOW_SYNC_PART) {
+        if (slowestMillis < e.electionMillis() / SLOW_SYNC_DIVISOR) {
             return Optional.of(normal);
         }
         if (2 * ProcessTrouble.longestPauseMillis(e) >= slowestMillis) {

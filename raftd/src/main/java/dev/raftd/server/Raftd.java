@@ -93,10 +93,10 @@ public final class Raftd {
     private static final int FOUNDER_TIMEOUT_MILLIS = 500;
     private static final int FIRST_CHECK_MILLIS = 1_000;
     private static final int READY_CHECK_MILLIS = 20;
-    /// The reserve takes at most 1/RESERVE_SHARE of the file system.
-    private static final int RESERVE_SHARE = 16;
-    /// Uncommitted entries may take 1/UNCOMMITTED_SHARE of the heap.
-    private static final int UNCOMMITTED_SHARE = 8;
+    /// The reserve takes at most 1/RESERVE_DIVISOR of the file system.
+    private static final int RESERVE_DIVISOR = 16;
+    /// Uncommitted entries may take 1/UNCOMMITTED_DIVISOR of the heap.
+    private static final int UNCOMMITTED_DIVISOR = 8;
     private static final long RECORDING_BYTES = 16 << 20;
     private static final int SAVE_SECONDS = 10;
     private static final Duration NOTICE_TIMEOUT = Duration.ofMillis(300);
@@ -207,7 +207,7 @@ public final class Raftd {
     private LogConfig logConfig() {
         RaftdConfig.Tuning tuning = config.storage().tuning();
         return new LogConfig((int) tuning.log().segment(), tuning.log().cache(), LogConfig.DEFAULT.sparesMax(),
-                Math.min(tuning.log().reserve(), RealDisk.totalBytes(config.storage().dataDir()) / RESERVE_SHARE),
+                Math.min(tuning.log().reserve(), RealDisk.totalBytes(config.storage().dataDir()) / RESERVE_DIVISOR),
                 tuning.scrubBytesPerSecond());
     }
 
@@ -466,7 +466,7 @@ public final class Raftd {
                 new ReplicaConfig.Compaction(tuning.snapshotLogBytes(), tuning.retainEntries(), config.clients().etcd().snapshotEntries()),
                 d.promoteLagMax(), d.readysKept(),
                 d.readysKeptBytes(), d.inflightMessages(), d.messageBytes(),
-                Math.min(d.uncommittedBytes(), Runtime.getRuntime().maxMemory() / UNCOMMITTED_SHARE), d.stalledMillis());
+                Math.min(d.uncommittedBytes(), Runtime.getRuntime().maxMemory() / UNCOMMITTED_DIVISOR), d.stalledMillis());
         StatusResponse.Self self = new StatusResponse.Self(config.id(), config.name(), clusterId(), BuildVersion.NUMBER,
                 new StatusResponse.Urls(config.addresses().listenPeer().url(), config.addresses().advertiseClient().url()),
                 config.storage().dataDir().toString());

@@ -140,7 +140,7 @@ public class VersionsBenchmark {
         try (View view = versions.published()) {
             SnapshotLoader loader = new SnapshotLoader(view.position());
             view.versions(Bytes.EMPTY, Bytes.EMPTY, version -> {
-                loader.add(KeyVersion.put(version.key(), version.value(), version.head()));
+                loader.add(KeyVersion.put(version.key(), version.value(), version.metadata()));
                 return true;
             });
             return loader.finish();

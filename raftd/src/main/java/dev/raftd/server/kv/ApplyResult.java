@@ -14,7 +14,7 @@ public sealed interface ApplyResult {
     /// A member announced its client URL.
     record Announced(ProposalOrigin origin, long id) implements ApplyResult {}
 
-    /// A command that was applied before, or that arrived after a later one from the same run of the same member. Nothing changed.
+    /// A command that was applied before, or that arrived after a later one from the same incarnation of the same member. Nothing changed.
     record Repeated(ProposalOrigin origin) implements ApplyResult {}
 
     /// The entry contains no valid command. Nothing changed.

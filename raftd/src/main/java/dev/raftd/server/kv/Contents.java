@@ -14,7 +14,7 @@ final class Contents {
     private final Versions versions;
     private long hash;
 
-    /// Continues with the contents of an engine.
+    /// Computes the initial hash from the engine's existing contents.
     Contents(Versions versions) {
         this.versions = versions;
         try (View view = versions.writerView()) {

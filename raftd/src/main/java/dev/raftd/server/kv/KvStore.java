@@ -92,7 +92,7 @@ public final class KvStore {
         return contents.hash() + proposals.hash() + StateHash.compacted(compacted);
     }
 
-    /// The sequence number of the last applied proposal from this run of the member, 0 if there is none; see [ProposalOrigin].
+    /// The sequence number of the last applied proposal from this incarnation of the member, 0 if there is none; see [ProposalOrigin].
     public long lastSequence(long member, long incarnation) {
         return proposals.lastSequence(member, incarnation);
     }
@@ -150,7 +150,7 @@ public final class KvStore {
     }
 
     /// Skips proposals that were applied before. The network may deliver a forwarded proposal twice. A member numbers its proposals in the
-    /// order in which it passes them to Raft, so a proposal must have a higher number than the last one of its run.
+    /// order in which it passes them to Raft, so a proposal must have a higher number than the last one of its incarnation.
     private ApplyResult apply(Entry e, Proposal p, long fingerprint) {
         if (!proposals.add(p.origin())) {
             return new ApplyResult.Repeated(p.origin());

@@ -102,7 +102,7 @@ public final class Membership {
 
     private static String text(ByteBuffer in, int size) {
         if (size < 0 || size > in.remaining()) {
-            throw new IllegalArgumentException("a text of " + size + " bytes");
+            throw new IllegalArgumentException("invalid string length " + size);
         }
         byte[] bytes = new byte[size];
         in.get(bytes);

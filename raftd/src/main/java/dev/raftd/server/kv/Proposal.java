@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// @param requestId null if the client did not send one
 public record Proposal(ProposalOrigin origin, @Nullable RequestId requestId, Command command) {
     public Proposal {
-        // the new session could replace the one that has to remember the command
+        // opening a session could evict the session that deduplicates this command
         if (command instanceof Command.OpenSession && requestId instanceof RequestId.SessionRequestId) {
             throw new IllegalArgumentException("a session cannot be opened in another session");
         }

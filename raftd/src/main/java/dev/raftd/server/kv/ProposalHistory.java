@@ -3,13 +3,13 @@ package dev.raftd.server.kv;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The last proposal of each of a member's recent runs, oldest run first.
+/// The last proposal of each of a member's recent incarnations, oldest incarnation first.
 ///
-/// Several runs are needed because a proposal that an earlier run forwarded may be delayed at a slow leader and arrive among those of the
-/// next run.
+/// Several incarnations are needed because a proposal that an earlier incarnation forwarded may be delayed at a slow leader and arrive among those of the
+/// next incarnation.
 record ProposalHistory(List<ProposalOrigin> last) {
-    /// Maximum number of runs per member. A repeated proposal of an older run is not recognised.
-    static final int RUNS_MAX = 8;
+    /// Maximum number of incarnations per member. A repeated proposal of an older incarnation is not recognised.
+    static final int INCARNATIONS_MAX = 8;
 
     static final ProposalHistory NONE = new ProposalHistory(List.of());
 
@@ -17,7 +17,7 @@ record ProposalHistory(List<ProposalOrigin> last) {
         last = List.copyOf(last);
     }
 
-    /// The last sequence number of this run, 0 if it has no known proposal.
+    /// The last sequence number of this incarnation, 0 if it has no known proposal.
     long sequence(long incarnation) {
         for (ProposalOrigin origin : last) {
             if (origin.incarnation() == incarnation) {
@@ -38,7 +38,7 @@ record ProposalHistory(List<ProposalOrigin> last) {
         } else {
             all.add(next);
         }
-        return new ProposalHistory(all.size() > RUNS_MAX ? all.subList(1, all.size()) : all);
+        return new ProposalHistory(all.size() > INCARNATIONS_MAX ? all.subList(1, all.size()) : all);
     }
 
     private int position(long incarnation) {

@@ -36,12 +36,12 @@ final class ProposalTable {
         return hash;
     }
 
-    /// The sequence number of the last proposal from this run of the member, 0 if there is none.
+    /// The sequence number of the last proposal from this incarnation of the member, 0 if there is none.
     long lastSequence(long member, long incarnation) {
         return members.getOrDefault(member, ProposalHistory.NONE).sequence(incarnation);
     }
 
-    /// @return false if the proposal was applied before, or arrived after a later one from the same run
+    /// @return false if the proposal was applied before, or arrived after a later one from the same incarnation
     boolean add(ProposalOrigin origin) {
         ProposalHistory before = members.getOrDefault(origin.member(), ProposalHistory.NONE);
         if (origin.sequence() <= before.sequence(origin.incarnation())) {

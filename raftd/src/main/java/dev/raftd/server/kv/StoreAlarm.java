@@ -3,7 +3,7 @@ package dev.raftd.server.kv;
 /// An alarm of the whole cluster, active until a client clears it. Clients can raise alarms through etcd's API. A member started by
 /// `raftd etcd` raises [AlarmCause#NO_SPACE] when a write exceeds the quota.
 ///
-/// @param member any number; etcd's clients name a member, or 0
+/// @param member the member id that the client sent, or 0; not validated
 public record StoreAlarm(long member, AlarmCause cause) {
     /// The order is part of the format of commands and snapshots.
     public enum AlarmCause {

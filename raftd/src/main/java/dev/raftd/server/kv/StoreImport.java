@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Builds a store from the versions and leases of another program with etcd's revisions.
+/// Builds a store from key versions and leases imported from etcd, and keeps their revisions.
 public final class StoreImport {
     /// By key, and from old to new.
     private static final Comparator<KeyVersion> ORDER = Comparator.comparing(KeyVersion::key).thenComparingLong(KeyVersion::modRevision)
@@ -49,8 +49,8 @@ public final class StoreImport {
         return KvStore.imported(loader.finish(), position, leases);
     }
 
-    /// Whether the version is readable after the compaction. Of the versions of a key up to the compacted revision, only the last one is,
-    /// unless it is a tombstone of an earlier revision.
+    /// Whether the version is readable after the compaction. Compaction keeps a key's last version at or below the compacted revision,
+    /// unless that version is a tombstone below it.
     private boolean isKept(int i, long compacted) {
         KeyVersion version = versions.get(i);
         if (version.modRevision() > compacted) {

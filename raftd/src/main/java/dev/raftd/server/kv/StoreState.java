@@ -12,11 +12,11 @@ public record StoreState(Position position, Usage usage, Membership membership, 
     /// Version of the computation of [#hash]. Hashes with different versions cannot be compared.
     public static final int HASH_FORMAT = StateHash.FORMAT;
 
-    /// The store counts as full if at most 1/FULL_SHARE of its quota is free, or so little that the largest request may not fit.
-    private static final long FULL_SHARE = 50;
+    /// The store counts as full if at most 1/FULL_DIVISOR of its quota is free, or so little that the largest request may not fit.
+    private static final long FULL_DIVISOR = 50;
     private static final long REQUEST_BYTES = 2 << 20;
-    /// Limits the second condition for quotas that are not much larger than a request.
-    private static final long REQUEST_SHARE = 4;
+    /// With a small quota, at most 1/REQUEST_DIVISOR of it is kept free for the largest request.
+    private static final long REQUEST_DIVISOR = 4;
 
     public long revision() {
         return position.revision();
@@ -41,7 +41,7 @@ public record StoreState(Position position, Usage usage, Membership membership, 
     /// is already in the log, is rejected only if it actually exceeds the quota.
     public boolean isFull() {
         long quota = quotaBytes();
-        return quota > 0 && usage.bytes() >= quota - Math.max(quota / FULL_SHARE, Math.min(REQUEST_BYTES, quota / REQUEST_SHARE));
+        return quota > 0 && usage.bytes() >= quota - Math.max(quota / FULL_DIVISOR, Math.min(REQUEST_BYTES, quota / REQUEST_DIVISOR));
     }
 
     /// The members with their URLs, by id.

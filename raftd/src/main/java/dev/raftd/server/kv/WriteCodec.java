@@ -10,7 +10,7 @@ import java.util.List;
 /// Encodes transactions.
 ///
 ///     write      count operation*  count operation*  count compare*        operations, otherwise, compares
-///     operation  1 key flags value lease                                   put; omits the parts it keeps
+///     operation  1 key flags value lease                                   put; omits an unchanged value or lease
 ///              | 2 keys previous                                           delete
 ///              | 3 keys revision filter(4 numbers) target descending limit detail
 ///              | 4 write
@@ -143,7 +143,7 @@ final class WriteCodec {
         int count = in.readUInt32();
         List<Compare> compares = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            compares.add(new Compare(keys(in), one(RELATIONS, in), operand(in)));
+            compares.add(new Compare(keys(in), readEnum(RELATIONS, in), operand(in)));
         }
         return new Write(compares, operations, otherwise);
     }
@@ -168,7 +168,7 @@ final class WriteCodec {
         Bytes key = Bytes.of(in.readByteArray());
         int flags = in.readRawByte();
         if ((flags & ~(KEEPS_VALUE | KEEPS_LEASE | PREVIOUS)) != 0) {
-            throw new IllegalArgumentException("flags " + flags);
+            throw new IllegalArgumentException("unknown put flags " + flags);
         }
         Bytes value = (flags & KEEPS_VALUE) != 0 ? null : Bytes.of(in.readByteArray());
         Long lease = (flags & KEEPS_LEASE) != 0 ? null : (Long) in.readUInt64();
@@ -179,8 +179,8 @@ final class WriteCodec {
         KeyRange keys = keys(in);
         long revision = in.readUInt64();
         RangeQuery.Filter filter = new RangeQuery.Filter(in.readUInt64(), in.readUInt64(), in.readUInt64(), in.readUInt64());
-        RangeQuery.RangeOrder order = new RangeQuery.RangeOrder(one(TARGETS, in), in.readBool());
-        return new RangeQuery(keys, revision, filter, order, in.readUInt64(), one(DETAILS, in));
+        RangeQuery.RangeOrder order = new RangeQuery.RangeOrder(readEnum(TARGETS, in), in.readBool());
+        return new RangeQuery(keys, revision, filter, order, in.readUInt64(), readEnum(DETAILS, in));
     }
 
     private static Compare.Operand operand(CodedInputStream in) throws IOException {
@@ -200,10 +200,10 @@ final class WriteCodec {
         return in.readBool() ? new KeyRange(from, Bytes.of(in.readByteArray())) : KeyRange.of(from);
     }
 
-    private static <T> T one(T[] values, CodedInputStream in) throws IOException {
+    private static <T> T readEnum(T[] values, CodedInputStream in) throws IOException {
         int ordinal = in.readRawByte();
         if (ordinal < 0 || ordinal >= values.length) {
-            throw new IllegalArgumentException("value " + ordinal + " of " + values.length);
+            throw new IllegalArgumentException("enum value " + ordinal + " is out of range; it must be below " + values.length);
         }
         return values[ordinal];
     }

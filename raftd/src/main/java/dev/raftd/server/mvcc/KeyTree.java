@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A copy-on-write B+tree: slots by key, for one writer. [#share] gives readers a root that never changes. It copies
+/// A copy-on-write B+tree with one writer that maps each key to its slot (its versions). [#share] gives readers a root that never changes. It copies
 /// nothing; the next batch copies each node before changing it for the first time.
 final class KeyTree {
     private static final int ENTRIES_MAX = 48;
@@ -36,7 +36,7 @@ final class KeyTree {
     static @Nullable Object get(TreeNode root, byte[] key) {
         TreeNode node = root;
         while (!node.isLeaf) {
-            node = node.child(node.place(key));
+            node = node.child(node.position(key));
         }
         int at = node.search(key);
         return at >= 0 ? node.entry(at) : null;
@@ -60,11 +60,11 @@ final class KeyTree {
         node.changed(created, revision);
         int at = node.search(key);
         if (!node.isLeaf) {
-            int place = at >= 0 ? at : -2 - at;
-            TreeNode child = writableChild(node, place);
+            int position = at >= 0 ? at : -2 - at;
+            TreeNode child = writableChild(node, position);
             put(child, key, slot, created, revision);
             if (child.size() > ENTRIES_MAX) {
-                split(node, place);
+                split(node, position);
             }
         } else if (at >= 0) {
             node.replace(at, slot);
@@ -95,14 +95,14 @@ final class KeyTree {
     }
 
     private void remove(TreeNode node, byte[] key) {
-        int place = node.place(key);
+        int position = node.position(key);
         if (node.isLeaf) {
-            node.remove(place);
+            node.remove(position);
         } else {
-            TreeNode child = writableChild(node, place);
+            TreeNode child = writableChild(node, position);
             remove(child, key);
             if (child.size() < ENTRIES_MIN && node.size() > 1) {
-                merge(node, Math.max(place - 1, 0));
+                merge(node, Math.max(position - 1, 0));
             }
         }
     }

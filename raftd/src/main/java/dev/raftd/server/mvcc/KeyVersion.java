@@ -32,9 +32,9 @@ public final class KeyVersion {
     }
 
     /// A put of a key.
-    public static KeyVersion put(Bytes key, Bytes value, VersionMetadata head) {
-        Invariant.check(head.version() > 0, "a put with version %d", head.version());
-        return new KeyVersion(encode(key, value, head));
+    public static KeyVersion put(Bytes key, Bytes value, VersionMetadata metadata) {
+        Invariant.check(metadata.version() > 0, "a put with version %d", metadata.version());
+        return new KeyVersion(encode(key, value, metadata));
     }
 
     /// A delete of a key.
@@ -42,14 +42,14 @@ public final class KeyVersion {
         return new KeyVersion(encode(key, Bytes.EMPTY, new VersionMetadata(revision, sub, 0, 0, 0, 0)));
     }
 
-    static byte[] encode(Bytes key, Bytes value, VersionMetadata head) {
+    static byte[] encode(Bytes key, Bytes value, VersionMetadata metadata) {
         byte[] array = new byte[HEADER_BYTES + key.size() + value.size()];
-        LONGS.set(array, 0, head.hash());
-        LONGS.set(array, MOD, head.modRevision());
-        LONGS.set(array, CREATE, head.createRevision());
-        LONGS.set(array, VERSION, head.version());
-        LONGS.set(array, LEASE, head.lease());
-        INTS.set(array, SUB, head.sub());
+        LONGS.set(array, 0, metadata.hash());
+        LONGS.set(array, MOD, metadata.modRevision());
+        LONGS.set(array, CREATE, metadata.createRevision());
+        LONGS.set(array, VERSION, metadata.version());
+        LONGS.set(array, LEASE, metadata.lease());
+        INTS.set(array, SUB, metadata.sub());
         INTS.set(array, KEY_SIZE, key.size());
         System.arraycopy(key.array(), 0, array, HEADER_BYTES, key.size());
         System.arraycopy(value.array(), 0, array, HEADER_BYTES + key.size(), value.size());
@@ -60,7 +60,7 @@ public final class KeyVersion {
         return isTombstone(array);
     }
 
-    public VersionMetadata head() {
+    public VersionMetadata metadata() {
         return new VersionMetadata(modRevision(), sub(), createRevision(), version(), lease(), hash());
     }
 
@@ -88,7 +88,7 @@ public final class KeyVersion {
         return (int) INTS.get(array, SUB);
     }
 
-    // the same for an encoded version
+    // accessors that work directly on the encoded array
 
     static long modRevision(byte[] array) {
         return (long) LONGS.get(array, MOD);
@@ -151,7 +151,7 @@ public final class KeyVersion {
         return valueOffset(array);
     }
 
-    /// Bytes that this version counts for in [Usage].
+    /// The size of this version as counted in [Usage].
     public int size() {
         return size(array);
     }

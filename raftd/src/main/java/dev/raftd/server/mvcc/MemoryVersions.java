@@ -59,7 +59,7 @@ public final class MemoryVersions implements Versions {
     @Override
     public @Nullable VersionMetadata newest(Bytes key) {
         Object slot = KeyTree.get(keys.root(), key.array());
-        return slot == null || VersionHistory.live(slot) == 0 ? null : new KeyVersion(VersionHistory.newest(slot)).head();
+        return slot == null || VersionHistory.live(slot) == 0 ? null : new KeyVersion(VersionHistory.newest(slot)).metadata();
     }
 
     @Override

@@ -120,7 +120,7 @@ final class TreeNode {
     }
 
     /// In a leaf, the first position whose key is at or above this one; in a branch, the child that this key belongs to.
-    int place(byte[] key) {
+    int position(byte[] key) {
         int at = search(key);
         return at >= 0 ? at : isLeaf ? -1 - at : -2 - at;
     }
@@ -187,7 +187,7 @@ final class TreeNode {
     ///
     /// @return whether the visitor wants to continue
     boolean visit(byte @Nullable [] from, byte @Nullable [] to, Visitor<Object> visitor) {
-        int first = from == null ? 0 : place(from);
+        int first = from == null ? 0 : position(from);
         int end = end(to);
         for (int i = first; i < end; i++) {
             boolean more = isLeaf
@@ -201,7 +201,7 @@ final class TreeNode {
     }
 
     private int end(byte @Nullable [] to) {
-        return to == null ? entries.length : isLeaf ? place(to) : place(to) + 1;
+        return to == null ? entries.length : isLeaf ? position(to) : position(to) + 1;
     }
 
     /// Counts the keys of a range that existed at a revision. Only descends into nodes that the range cuts or that changed since.
@@ -210,7 +210,7 @@ final class TreeNode {
             return live;
         }
         long count = 0;
-        int first = from == null ? 0 : place(from);
+        int first = from == null ? 0 : position(from);
         int end = end(to);
         for (int i = first; i < end; i++) {
             count += isLeaf

@@ -1,7 +1,7 @@
 /// The multi-version storage engine: versions by key and revision, and small tables.
 ///
 ///     Versions versions = new MemoryVersions();
-///     versions.add(KeyVersion.put(key, value, new Head(2, 0, 2, 1, 0, hash)));
+///     versions.add(KeyVersion.put(key, value, new VersionMetadata(2, 0, 2, 1, 0, hash)));
 ///     try (View view = versions.publish(new Position(index, term, 2, stateHash, 0))) {
 ///         view.get(key, View.NEWEST);
 ///     }

@@ -98,7 +98,7 @@ final class VersionsModelTest {
             Bytes key = key();
             VersionMetadata before = versions.newest(key);
             KeyVersion expected = model.state(new Position(0, 0, revision, 0, 0)).get(key, revision);
-            same("newest", before, expected == null ? null : expected.head());
+            same("newest", before, expected == null ? null : expected.metadata());
             add(change(key, before, sub++));
         }
     }
