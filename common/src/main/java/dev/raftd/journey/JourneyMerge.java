@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Merges the parts of several members into one journey.
+/// Merges the timestamps that each member recorded for an entry (its part) into one journey.
 ///
 /// The causal order of the stages, where `L` is the leader, `F` a follower, and `P` the member that received the request:
 ///
@@ -62,7 +62,7 @@ public final class JourneyMerge {
         return part.stages().stream().filter(s -> s.stage().equals(stage.toString())).findFirst().orElse(null);
     }
 
-    private static boolean closedQuorum(JourneyPart part) {
+    private static boolean committedAsLeader(JourneyPart part) {
         JourneyStage committed = stage(part, Stage.COMMITTED);
         return committed != null && committed.peer() != 0;
     }
@@ -71,7 +71,7 @@ public final class JourneyMerge {
     /// entries.
     private static long leader(List<JourneyPart> parts) {
         // Several leaders may have committed the entry; prefer the one that created it.
-        JourneyPart committer = parts.stream().filter(JourneyMerge::closedQuorum)
+        JourneyPart committer = parts.stream().filter(JourneyMerge::committedAsLeader)
                 .min(Comparator.comparing(p -> has(p, Stage.APPEND_RECEIVED)))
                 .orElse(null);
         if (committer != null) {

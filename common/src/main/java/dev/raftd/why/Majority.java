@@ -15,22 +15,22 @@ record Majority(SortedSet<Long> voters) {
         return voters.stream().filter(has::test).count();
     }
 
-    /// An empty set agrees with everything.
+    /// Always true if there are no voters.
     boolean isReached(LongPredicate has) {
         return voters.isEmpty() || count(has) >= needed();
     }
 
     /// Such as `needs 2 of {1,2,3}; has {1}`.
     String arithmetic(LongPredicate has) {
-        return "needs " + needed() + " of " + this + "; has " + braces(has);
+        return "needs " + needed() + " of " + this + "; has " + formatIds(has);
     }
 
-    String braces(LongPredicate has) {
+    String formatIds(LongPredicate has) {
         return voters.stream().filter(has::test).map(Long::toUnsignedString).collect(Collectors.joining(",", "{", "}"));
     }
 
     @Override
     public String toString() {
-        return braces(id -> true);
+        return formatIds(id -> true);
     }
 }

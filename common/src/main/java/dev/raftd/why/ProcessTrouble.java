@@ -52,7 +52,7 @@ final class ProcessTrouble {
         String name = MemberIds.member(e.id());
         List<String> lines = new ArrayList<>();
         lines.add(name + " in the last 10 s: " + cpu.lateTicks() + " ticks were late by " + Phrases.time(cpu.lateMillis())
-                + " together, the CPU limit stopped it for " + Phrases.time(cpu.throttledMillis()) + ", garbage collection took "
+                + " in total, the CPU limit stopped it for " + Phrases.time(cpu.throttledMillis()) + ", garbage collection took "
                 + Phrases.time(cpu.collectionMillis()));
         lines.addAll(machine(e));
         if (cpu.lacksMemory()) {
@@ -106,7 +106,7 @@ final class ProcessTrouble {
         return disk.stalledMillis() >= e.electionMillis() / STALLED_DIVISOR
                 ? Optional.of(Cause.of(CauseCode.DISK_STALLED, e.id(),
                         name + "'s disk has been stalled for " + Phrases.time(disk.stalledMillis()),
-                        name + ": a write does not finish, and " + disk.queued() + " more wait for it; the last sync took "
+                        name + ": a write is stuck, and " + disk.queued() + " more wait for it; the last sync took "
                                 + Phrases.time(disk.syncMillis())))
                 : Optional.empty();
     }

@@ -13,7 +13,7 @@ public final class LoopMonitor {
     private final RecentValues lateTicks = new RecentValues(Long::sum);
     private final RecentValues lateNanosSum = new RecentValues(Long::sum);
     private final RecentValues lateNanosMax = new RecentValues(Math::max);
-    private volatile boolean turning;
+    private volatile boolean inTurn;
     private volatile long startNanos;
     private volatile long endNanos;
     private volatile long applying;
@@ -34,7 +34,7 @@ public final class LoopMonitor {
             late(nowNanos, tickDueNanos);
         }
         startNanos = nowNanos;
-        turning = true;
+        inTurn = true;
     }
 
     private void late(long nowNanos, long tickDueNanos) {
@@ -53,7 +53,7 @@ public final class LoopMonitor {
 
     public void turnEnds(long nowNanos) {
         endNanos = nowNanos;
-        turning = false;
+        inTurn = false;
     }
 
     /// @param index the first entry being applied, 0 when done
@@ -73,7 +73,7 @@ public final class LoopMonitor {
 
     /// Duration of the current turn, 0 between turns.
     public long turnMillis(long nowNanos) {
-        return turning ? millis(nowNanos - startNanos) : 0;
+        return inTurn ? millis(nowNanos - startNanos) : 0;
     }
 
     /// Number of ticks in the last ten seconds that were late although the loop was idle.

@@ -9,7 +9,7 @@ public interface ObservedMember {
     /// The member's current state. Any thread; works even while the raft loop is stuck.
     Observation observe();
 
-    /// Pending client requests. On the raft loop.
+    /// Pending client requests. Must be called on the raft loop.
     Evidence.WaitingRequests waiting();
 
     /// Queues a function that reads the core's state on the raft loop.

@@ -25,7 +25,7 @@ public record ChangeAssessment(MemberChange change, List<Electorate> stages, @Nu
         return refusal != null && !forceable ? this : new ChangeAssessment(change, stages, why, canBeForced, riskOfForcing, note);
     }
 
-    ChangeAssessment noted(String newNote) {
+    ChangeAssessment withNote(String newNote) {
         return new ChangeAssessment(change, stages, refusal, forceable, risk, newNote);
     }
 

@@ -16,10 +16,10 @@ public final class PeerUrlCheck {
     private PeerUrlCheck() {}
 
     /// Adds the result to the assessment.
-    public static ChangeAssessment found(ChangeAssessment a, MemberToAdd newMember, ProbeResult result, String clusterId, MemberView view) {
+    public static ChangeAssessment apply(ChangeAssessment a, MemberToAdd newMember, ProbeResult result, String clusterId, MemberView view) {
         String url = newMember.peerUrl();
         return switch (result) {
-            case ProbeResult.NoResponse n -> a.noted("the member is not running yet; start it with: raftd start --id "
+            case ProbeResult.NoResponse n -> a.withNote("the member is not running yet; start it with: raftd start --id "
                     + Long.toUnsignedString(newMember.id()) + " --join " + joinUrl(newMember, view) + " --listen-peer " + url
                     + " --listen-client "
                     + clientUrl(url, view.store().members().values()));
@@ -42,7 +42,7 @@ public final class PeerUrlCheck {
         return Failure.notApplied(ErrorCode.PEER_URL_REFUSED, detail);
     }
 
-    /// The highest port below the peer port that no other member uses. With the default ports, this is the port before it.
+    /// Suggests a client URL: the highest port below the peer port that no other member uses, such as 2379 for 2380.
     private static String clientUrl(String peerUrl, Collection<MemberInfo> members) {
         int colon = peerUrl.lastIndexOf(':');
         if (!peerUrl.substring(colon + 1).matches("\\d+")) {

@@ -593,7 +593,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
             if (change instanceof MemberChange.MemberToAdd newMember && newMember.probed() && first.refusal() == null) {
                 background.execute(() -> {
                     PeerProbe.ProbeResult found = probe.probe(newMember.peerUrl());
-                    asLeader(reply, again -> action.accept(PeerUrlCheck.found(processor.rules().assess(change), newMember, found,
+                    asLeader(reply, again -> action.accept(PeerUrlCheck.apply(processor.rules().assess(change), newMember, found,
                             config.self().clusterId(), processor.view())));
                 });
             } else {

@@ -20,19 +20,19 @@ public final class ReplicaThreads implements AutoCloseable {
     private final Replica replica;
     private final SegmentedLog log;
     private final FatalHandler fatal;
-    private final long answerMillisMax;
+    private final long drainMillisMax;
     private final Thread loop;
     private final Thread logWriter;
     private final CountDownLatch loopEnded = new CountDownLatch(1);
     private volatile boolean stopping;
 
     /// @param log             closed when the threads end
-    /// @param answerMillisMax how long [#close] waits for the leadership transfer, and again for pending requests
-    public ReplicaThreads(Replica replica, SegmentedLog log, FatalHandler fatal, long answerMillisMax) {
+    /// @param drainMillisMax how long [#close] waits for the leadership transfer, and again for pending requests
+    public ReplicaThreads(Replica replica, SegmentedLog log, FatalHandler fatal, long drainMillisMax) {
         this.replica = replica;
         this.log = log;
         this.fatal = fatal;
-        this.answerMillisMax = answerMillisMax;
+        this.drainMillisMax = drainMillisMax;
         loop = Thread.ofPlatform().name("raft-loop").unstarted(() -> guarded(this::loop));
         logWriter = Thread.ofPlatform().name("log-writer").unstarted(() -> guarded(this::write));
     }
@@ -93,7 +93,7 @@ public final class ReplicaThreads implements AutoCloseable {
 
     /// Shuts down the replica: rejects new requests, transfers leadership, waits for pending requests and fails the rest, writes queued
     /// data, and closes the log. Requests that are pending when a leader stops can complete through the next leader. If the disk does not
-    /// finish a write, the process is terminated as in normal operation.
+    /// finish a write, the process halts, as it does for any stalled disk.
     @Override
     public void close() {
         replica.refuseRequests();
@@ -114,6 +114,6 @@ public final class ReplicaThreads implements AutoCloseable {
     }
 
     private void await(CompletableFuture<Void> done) {
-        done.completeOnTimeout(null, answerMillisMax, TimeUnit.MILLISECONDS).join();
+        done.completeOnTimeout(null, drainMillisMax, TimeUnit.MILLISECONDS).join();
     }
 }
