@@ -49,7 +49,7 @@ final class NodeOptions {
                 case "index" -> index = a.uint64(i);
                 case "inflight" -> inflight = a.int32(i);
                 case "max-committed-size-per-ready" -> maxCommittedSizePerReady = limit(a.uint64(i));
-                case "max-size-per-msg" -> maxSizePerMsg = limit(a.uint64(i)); // not in etcd's language
+                case "max-size-per-msg" -> maxSizePerMsg = limit(a.uint64(i)); // not in etcd's test script language
                 case "async-storage-writes" -> asyncStorageWrites = a.bool(i);
                 case "prevote" -> preVote = a.bool(i);
                 case "checkquorum" -> checkQuorum = a.bool(i);

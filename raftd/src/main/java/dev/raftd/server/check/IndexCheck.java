@@ -34,7 +34,7 @@ public final class IndexCheck {
         Contradictions findings = new Contradictions();
         KnownReplay replay = new KnownReplay(history, otherRevisions, findings);
         replay.run();
-        new RealTime(history.operations(), replay.indexes(), findings).check(replay.timelines());
+        new RealTimeCheck(history.operations(), replay.indexes(), findings).check(replay.timelines());
         return findings.verdict();
     }
 
@@ -48,7 +48,7 @@ public final class IndexCheck {
         Contradictions findings = new Contradictions();
         LogReplay replay = new LogReplay(history, committed, findings);
         replay.run();
-        new RealTime(history.operations(), replay.indexes(), findings).check(replay.timelines());
+        new RealTimeCheck(history.operations(), replay.indexes(), findings).check(replay.timelines());
         return findings.verdict();
     }
 

@@ -25,7 +25,7 @@ final class Timelines {
         keys.computeIfAbsent(key, k -> new TreeMap<>()).put(index, Optional.ofNullable(to));
     }
 
-    /// Whether the key matched the predicate at some index from `low` to `high`.
+    /// Whether the key matched the predicate at some index from `low` to `high`. Always true if some of its writes are unknown.
     boolean mayHaveBeen(Bytes key, long low, long high, Predicate<@Nullable KeyValue> like) {
         TreeMap<Long, Optional<KeyValue>> line = keys.getOrDefault(key, new TreeMap<>());
         Map.Entry<Long, Optional<KeyValue>> first = line.floorEntry(low);

@@ -88,7 +88,7 @@ final class ResponseOutput {
         return unwritten > 0;
     }
 
-    /// Whether the client has stopped reading. A large write over a slow link may take long, but is not stuck.
+    /// Whether the client has stopped reading. A large write over a slow link may take a long time, but is not stuck.
     boolean isStuck(long nowNanos, int millis) {
         if (unwritten == 0) {
             return false;

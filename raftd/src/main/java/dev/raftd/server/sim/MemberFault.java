@@ -6,7 +6,7 @@ import java.util.List;
 /// A permanent or recurring fault of one member that must not affect the healthy ones.
 final class MemberFault {
     enum MemberFaultKind {
-        /// Each sync takes long.
+        /// Each sync is slow.
         SLOW_DISK,
         /// All its messages are delayed.
         SLOW_LINKS,

@@ -28,7 +28,7 @@ public record SimOptions(long faultMillis, int membersMax, int clientsMax, Set<S
         without.forEach(FaultKind::valueOf);
         focus.forEach(FaultKind::valueOf);
         if (faultMillis < 0 || membersMax < 1 || clientsMax < 1) {
-            throw new IllegalArgumentException("faultMillis, membersMax and clientsMax must be positive");
+            throw new IllegalArgumentException("faultMillis must not be negative; membersMax and clientsMax must be positive");
         }
     }
 
@@ -57,7 +57,7 @@ public record SimOptions(long faultMillis, int membersMax, int clientsMax, Set<S
         return new SimOptions(faultMillis, membersMax, clientsMax, without, only, focus, trace);
     }
 
-    /// Gives every seed exactly these kinds of faults, at a high rate. This finds bugs sooner that need several of them at once.
+    /// Gives every seed exactly these kinds of faults, at a high rate. This helps find bugs that need several of them at once.
     public SimOptions withFocus(Set<String> kinds) {
         return new SimOptions(faultMillis, membersMax, clientsMax, without, faults, kinds, trace);
     }

@@ -8,13 +8,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that an operation called after another one returned comes later in the order.
-final class RealTime {
+final class RealTimeCheck {
     private final List<RecordedOperation> operations;
     private final long[] indexes;
     private final IndexCheck.Contradictions findings;
 
     /// @param indexes the index of each operation; [OperationOutcome#NO_INDEX] if unknown
-    RealTime(List<RecordedOperation> operations, long[] indexes, IndexCheck.Contradictions findings) {
+    RealTimeCheck(List<RecordedOperation> operations, long[] indexes, IndexCheck.Contradictions findings) {
         this.operations = operations;
         this.indexes = indexes;
         this.findings = findings;
