@@ -18,7 +18,7 @@ public final class Main {
     private static final int BUFFER_BYTES = 8192;
     private static final int IO_ERROR = 74;
 
-    /// Does not ask for the terminal's width, because that takes longer than most commands. The shell knows the width anyway.
+    /// Assumed width, because querying the terminal takes longer than most commands. The interactive shell uses the real width.
     private static final int TERMINAL_COLUMNS = 80;
 
     private Main() {}

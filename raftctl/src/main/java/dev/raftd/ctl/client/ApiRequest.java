@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 /// @param answer         type of the response; Void to ignore it
 /// @param id             request id of a write that may be repeated, otherwise null
 public record ApiRequest<T>(String method, String target, byte @Nullable [] body, Class<T> answer, Safety safety,
-        @Nullable RequestHeader id) {
+        @Nullable IdempotencyHeader id) {
     /// Whether the request may be sent more than once.
     public enum Safety {
         /// A read, or another request that is safe to repeat.
         READ,
-        /// A write with a [RequestHeader]: the cluster applies it only once.
+        /// A write with a [IdempotencyHeader]: the cluster applies it only once.
         REPEATABLE_WRITE,
         /// A write without a request id, such as a membership change: sent only once.
         WRITE

@@ -125,7 +125,7 @@ public final class Cluster {
             sequence.set(0);
         }
         try {
-            RequestHeader id = RequestHeader.inSession(session, sequence.incrementAndGet());
+            IdempotencyHeader id = IdempotencyHeader.inSession(session, sequence.incrementAndGet());
             return ask(new ApiRequest<>(method, target, body, answer, Safety.REPEATABLE_WRITE, id));
         } catch (RequestException e) {
             if (isNew || !isSessionExpired(e.problem()) || e.kind() != RequestException.RequestFailure.REFUSED) {
@@ -414,11 +414,11 @@ public final class Cluster {
     public <T> ApiRequest<T> putRequest(Bytes key, Bytes value, @Nullable Long ifRevision, Class<T> answer) {
         return new ApiRequest<>("PUT", writeTarget(key, ifRevision).toString(), transport.json(new PutRequest(value)), answer,
                 Safety.REPEATABLE_WRITE,
-                RequestHeader.unique());
+                IdempotencyHeader.unique());
     }
 
     public <T> ApiRequest<T> deleteRequest(Bytes key, Class<T> answer) {
-        return new ApiRequest<>("DELETE", writeTarget(key, null).toString(), null, answer, Safety.REPEATABLE_WRITE, RequestHeader.unique());
+        return new ApiRequest<>("DELETE", writeTarget(key, null).toString(), null, answer, Safety.REPEATABLE_WRITE, IdempotencyHeader.unique());
     }
 
     public <T> ApiRequest<T> getRequest(Bytes key, boolean serializable, Class<T> answer) {

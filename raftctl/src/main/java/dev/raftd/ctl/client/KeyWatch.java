@@ -16,7 +16,7 @@ public final class KeyWatch implements AutoCloseable {
     /// Selects the keys to watch.
     ///
     /// @param prefix   whether the name stands for all keys that start with it
-    /// @param previous whether changes include the value before them
+    /// @param previous whether changes include the previous value
     public record Keys(Bytes name, boolean prefix, boolean previous) {
         public static Keys one(Bytes key) {
             return new Keys(key, false, false);

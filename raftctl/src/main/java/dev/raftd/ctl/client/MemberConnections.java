@@ -145,7 +145,7 @@ public final class MemberConnections implements AutoCloseable {
                 .method(request.method(), body(request)).tag(Track.class, track)
                 // No compression: the size limit then applies to the real size, and local connections are fast.
                 .header("Accept-Encoding", "identity").header("User-Agent", "raftctl");
-        RequestHeader id = request.id();
+        IdempotencyHeader id = request.id();
         if (id != null) {
             builder.header(id.header(), id.value());
         }

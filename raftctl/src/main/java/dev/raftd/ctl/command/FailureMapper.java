@@ -17,7 +17,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /// Reports every failure as one line on standard error, or as a JSON object, and maps it to an exit status.
 final class FailureMapper {
-    private static final Pattern PICOCLI_PLACE = Pattern
+    private static final Pattern PICOCLI_INVALID_VALUE = Pattern
             .compile("^Invalid value for (?:option '([^']+)'|positional parameter at index \\S+ \\((\\S+)\\)): ");
 
     private static final Pattern PICOCLI_NONE_OF = Pattern
@@ -47,7 +47,7 @@ final class FailureMapper {
             return unmatched(e.getCommandLine(), unmatched.getUnmatched());
         }
         String message = String.valueOf(e.getMessage()).strip().replace('\n', ' ');
-        String named = PICOCLI_PLACE.matcher(message).replaceFirst("$1$2: ").replaceFirst(" is not an? (int|long)$", " is not a number");
+        String named = PICOCLI_INVALID_VALUE.matcher(message).replaceFirst("$1$2: ").replaceFirst(" is not an? (int|long)$", " is not a number");
         String required = PICOCLI_NONE_OF.matcher(named).replaceFirst("one of these is required: $1").replace(" | ", ", ");
         return PICOCLI_SEVERAL_OF.matcher(required).replaceFirst("only one of these is allowed: $1");
     }

@@ -23,7 +23,7 @@ final class TxnParser {
             .compile(
                     "\\s*([a-z]+)\\s*\\(\\s*(\"(?:[^\"\\\\]|\\\\.)*\"|[^\")]+)\\s*\\)\\s*(=|!=|<|>)\\s*(\"(?:[^\"\\\\]|\\\\.)*\"|\\S+)\\s*");
 
-    /// A line that is neither a condition nor a step.
+    /// A line that is neither a condition nor an operation.
     private static final class TxnSyntaxException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -45,8 +45,8 @@ final class TxnParser {
             Answers answers = new Answers(session);
             TxnRequest typed = new TxnRequest(
                     answers.part("conditions, such as value(\"KEY\") = \"VALUE\" or version(\"KEY\") > \"0\":", TxnParser::condition),
-                    answers.part("operations if all conditions hold (get, put, del):", TxnParser::step),
-                    answers.part("operations otherwise (get, put, del):", TxnParser::step));
+                    answers.part("operations if all conditions hold (get, put, del):", TxnParser::operation),
+                    answers.part("operations otherwise (get, put, del):", TxnParser::operation));
             if (Thread.interrupted()) {
                 throw cancelled();
             }
@@ -99,8 +99,8 @@ final class TxnParser {
     static TxnRequest read(String text) throws CommandException {
         int[] number = {0};
         Iterator<String> lines = text.lines().iterator();
-        return new TxnRequest(part(lines, number, TxnParser::condition), part(lines, number, TxnParser::step),
-                part(lines, number, TxnParser::step));
+        return new TxnRequest(part(lines, number, TxnParser::condition), part(lines, number, TxnParser::operation),
+                part(lines, number, TxnParser::operation));
     }
 
     private static <T> List<T> part(Iterator<String> lines, int[] number, LineParser<T> parser) throws CommandException {
@@ -135,7 +135,7 @@ final class TxnParser {
             case "create", "c" -> new TxnCondition(key, null, null, number(operand), null, null, null, relation);
             case "mod", "m" -> new TxnCondition(key, null, number(operand), null, null, null, null, relation);
             case "lease" -> new TxnCondition(key, null, null, null, null, operand, null, relation);
-            default -> throw new TxnSyntaxException("'" + parts.group(1) + "' is none of value, version, create, mod and lease");
+            default -> throw new TxnSyntaxException("'" + parts.group(1) + "' cannot be compared; use value, version, create, mod or lease");
         };
     }
 
@@ -151,7 +151,7 @@ final class TxnParser {
         }
     }
 
-    private static TxnOperation step(String line) throws TxnSyntaxException {
+    private static TxnOperation operation(String line) throws TxnSyntaxException {
         List<String> words = new ArrayList<>(ShellWords.of(line).texts());
         boolean prefix = words.remove("--prefix");
         String lease = lease(words);
@@ -169,7 +169,7 @@ final class TxnParser {
             }
         }
         throw new TxnSyntaxException(
-                "'" + line.strip() + "' is none of: put KEY VALUE [--lease ID], get KEY [--prefix], del KEY [--prefix]");
+                "'" + line.strip() + "' is not an operation; use one of: put KEY VALUE [--lease ID], get KEY [--prefix], del KEY [--prefix]");
     }
 
     /// Takes `--lease ID` or `--lease=ID` out of the words.

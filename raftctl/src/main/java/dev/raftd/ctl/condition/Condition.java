@@ -69,7 +69,7 @@ public final class Condition<S> {
 
     private static final class ConditionParser<S> {
         private static final List<String> OPERATORS = List.of("==", "!=", "<=", ">=", "<", ">");
-        private static final String IN_WORDS = ".@,";
+        private static final String WORD_PUNCTUATION = ".@,";
         /// Protects the stack, because the parser is recursive.
         private static final int DEPTH_MAX = 100;
         private static final int TEXT_MAX = 10_000;
@@ -232,7 +232,7 @@ public final class Condition<S> {
 
         private String word() {
             int start = at;
-            while (at < text.length() && (Character.isLetterOrDigit(text.charAt(at)) || IN_WORDS.indexOf(text.charAt(at)) >= 0)) {
+            while (at < text.length() && (Character.isLetterOrDigit(text.charAt(at)) || WORD_PUNCTUATION.indexOf(text.charAt(at)) >= 0)) {
                 at++;
             }
             return text.substring(start, at);
