@@ -1,5 +1,6 @@
 package dev.raftd.server.statecheck;
 
+import dev.raftd.quorum.MajorityConfig;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -36,7 +37,7 @@ record HashGroups(List<SortedSet<Long>> groups, SortedSet<Long> majority) {
     }
 
     private static boolean isMajority(Collection<Long> members, List<Long> voters) {
-        return 2 * voters.stream().filter(members::contains).count() > voters.size();
+        return voters.stream().filter(members::contains).count() >= MajorityConfig.quorum(voters.size());
     }
 
     boolean isWrong(long member) {
