@@ -49,20 +49,11 @@ final class LabHistory {
 
     private void compare(BasicStatus before, BasicStatus now) {
         if (before.state() != now.state() || before.term() != now.term() && now.state() != StateType.FOLLOWER) {
-            note(now.id(), role(now.state()) + " of term " + now.term());
+            note(now.id(), now.state().displayName() + " of term " + now.term());
         }
         if (before.commit() != now.commit()) {
             note(now.id(), "commits " + now.commit());
         }
-    }
-
-    private static String role(StateType state) {
-        return switch (state) {
-            case FOLLOWER -> "follower";
-            case CANDIDATE -> "candidate";
-            case LEADER -> "leader";
-            case PRE_CANDIDATE -> "pre-candidate";
-        };
     }
 
     private void add(LabEvent event) {

@@ -11,12 +11,7 @@ final class Roles {
         if (!node.isUp()) {
             return "down";
         }
-        return switch (node.basic().state()) {
-            case FOLLOWER -> "follower";
-            case CANDIDATE -> "candidate";
-            case LEADER -> "leader";
-            case PRE_CANDIDATE -> "pre-candidate";
-        };
+        return node.basic().state().displayName();
     }
 
     static String of(ProgressState state) {
