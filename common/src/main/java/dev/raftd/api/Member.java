@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /// A member of the cluster.
 ///
-/// @param clientUrl the client URL it advertises; null until it has announced one
-/// @param pendingRole  the automatic change of its role that is pending; null for none
+/// @param clientUrl         the client URL it advertises; null until it has announced one
+/// @param pendingRole       the automatic change of its role that is pending; null for none
 /// @param furtherClientUrls client URLs that it advertises besides the first one; `raftd etcd` can advertise several
-/// @param name      the name given with `raftd etcd --name`, or `member-ID`; null until it has announced one
+/// @param name              the name given with `raftd etcd --name`, or `member-ID`; null until it has announced one
 public record Member(long id, String peerUrl, @Nullable String clientUrl, boolean learner,
         boolean leader, @Nullable PendingRole pendingRole, @Nullable String name,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<String> furtherClientUrls) {

@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 
 /// Simulates partitions and crashes, which etcd's test script language does not have.
 ///
-/// A message across a partition or to a crashed node is lost on delivery; the output marks it with `lost: `. A crash loses everything that is not in the
-/// node's storage. The state machine restarts from its last durable state and applies the following entries again.
+/// A message across a partition or to a crashed node is lost on delivery; the output marks it with `lost: `. A crash loses everything that
+/// is not in the node's storage. The state machine restarts from its last durable state and applies the following entries again.
 final class LabFaults {
     private final LabGroup group;
 

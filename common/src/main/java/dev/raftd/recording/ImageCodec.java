@@ -215,7 +215,8 @@ final class ImageCodec {
         return switch (in.readByte()) {
             case FOLLOWER -> new NodeImage.FollowerImage();
             case CANDIDATE -> new NodeImage.CandidateImage(in.flag(), in.flag());
-            case LEADER -> new NodeImage.LeaderImage(in.number(), in.number(), in.number(), in.intNumber(), in.list(in::message), reads(in));
+            case LEADER -> new NodeImage.LeaderImage(in.number(), in.number(), in.number(), in.intNumber(), in.list(in::message),
+                    reads(in));
             default -> throw in.invalid("unknown role; the recording may be from a newer version");
         };
     }

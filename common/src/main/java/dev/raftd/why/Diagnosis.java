@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The result of a diagnosis.
 ///
-/// @param index  the entry that the question was about, 0 for none
-/// @param answer one sentence
-/// @param healthy   whether nothing waits longer than usual
-/// @param quorum the quorum arithmetic, one line per majority; empty if not needed
-/// @param voters the state of each voter
-/// @param causes all causes, most urgent first; at least one
-/// @param silent the members that did not answer
+/// @param index   the entry that the question was about, 0 for none
+/// @param answer  one sentence
+/// @param healthy whether nothing waits longer than usual
+/// @param quorum  the quorum arithmetic, one line per majority; empty if not needed
+/// @param voters  the state of each voter
+/// @param causes  all causes, most urgent first; at least one
+/// @param silent  the members that did not answer
 public record Diagnosis(long index, String answer, boolean healthy, List<String> quorum, List<VoterReason> voters, List<Cause> causes,
         List<SilentMember> silent) {
     public Diagnosis {

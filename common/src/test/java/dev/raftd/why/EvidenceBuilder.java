@@ -118,7 +118,8 @@ final class EvidenceBuilder {
         String role = leads() ? "StateLeader" : lead == 0 ? "StatePreCandidate" : "StateFollower";
         List<Member> members = LongStream.rangeClosed(1, 3)
                 .mapToObj(m -> new Member(m, peerUrl + m, "http://client" + m, false, m == lead)).toList();
-        return new Evidence(id, clusterId, 100, 10, notServingReason, role, term, lead, leaderChanges, members, loopAnswers ? status(role) : null,
+        return new Evidence(id, clusterId, 100, 10, notServingReason, role, term, lead, leaderChanges, members,
+                loopAnswers ? status(role) : null,
                 loopAnswers ? new Election(0, 1_500, lead != 0, true, false, 5, List.of(), List.of()) : null,
                 loopAnswers && leads()
                         ? new LeaderEvidence(new UncommittedData(0, 1 << 20, limitHitAgoMillis), 256, 0, firstIndexOfTerm, 0, 0, -1,

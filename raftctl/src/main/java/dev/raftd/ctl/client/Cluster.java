@@ -418,7 +418,8 @@ public final class Cluster {
     }
 
     public <T> ApiRequest<T> deleteRequest(Bytes key, Class<T> answer) {
-        return new ApiRequest<>("DELETE", writeTarget(key, null).toString(), null, answer, Safety.REPEATABLE_WRITE, IdempotencyHeader.unique());
+        return new ApiRequest<>("DELETE", writeTarget(key, null).toString(), null, answer, Safety.REPEATABLE_WRITE,
+                IdempotencyHeader.unique());
     }
 
     public <T> ApiRequest<T> getRequest(Bytes key, boolean serializable, Class<T> answer) {

@@ -47,7 +47,8 @@ final class FailureMapper {
             return unmatched(e.getCommandLine(), unmatched.getUnmatched());
         }
         String message = String.valueOf(e.getMessage()).strip().replace('\n', ' ');
-        String named = PICOCLI_INVALID_VALUE.matcher(message).replaceFirst("$1$2: ").replaceFirst(" is not an? (int|long)$", " is not a number");
+        String named = PICOCLI_INVALID_VALUE.matcher(message).replaceFirst("$1$2: ")
+                .replaceFirst(" is not an? (int|long)$", " is not a number");
         String required = PICOCLI_NONE_OF.matcher(named).replaceFirst("one of these is required: $1").replace(" | ", ", ");
         return PICOCLI_SEVERAL_OF.matcher(required).replaceFirst("only one of these is allowed: $1");
     }

@@ -37,8 +37,8 @@ import picocli.CommandLine.Parameters;
                 "",
                 "Example: raftctl import config.jsonl"})
 final class ImportCommand implements Callable<Integer> {
-    /// A transaction can have 128 operations, and a request 1.5 MiB. The request contains each value twice, and JSON needs up to six bytes for
-    /// each byte of a value.
+    /// A transaction can have 128 operations, and a request 1.5 MiB. The request contains each value twice, and JSON needs up to six bytes
+    /// for each byte of a value.
     private static final int BATCH_KEYS = 100;
     private static final int BATCH_BYTES = 96 << 10;
 

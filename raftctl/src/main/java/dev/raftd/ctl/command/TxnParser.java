@@ -135,7 +135,8 @@ final class TxnParser {
             case "create", "c" -> new TxnCondition(key, null, null, number(operand), null, null, null, relation);
             case "mod", "m" -> new TxnCondition(key, null, number(operand), null, null, null, null, relation);
             case "lease" -> new TxnCondition(key, null, null, null, null, operand, null, relation);
-            default -> throw new TxnSyntaxException("'" + parts.group(1) + "' cannot be compared; use value, version, create, mod or lease");
+            default -> throw new TxnSyntaxException(
+                    "'" + parts.group(1) + "' cannot be compared; use value, version, create, mod or lease");
         };
     }
 
@@ -169,7 +170,7 @@ final class TxnParser {
             }
         }
         throw new TxnSyntaxException(
-                "'" + line.strip() + "' is not an operation; use one of: put KEY VALUE [--lease ID], get KEY [--prefix], del KEY [--prefix]");
+                "'" + line.strip() + "' is not an operation; use put KEY VALUE [--lease ID], get KEY [--prefix], del KEY [--prefix]");
     }
 
     /// Takes `--lease ID` or `--lease=ID` out of the words.

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Status reports of all members that answered.
 ///
 /// @param busy           members that answered although their raft loop does not
-/// @param pendingRoles      members whose role is about to change
+/// @param pendingRoles   members whose role is about to change
 /// @param reportedLeader the leader if it did not answer and its followers did; null otherwise
 public record ClusterStatus(List<StatusResponse> members, List<UnreachableMember> unreachable, List<BusyMember> busy,
         List<Member> pendingRoles,
@@ -37,8 +37,8 @@ public record ClusterStatus(List<StatusResponse> members, List<UnreachableMember
                 .map(e -> new BusyMember(e.id(), e.role(), e.term(), e.lead())).toList();
         List<Member> pendingRoles = survey.evidence().stream().max(Comparator.comparing((Evidence e) -> e.role().equals(StateName.LEADER))
                 .thenComparing(Evidence::term)).map(Evidence::members).orElse(List.of());
-        return new ClusterStatus(members, List.copyOf(unreachable), busy, pendingRoles.stream().filter(m -> m.pendingRole() != null).toList(),
-                Why.reportedLeader(survey).orElse(null));
+        return new ClusterStatus(members, List.copyOf(unreachable), busy,
+                pendingRoles.stream().filter(m -> m.pendingRole() != null).toList(), Why.reportedLeader(survey).orElse(null));
     }
 
     /// The leader with the highest term. A deposed leader may still report the leader role.

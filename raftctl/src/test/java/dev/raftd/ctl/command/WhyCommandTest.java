@@ -213,7 +213,8 @@ class WhyCommandTest {
     void jsonContainsTheCauseCodes() {
         one.on("GET /v1/why?index=122", evidence(1, null, 120));
         Run run = Ctl.at(one.url()).run("why", "122", "-o", "json");
-        assertThat(run.out()).startsWith("{\"index\":122,\"answer\":\"entry 122 is not committed\",\"healthy\":false,\"quorum\":[\"needs 2 of")
+        assertThat(run.out())
+                .startsWith("{\"index\":122,\"answer\":\"entry 122 is not committed\",\"healthy\":false,\"quorum\":[\"needs 2 of")
                 .contains("\"causes\":[{\"code\":\"").contains("\"how\":\"NO_URL\"");
     }
 

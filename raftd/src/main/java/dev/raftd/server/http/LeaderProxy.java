@@ -103,7 +103,8 @@ final class LeaderProxy {
                 exchange.problemLater(ErrorCode.LEADER_UNREACHABLE, "this member cannot connect to the leader's peer URL",
                         Outcome.NOT_APPLIED);
             } else {
-                exchange.problemLater(ErrorCode.CHANGE_OUTCOME_UNKNOWN, "the leader did not respond to the forwarded request", Outcome.UNKNOWN);
+                exchange.problemLater(ErrorCode.CHANGE_OUTCOME_UNKNOWN, "the leader did not respond to the forwarded request",
+                        Outcome.UNKNOWN);
             }
         }
 

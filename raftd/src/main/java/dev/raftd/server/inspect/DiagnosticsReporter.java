@@ -98,9 +98,10 @@ final class DiagnosticsReporter {
     private Evidence evidence(Observation seen, LoopEvidence core) {
         StatusResponse.Self self = settings.self();
         return new Evidence(self.id(), self.clusterId(), tickMillis, settings.electionTicks(),
-                seen.notServingReason() == null ? null : seen.notServingReason().toString(), seen.view().state().toString(), seen.view().term(),
-                seen.view().leader(), leaderChanges.count(), seen.view().members(), core.status, core.election, core.leading, core.waiting,
-                core.entry, seen.loop(), seen.cpu(), writer(seen.disk()), seen.peers().heard(), seen.peers().links());
+                seen.notServingReason() == null ? null : seen.notServingReason().toString(), seen.view().state().toString(),
+                seen.view().term(), seen.view().leader(), leaderChanges.count(), seen.view().members(), core.status, core.election,
+                core.leading, core.waiting, core.entry, seen.loop(), seen.cpu(), writer(seen.disk()), seen.peers().heard(),
+                seen.peers().links());
     }
 
     private Writer writer(Observation.DiskView disk) {

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /// A member's state at one moment, read without the raft loop. The source of status, `why`, live view and metrics.
 ///
-/// @param notServingReason       why this member does not serve requests, null if it does
-/// @param agreedIndex the last index at which the stores of all members were equal
-public record Observation(MemberView view, @Nullable ErrorCode notServingReason, long agreedIndex, ClientsView clients, Loop loop, Evidence.Cpu cpu,
-        DiskView disk, PeersView peers) {
+/// @param notServingReason why this member does not serve requests, null if it does
+/// @param agreedIndex      the last index at which the stores of all members were equal
+public record Observation(MemberView view, @Nullable ErrorCode notServingReason, long agreedIndex, ClientsView clients, Loop loop,
+        Evidence.Cpu cpu, DiskView disk, PeersView peers) {
 
     /// Pending requests and watches of this member's clients.
     public record ClientsView(int writesWaiting, int readsWaiting, WatchStatus watches) {}

@@ -5,8 +5,8 @@ import java.util.List;
 
 /// The last proposal of each of a member's recent incarnations, oldest incarnation first.
 ///
-/// Several incarnations are needed because a proposal that an earlier incarnation forwarded may be delayed at a slow leader and arrive among those of the
-/// next incarnation.
+/// Several incarnations are needed because a proposal that an earlier incarnation forwarded may be delayed at a slow leader and arrive
+/// among those of the next incarnation.
 record ProposalHistory(List<ProposalOrigin> last) {
     /// Maximum number of incarnations per member. A repeated proposal of an older incarnation is not recognised.
     static final int INCARNATIONS_MAX = 8;

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A copy-on-write B+tree with one writer that maps each key to its slot (its versions). [#share] gives readers a root that never changes. It copies
-/// nothing; the next batch copies each node before changing it for the first time.
+/// A copy-on-write B+tree with one writer that maps each key to its slot (its versions). [#share] gives readers a root that never changes.
+/// It copies nothing; the next batch copies each node before changing it for the first time.
 final class KeyTree {
     private static final int ENTRIES_MAX = 48;
     /// A smaller node is merged with its neighbour, if one node can hold both.

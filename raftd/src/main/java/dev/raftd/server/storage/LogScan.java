@@ -24,11 +24,12 @@ final class LogScan {
 
     /// The end of the newest segment.
     ///
-    /// @param durableEnd end of the batches that are known to be durable and were applied
-    /// @param unconfirmed   the valid batches after that, which are not known to be durable
-    /// @param end        end of the valid batches
-    /// @param later      remains of later batches, null if there are none
-    record SegmentEnd(Segment segment, SegmentReader reader, long durableEnd, List<Batch> unconfirmed, End end, @Nullable LaterBatches later) {
+    /// @param durableEnd  end of the batches that are known to be durable and were applied
+    /// @param unconfirmed the valid batches after that, which are not known to be durable
+    /// @param end         end of the valid batches
+    /// @param later       remains of later batches, null if there are none
+    record SegmentEnd(Segment segment, SegmentReader reader, long durableEnd, List<Batch> unconfirmed, End end,
+            @Nullable LaterBatches later) {
         List<LogRecord> unconfirmedRecords() {
             return unconfirmed.stream().flatMap(b -> b.records().stream()).toList();
         }

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 ///     scan the segments ── choose the snapshot ── consistent ──> repair ──> SegmentedLog
 ///                └──────────────────┴── damage ──> StorageException, nothing was changed
 ///
-/// Repairing never overwrites data in an old segment. Doubtful batches are written again at the start of a new segment, which gets its name
-/// when it is durable; only then is the old one truncated. After a crash at any point, this class can continue the repair.
+/// Repairing never overwrites data in an old segment. Unconfirmed batches are written again at the start of a new segment, which gets its
+/// name when it is durable; only then is the old one truncated. After a crash at any point, this class can continue the repair.
 public final class Recovery {
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
     private static final int TORN_COPY_BYTES_MAX = 4 << 20;

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads the data of a stopped member without changing it: the log, including unconfirmed batches at its end, and the newest usable snapshot.
-/// Applies the same rules as [Recovery]. Holds the directory's lock until it is closed, so that the member cannot be started.
+/// Reads the data of a stopped member without changing it: the log, including unconfirmed batches at its end, and the newest usable
+/// snapshot. Applies the same rules as [Recovery]. Holds the directory's lock until it is closed, so that the member cannot be started.
 ///
 /// Confined to one thread.
 public final class StoppedMember implements AutoCloseable {

@@ -188,7 +188,8 @@ class FiringAlertsTest {
             @Override
             public Observation observe() {
                 Observation o = replica.observe();
-                return new Observation(o.view(), o.notServingReason(), o.agreedIndex(), o.clients(), o.loop(), site.cpu, o.disk(), o.peers());
+                return new Observation(o.view(), o.notServingReason(), o.agreedIndex(), o.clients(), o.loop(), site.cpu, o.disk(),
+                        o.peers());
             }
 
             @Override
