@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Problems of a member's process, CPU, memory or disk, according to its own evidence.
 final class ProcessTrouble {
     /// A write is stalled after half an election timeout. On a shared disk, a write occasionally takes a quarter of a second.
-    private static final int STALLED_PART = 2;
+    private static final int STALLED_DIVISOR = 2;
     /// Period for which members report their longest sync.
     private static final long SYNCS_MILLIS = 10_000;
     private static final long MEBIBYTE = 1 << 20;
@@ -22,16 +22,16 @@ final class ProcessTrouble {
     /// The most basic problem of a member. Lack of memory or processor time is checked first, because it also makes the raft loop and the
     /// disk look slow.
     static Optional<Cause> of(Evidence e) {
-        return unfit(e).or(() -> fullDisk(e)).or(() -> starved(e)).or(() -> loop(e)).or(() -> stalledDisk(e));
+        return notServing(e).or(() -> fullDisk(e)).or(() -> starved(e)).or(() -> loop(e)).or(() -> stalledDisk(e));
     }
 
-    private static Optional<Cause> unfit(Evidence e) {
+    private static Optional<Cause> notServing(Evidence e) {
         String name = MemberIds.member(e.id());
-        if (ErrorCode.MEMBER_REMOVED.toString().equals(e.unfit())) {
+        if (ErrorCode.MEMBER_REMOVED.toString().equals(e.notServingReason())) {
             return Optional
                     .of(Cause.of(CauseCode.REMOVED, e.id(), name + " was removed from the cluster", name + ": it reports its own removal"));
         }
-        return ErrorCode.STATE_DIFFERS.toString().equals(e.unfit())
+        return ErrorCode.STATE_DIFFERS.toString().equals(e.notServingReason())
                 ? Optional.of(Cause.of(CauseCode.STATE_DIFFERS, e.id(),
                         name + "'s store differs from the majority's, so it does not serve requests",
                         name + ": it leads only if no other member can"))
@@ -52,7 +52,7 @@ final class ProcessTrouble {
         String name = MemberIds.member(e.id());
         List<String> lines = new ArrayList<>();
         lines.add(name + " in the last 10 s: " + cpu.lateTicks() + " ticks were late by " + Phrases.time(cpu.lateMillis())
-                + " together, the CPU limit stopped it for " + Phrases.time(cpu.throttledMillis()) + ", garbage collection took "
+                + " in total, the CPU limit stopped it for " + Phrases.time(cpu.throttledMillis()) + ", garbage collection took "
                 + Phrases.time(cpu.collectionMillis()));
         lines.addAll(machine(e));
         if (cpu.lacksMemory()) {
@@ -103,10 +103,10 @@ final class ProcessTrouble {
     private static Optional<Cause> stalledDisk(Evidence e) {
         String name = MemberIds.member(e.id());
         Evidence.Writer disk = e.writer();
-        return disk.stalledMillis() >= e.electionMillis() / STALLED_PART
+        return disk.stalledMillis() >= e.electionMillis() / STALLED_DIVISOR
                 ? Optional.of(Cause.of(CauseCode.DISK_STALLED, e.id(),
                         name + "'s disk has been stalled for " + Phrases.time(disk.stalledMillis()),
-                        name + ": a write does not finish, and " + disk.queued() + " more wait for it; the last sync took "
+                        name + ": a write is stuck, and " + disk.queued() + " more wait for it; the last sync took "
                                 + Phrases.time(disk.syncs().lastMillis())))
                 : Optional.empty();
     }

@@ -42,7 +42,7 @@ class WhyTest {
 
     @Test
     void aHealthyClusterHasNoCause() {
-        assertThat(newest().well()).isTrue();
+        assertThat(newest().healthy()).isTrue();
         assertThat(newest().answer()).isEqualTo("entry 120, the newest, is committed and applied everywhere");
     }
 
@@ -113,23 +113,23 @@ class WhyTest {
     @Test
     void aMemberThatAppliesEntriesSlowlyIsReported() {
         three.applied = 10;
-        assertThat(newest().well()).as("one batch under load").isTrue();
+        assertThat(newest().healthy()).as("one batch under load").isTrue();
         three.committed = three.last = three.stable = 20_000;
         assertThat(newest().first().code()).isEqualTo(CauseCode.APPLY_BEHIND);
         assertThat(newest().first().sentence()).isEqualTo("member 3 has entry 120, but has applied only up to 10");
-        assertThat(newest().well()).isFalse();
+        assertThat(newest().healthy()).isFalse();
     }
 
     /// Under load, members always have a few entries that they have not applied yet.
     @Test
     void aMemberThatAppliesTheNewestEntriesIsNotReported() {
         three.applied = 118;
-        assertThat(newest().well()).isTrue();
+        assertThat(newest().healthy()).isTrue();
     }
 
     @Test
     void aMemberWithADifferentStoreIsReported() {
-        three.unfit = "state_differs";
+        three.notServingReason = "state_differs";
         assertThat(newest().first().code()).isEqualTo(CauseCode.STATE_DIFFERS);
         assertThat(newest().first().member()).isEqualTo(3);
     }
@@ -365,7 +365,7 @@ class WhyTest {
     void connectionsSlowerThanAHeartbeatIntervalAreReported() {
         one.connectMillis = 99;
         one.link(3, "", "");
-        assertThat(newest().well()).isTrue();
+        assertThat(newest().healthy()).isTrue();
         one.connectMillis = 100;
         one.link(3, "", "");
         assertThat(newest().first().code()).isEqualTo(CauseCode.SLOW_NETWORK);
@@ -403,7 +403,7 @@ class WhyTest {
     @Test
     void aReadIndexRequestIsLateAfterTwoTicks() {
         three.waiting = new WaitingRequests(0, 0, new WaitingReads(1, 0, 1, 200, 0, 0));
-        assertThat(why(new WhyQuestion.AboutReads(), List.of(), one, two, three).well()).isTrue();
+        assertThat(why(new WhyQuestion.AboutReads(), List.of(), one, two, three).healthy()).isTrue();
         three.waiting = new WaitingRequests(0, 0, new WaitingReads(1, 0, 1, 201, 0, 0));
         assertThat(why(new WhyQuestion.AboutReads(), List.of(), one, two, three).first().member()).isEqualTo(3);
     }
@@ -433,14 +433,14 @@ class WhyTest {
         one.committed = two.committed = three.committed = 100;
         one.match(2, 110).match(3, 110);
         two.stable = three.stable = 110;
-        assertThat(newest().well()).isTrue();
+        assertThat(newest().healthy()).isTrue();
         assertThat(newest().causes()).extracting(Cause::code).containsOnly(CauseCode.IN_FLIGHT);
         two.slowSyncMillis = three.slowSyncMillis = 240;
-        assertThat(newest().well()).as("a busy machine").isTrue();
+        assertThat(newest().healthy()).as("a busy machine").isTrue();
         two.slowSyncMillis = 260;
         three.slowSyncMillis = 900;
         Diagnosis slow = newest();
-        assertThat(slow.well()).isFalse();
+        assertThat(slow.healthy()).isFalse();
         assertThat(slow.causes()).as("the slower disk first").extracting(Cause::member).containsExactly(3L, 2L);
         assertThat(slow.first().sentence()).isEqualTo("member 3's disk delays entries by up to 900 ms: 10 are not durable yet");
     }
@@ -489,12 +489,12 @@ class WhyTest {
     @Test
     void repeatedLeaderChangesAreReportedBetweenElections() {
         two.leaderChanges = 4;
-        assertThat(newest().well()).isTrue();
+        assertThat(newest().healthy()).isTrue();
         two.leaderChanges = 5;
-        assertThat(newest().well()).isFalse();
+        assertThat(newest().healthy()).isFalse();
         assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.LEADER_UNSTABLE);
         assertThat(newest().first().sentence()).isEqualTo("the leader changed 5 times in the last minute");
-        assertThat(why(new WhyQuestion.AboutEntry(110), List.of(), one, two, three).well()).as("an entry that is applied").isTrue();
+        assertThat(why(new WhyQuestion.AboutEntry(110), List.of(), one, two, three).healthy()).as("an entry that is applied").isTrue();
         one.lead = two.lead = three.lead = 0;
         assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.LEADER_UNSTABLE, CauseCode.ELECTION_RUNNING);
         one.lead = two.lead = three.lead = 1;
@@ -513,7 +513,7 @@ class WhyTest {
         assertThat(newest().first().sentence()).isEqualTo("the connection from member 1 to member 3 broke 8 times in the last minute");
         one.link(new Link(3, "http://peer3", true, 20_000, 8, "", "", 0, 100, -1, 1, 0, null, null, null));
         three.link(new Link(1, "http://peer1", true, 20_000, 8, "", "", 0, 100, -1, 1, 0, null, null, null));
-        assertThat(newest().well()).as("repaired").isTrue();
+        assertThat(newest().healthy()).as("repaired").isTrue();
     }
 
     @Test
@@ -556,10 +556,10 @@ class WhyTest {
     @Test
     void aSteadilySlowDiskIsReportedEvenIfNoEntryWaits() {
         one.steadySyncMillis = 49;
-        assertThat(newest().well()).isTrue();
+        assertThat(newest().healthy()).isTrue();
         one.steadySyncMillis = 50;
         three.steadySyncMillis = 120;
-        assertThat(newest().well()).isFalse();
+        assertThat(newest().healthy()).isFalse();
         assertThat(newest().causes()).extracting(Cause::member).containsExactly(3L, 1L);
         assertThat(newest().first().sentence()).isEqualTo("member 3's disk is slow: it delays every entry by 120 ms or more");
     }
@@ -569,7 +569,7 @@ class WhyTest {
         one.match(3, 1);
         three.last = three.applied = 1;
         one.lags = List.of(new Evidence.Lag(3, 119, 9_000, false, 0));
-        assertThat(newest().well()).as("many clients write at once").isTrue();
+        assertThat(newest().healthy()).as("many clients write at once").isTrue();
         one.lags = List.of(new Evidence.Lag(3, 119, 9_000, false, 60_000));
         assertThat(newest().first().code()).as("older than the connection").isEqualTo(CauseCode.BEHIND);
         one.lags = List.of(new Evidence.Lag(3, 119, 9_000, false, 3_000));
@@ -582,7 +582,7 @@ class WhyTest {
         one.link(3, "", "");
         assertThat(newest().first().sentence()).isEqualTo("connections from member 1 to member 3 lose packets in 20 % of the attempts");
         one.cpu = new Cpu(1, 950, 0, 0, 950, 0, 0);
-        assertThat(newest().well()).isTrue();
+        assertThat(newest().healthy()).isTrue();
     }
 
     @Test

@@ -89,8 +89,9 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
                 new JsonGateway(services.json(), grpc));
         ChannelGroup connections = new DefaultChannelGroup("clients", GlobalEventExecutor.INSTANCE, true);
         context = new ServerContext(config, new HeadCheck(config, origins), router, metrics, new ConnectionLimits(limits),
-                new SlowRequestLog(limits.times().slowMicros()), new LargeResponses(limits.sizes().bufferedBytesMax()),
-                new RequestIds(), new ServerContext.OpenConnections(connections, new AtomicBoolean()));
+                new ServerContext.RequestLogging(new RequestIds(), new SlowRequestLog(limits.times().slowMicros())),
+                new LargeResponses(limits.sizes().bufferedBytesMax()),
+                new ServerContext.OpenConnections(connections, new AtomicBoolean()));
     }
 
     /// Listens for clients at the configured address.
@@ -219,11 +220,11 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
             HttpResponseEncoder encoder = new HttpResponseEncoder();
             ClientConnection connection = new ClientConnection(context, decoder);
             channel.pipeline().addLast(new ProtocolSelector(ctx -> {
-                String excess = connection.excess();
+                String limitError = connection.limitError();
                 Runnable leave = connection.switchToHttp2();
                 ctx.pipeline().remove(decoder);
                 ctx.pipeline().remove(encoder);
-                ctx.pipeline().replace(connection, null, GrpcConnection.create(context, grpc, excess, leave));
+                ctx.pipeline().replace(connection, null, GrpcConnection.create(context, grpc, limitError, leave));
             }), decoder, encoder, connection);
         }
     }
