@@ -26,6 +26,8 @@ public final class KvStore {
     /// Maximum number of keys that the ranges of a write read while it is applied, which takes about 0.1 ms. If there are more, the member
     /// that answers the client reads them later, see [WriteResult.DeferredRead].
     private static final int KEYS_READ_MAX = 1_000;
+    /// Number of old versions that a running compaction examines for each new version.
+    private static final int COMPACTION_FACTOR = 4;
 
     private final Versions versions;
     private final Contents contents;
@@ -37,6 +39,8 @@ public final class KvStore {
     private long revision;
     private long compacted;
     private StoreObserver observer = StoreObserver.NONE;
+    /// Number of versions added since the last call of [#compactAfterWrites].
+    private long recentChanges;
     private long hash;
     private boolean refusesData;
     private boolean refusesChanges;
@@ -303,6 +307,7 @@ public final class KvStore {
                 contents.add(change);
                 LeaseTable.changed(contents, change);
             }
+            recentChanges += changes.size();
         }
     }
 
@@ -368,6 +373,13 @@ public final class KvStore {
     /// @return whether the compaction is complete
     public boolean continueCompaction(int budget) {
         return versions.compact(compacted, budget);
+    }
+
+    /// Continues a running compaction in proportion to the keys written since the last call. The quota no longer counts compacted
+    /// versions, so they would fill the heap if writes were faster than the compaction.
+    public void compactAfterWrites() {
+        continueCompaction(Math.clamp(COMPACTION_FACTOR * recentChanges, 0, Integer.MAX_VALUE));
+        recentChanges = 0;
     }
 
     // members

@@ -27,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 /// Applies committed entries in order to the store and the configuration, with the same result on every member. Confined to the raft loop,
 /// except for [#view].
 final class Applier implements StoreObserver {
-    private static final int COMPACTION_FACTOR = 4;
-
     private final RawNode raft;
     private final SnapshotGate storage;
     private final HashRing hashes;
@@ -129,8 +127,7 @@ final class Applier implements StoreObserver {
             results.add(e.type() == EntryType.NORMAL ? command(e) : change(e));
             hashes.add(store.hash());
         }
-        // keeps up with writes of single keys, each of which creates at most one old version
-        store.continueCompaction(COMPACTION_FACTOR * entries.size());
+        store.compactAfterWrites();
         compactor.applied(entries);
         term = entries.getLast().term();
         counters.applied.add(entries.size());

@@ -540,4 +540,21 @@ class KvStoreTest {
     void entriesAreAppliedInOrderWithoutGaps() {
         assertThatThrownBy(() -> store.apply(new Entry(1, 2, EntryType.NORMAL, new byte[0]))).isInstanceOf(InvariantError.class);
     }
+
+    @Test
+    void aCompactionKeepsUpWithTransactionsThatWriteManyKeys() {
+        StoreDriver writer = new StoreDriver();
+        List<Operation> puts = IntStream.range(0, 100).mapToObj(i -> Write.put(Bytes.utf8("k" + i), Bytes.EMPTY).operations().getFirst())
+                .toList();
+        Write write = new Write(List.of(), puts, List.of());
+        writer.apply(write);
+        long revision = writer.applied(write).revision();
+        writer.store.compactAfterWrites();
+        writer.apply(new Command.Compact(revision));
+        writer.store.compactAfterWrites();
+        assertThat(writer.store.continueCompaction(0)).as("complete without further writes").isFalse();
+        writer.apply(write);
+        writer.store.compactAfterWrites();
+        assertThat(writer.store.continueCompaction(0)).as("complete after one transaction").isTrue();
+    }
 }
