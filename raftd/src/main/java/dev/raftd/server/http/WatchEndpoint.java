@@ -56,6 +56,7 @@ final class WatchEndpoint {
         // a browser that reconnects sends the last revision that it has seen
         String seen = request.headers().get(LAST_EVENT_ID);
         long after = seen != null && seen.matches("[0-9]{1,18}") ? Long.parseLong(seen) : query.number("after", -1, 0);
+        WatchRequest watch = new WatchRequest(keys, after + 1, query.flag("previous"), true, true);
         if (requests.leader() == 0) {
             exchange.problem(ErrorCode.NO_LEADER, "this member knows no leader, so it may not receive changes");
             return;
@@ -65,8 +66,7 @@ final class WatchEndpoint {
             return;
         }
         String accepted = request.headers().get(HttpHeaderNames.ACCEPT, "");
-        new WatchClient(exchange.stream(), accepted.contains(Paths.EVENT_STREAM))
-                .start(new WatchRequest(keys, after + 1, query.flag("previous"), true, true));
+        new WatchClient(exchange.stream(), accepted.contains(Paths.EVENT_STREAM)).start(watch);
     }
 
     /// Changes as they are sent: as a line of JSON, and as a server-sent event.

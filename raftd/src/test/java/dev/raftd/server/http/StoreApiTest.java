@@ -196,4 +196,9 @@ final class StoreApiTest extends ServerTest {
         assertThat(RawClient.ask(port, request).body()).contains("\"revision\":2");
         assertThat(ask("GET /v1/kv/k").body()).contains("\"version\":1");
     }
+
+    @Test
+    void aWatchWithAnInvalidFlagIsRejectedBeforeItStarts() throws IOException {
+        assertThat(ask("GET /v1/watch?key=a&previous=maybe").status()).isEqualTo(400);
+    }
 }
