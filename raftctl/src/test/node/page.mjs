@@ -258,6 +258,8 @@ const checks = {
         const incident = pattern => current.locator('#incident-list li').filter({hasText: pattern}).first().waitFor();
         await incident(/Member \d leads term \d+.* reported by members? \d/);
         await incident(new RegExp(`Member ${killed} |to member ${killed} `));
+        await current.locator('#peak-list li').filter({hasText: /Slowest disk sync: \d+ ms on member \d/}).waitFor();
+        await saveScreenshot(current, 'incidents');
     },
 
     'reconnects to a restarted member': async () => {

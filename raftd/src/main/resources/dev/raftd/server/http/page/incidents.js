@@ -18,6 +18,7 @@ export class Incidents {
     #model;
     #list = byId('incident-list');
     #reports = new Map();
+    #samples = new Map();
     #timer = 0;
 
     constructor(model) {
@@ -48,7 +49,8 @@ export class Incidents {
         try {
             const response = await fetch(`${url}/v1/incidents?since=${since}`);
             if (response.ok) {
-                const {id, incidents} = await response.json();
+                const {id, incidents, samples} = await response.json();
+                this.#samples.set(id, samples);
                 this.#reports.set(id, incidents);
             }
         } catch {
@@ -61,7 +63,27 @@ export class Incidents {
             .filter(incident => incident.at >= since);
         text(byId('incidents-hint'), rows.length === 0 ? 'None.' : rows.length > ROWS_MAX ? `The last ${ROWS_MAX} of ${rows.length}.` : '');
         this.#list.replaceChildren(...rows.slice(0, ROWS_MAX).map(row));
+        byId('peak-list').replaceChildren(...peaks(this.#samples, since));
     }
+}
+
+/** One row for each kind of measurement, with its highest value on any member. */
+function peaks(samplesByMember, since) {
+    const all = [...samplesByMember].flatMap(([id, samples]) => samples.filter(sample => sample.atMillis >= since)
+        .flatMap(({atMillis, syncMillis, links}) => [
+            ['Slowest disk sync', syncMillis, `ms on member ${id}`],
+            ...links.flatMap(({peer, roundTripMillis, unacknowledgedBytes}) => [
+                ['Longest round trip', roundTripMillis, `ms from member ${id} to member ${peer}`],
+                ['Most unacknowledged data', unacknowledgedBytes, `bytes from member ${id} to member ${peer}`]]),
+        ].map(([name, value, where]) => ({name, value, where, date: new Date(atMillis)}))));
+    const highest = new Map();
+    for (const measurement of all) {
+        if (measurement.value > (highest.get(measurement.name)?.value ?? -1)) {
+            highest.set(measurement.name, measurement);
+        }
+    }
+    return [...highest.values()].map(({name, value, where, date}) =>
+        el('li', {}, el('time', {datetime: date.toISOString()}, clock(date).slice(0, 8)), ` ${name}: ${value} ${where}`));
 }
 
 /** Joins the beginning and the end of each incident that a member recorded. */
