@@ -169,6 +169,7 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} import" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} status" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} why" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} watch-health" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bundle" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} top" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} members" ];    then _picocli_raftctl; return $?; fi
@@ -222,79 +223,81 @@ function _complete_raftctl() {
   local cmds12=(import)
   local cmds13=(status)
   local cmds14=(why)
-  local cmds15=(bundle)
-  local cmds16=(top)
-  local cmds17=(members)
-  local cmds18=(transfer)
-  local cmds19=(log)
-  local cmds20=(ready)
-  local cmds21=(record)
-  local cmds22=(replay)
-  local cmds23=(journey)
-  local cmds24=(snapshot)
-  local cmds25=(bench)
-  local cmds26=(lab)
-  local cmds27=(dev)
-  local cmds28=(shell)
-  local cmds29=(completion)
-  local cmds30=(version)
-  local cmds31=(help)
-  local cmds32=(lease grant)
-  local cmds33=(lease keep-alive)
-  local cmds34=(lease keepalive)
-  local cmds35=(lease ttl)
-  local cmds36=(lease timetolive)
-  local cmds37=(lease revoke)
-  local cmds38=(lease list)
-  local cmds39=(bundle open)
-  local cmds40=(members add)
-  local cmds41=(members replace)
-  local cmds42=(members promote)
-  local cmds43=(members remove)
-  local cmds44=(record save)
-  local cmds45=(snapshot save)
-  local cmds46=(snapshot status)
-  local cmds47=(bench put)
-  local cmds48=(bench get)
-  local cmds49=(lab run)
-  local cmds50=(lab learn)
+  local cmds15=(watch-health)
+  local cmds16=(bundle)
+  local cmds17=(top)
+  local cmds18=(members)
+  local cmds19=(transfer)
+  local cmds20=(log)
+  local cmds21=(ready)
+  local cmds22=(record)
+  local cmds23=(replay)
+  local cmds24=(journey)
+  local cmds25=(snapshot)
+  local cmds26=(bench)
+  local cmds27=(lab)
+  local cmds28=(dev)
+  local cmds29=(shell)
+  local cmds30=(completion)
+  local cmds31=(version)
+  local cmds32=(help)
+  local cmds33=(lease grant)
+  local cmds34=(lease keep-alive)
+  local cmds35=(lease keepalive)
+  local cmds36=(lease ttl)
+  local cmds37=(lease timetolive)
+  local cmds38=(lease revoke)
+  local cmds39=(lease list)
+  local cmds40=(bundle open)
+  local cmds41=(members add)
+  local cmds42=(members replace)
+  local cmds43=(members promote)
+  local cmds44=(members remove)
+  local cmds45=(record save)
+  local cmds46=(snapshot save)
+  local cmds47=(snapshot status)
+  local cmds48=(bench put)
+  local cmds49=(bench get)
+  local cmds50=(lab run)
+  local cmds51=(lab learn)
 
-  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
-  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_raftctl_lab_run; return $?; fi
-  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_raftctl_bench_get; return $?; fi
-  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_bench_put; return $?; fi
-  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_snapshot_status; return $?; fi
-  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_snapshot_save; return $?; fi
-  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_record_save; return $?; fi
-  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_members_remove; return $?; fi
-  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_members_promote; return $?; fi
-  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_members_replace; return $?; fi
-  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_members_add; return $?; fi
-  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_raftctl_bundle_open; return $?; fi
-  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_lease_list; return $?; fi
-  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_lease_revoke; return $?; fi
-  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_lease_timetolive; return $?; fi
-  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_raftctl_lease_ttl; return $?; fi
+  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
+  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_raftctl_lab_run; return $?; fi
+  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_raftctl_bench_get; return $?; fi
+  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_raftctl_bench_put; return $?; fi
+  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_snapshot_status; return $?; fi
+  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_snapshot_save; return $?; fi
+  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_record_save; return $?; fi
+  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_members_remove; return $?; fi
+  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_members_promote; return $?; fi
+  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_members_replace; return $?; fi
+  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_members_add; return $?; fi
+  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_bundle_open; return $?; fi
+  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_raftctl_lease_list; return $?; fi
+  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_lease_revoke; return $?; fi
+  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_lease_timetolive; return $?; fi
+  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_lease_ttl; return $?; fi
+  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
   if CompWordsContainsArray "${cmds34[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
-  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
-  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_raftctl_lease_grant; return $?; fi
-  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_raftctl_help; return $?; fi
-  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_raftctl_version; return $?; fi
-  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_raftctl_completion; return $?; fi
-  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_raftctl_shell; return $?; fi
-  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_raftctl_dev; return $?; fi
-  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_raftctl_lab; return $?; fi
-  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_raftctl_bench; return $?; fi
-  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftctl_snapshot; return $?; fi
-  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftctl_journey; return $?; fi
-  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftctl_replay; return $?; fi
-  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftctl_record; return $?; fi
-  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftctl_ready; return $?; fi
-  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftctl_log; return $?; fi
-  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftctl_transfer; return $?; fi
-  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftctl_members; return $?; fi
-  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftctl_top; return $?; fi
-  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftctl_bundle; return $?; fi
+  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_raftctl_lease_grant; return $?; fi
+  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_raftctl_help; return $?; fi
+  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_raftctl_version; return $?; fi
+  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_raftctl_completion; return $?; fi
+  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_raftctl_shell; return $?; fi
+  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_raftctl_dev; return $?; fi
+  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_raftctl_lab; return $?; fi
+  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_raftctl_bench; return $?; fi
+  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_raftctl_snapshot; return $?; fi
+  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftctl_journey; return $?; fi
+  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftctl_replay; return $?; fi
+  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftctl_record; return $?; fi
+  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftctl_ready; return $?; fi
+  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftctl_log; return $?; fi
+  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftctl_transfer; return $?; fi
+  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftctl_members; return $?; fi
+  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftctl_top; return $?; fi
+  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftctl_bundle; return $?; fi
+  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftctl_watchhealth; return $?; fi
   if CompWordsContainsArray "${cmds14[@]}"; then _picocli_raftctl_why; return $?; fi
   if CompWordsContainsArray "${cmds13[@]}"; then _picocli_raftctl_status; return $?; fi
   if CompWordsContainsArray "${cmds12[@]}"; then _picocli_raftctl_import; return $?; fi
@@ -321,7 +324,7 @@ function _picocli_raftctl() {
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
-  local commands="put get del ls watch txn lease lock elect history compact export import status why bundle top members transfer log ready record replay journey snapshot bench lab dev shell completion version help"
+  local commands="put get del ls watch txn lease lock elect history compact export import status why watch-health bundle top members transfer log ready record replay journey snapshot bench lab dev shell completion version help"
   local flag_opts="'-V' '--version' '-h' '--help'"
   local arg_opts="'-e' '--endpoints' '-o' '--output' '--timeout'"
   local tablejson_option_args=("table" "json") # --output values
@@ -933,6 +936,42 @@ function _picocli_raftctl_why() {
       COMPREPLY=( $( compReplyArray "${CODE_option_args[@]}" ) )
       return $?
       ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `watch-health` subcommand.
+function _picocli_raftctl_watchhealth() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help'"
+  local arg_opts="'-e' '--endpoints' '-o' '--output' '--timeout'"
+  local tablejson_option_args=("table" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
     '-e'|'--endpoints')
       return
       ;;
@@ -2208,7 +2247,7 @@ function _picocli_raftctl_bench_put() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--leader' '--serializable' '--grpc' '-h' '--help'"
+  local flag_opts="'--leader' '--serializable' '--grpc' '--keep' '-h' '--help'"
   local arg_opts="'--clients' '--rate' '--size' '--duration' '--warmup' '--keys' '-e' '--endpoints' '-o' '--output' '--timeout'"
   local tablejson_option_args=("table" "json") # --output values
 
@@ -2262,7 +2301,7 @@ function _picocli_raftctl_bench_get() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--leader' '--serializable' '--grpc' '-h' '--help'"
+  local flag_opts="'--leader' '--serializable' '--grpc' '--keep' '-h' '--help'"
   local arg_opts="'--clients' '--rate' '--size' '--duration' '--warmup' '--keys' '-e' '--endpoints' '-o' '--output' '--timeout'"
   local tablejson_option_args=("table" "json") # --output values
 

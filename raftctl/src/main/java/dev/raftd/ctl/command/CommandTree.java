@@ -43,6 +43,7 @@ public final class CommandTree implements CommandRunner {
         commands.put("import", ImportCommand::new);
         commands.put("status", StatusCommand::new);
         commands.put("why", WhyCommand::new);
+        commands.put("watch-health", WatchHealthCommand::new);
         commands.put("bundle", BundleCommand::new);
         commands.put("top", TopCommand::new);
         commands.put("members", MembersCommand::new);

@@ -43,6 +43,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the interactive shell on a terminal made of two streams.
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -214,12 +216,13 @@ class ShellTest {
         assertThat(screen()).contains("seven", "revision 7");
     }
 
-    @Test
-    void followedDiagnosisPrintsChangesUntilCtrlC() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"why --follow", "watch-health"})
+    void followedDiagnosisPrintsChangesUntilCtrlC(String command) throws IOException {
         member.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, member.url(), true)));
         member.refuse("GET /v1/why?index=0", ErrorCode.NOT_FOUND, null);
         try (PipedOutputStream keyboard = new PipedOutputStream(); PipedInputStream keys = new PipedInputStream(keyboard)) {
-            keyboard.write("why --follow\n".getBytes(StandardCharsets.UTF_8));
+            keyboard.write((command + "\n").getBytes(StandardCharsets.UTF_8));
             boolean[] done = new boolean[1];
             assertThat(type(keys, "ansi", null, (terminal, output) -> {
                 if (!done[0] && output.contains("unreachable: ")) {
