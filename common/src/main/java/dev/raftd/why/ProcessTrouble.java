@@ -119,10 +119,12 @@ final class ProcessTrouble {
         }
         String name = MemberIds.member(e.id());
         String time = Phrases.time(syncs.steadyMillis());
-        return Optional.of(new Cause(CauseCode.LOG_WRITER_QUEUE, e.id(), name + "'s disk is slow: it delays every entry by " + time + " or more",
-                "check that member's disk, and move other programs or the data directory to another one",
-                List.of(name + ": each of the last five syncs took at least " + time + ", the last one " + Phrases.time(syncs.lastMillis())),
-                syncs.steadyMillis()));
+        return Optional
+                .of(new Cause(CauseCode.LOG_WRITER_QUEUE, e.id(), name + "'s disk is slow: it delays every entry by " + time + " or more",
+                        "check that member's disk, and move other programs or the data directory to another one",
+                        List.of(name + ": each of the last five syncs took at least " + time + ", the last one "
+                                + Phrases.time(syncs.lastMillis())),
+                        syncs.steadyMillis()));
     }
 
     /// A pause that ended recently. It may explain problems that have no other visible cause.

@@ -82,7 +82,8 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
         String name = MemberIds.member(e.id());
         long slowestMillis = Math.max(e.writer().stalledMillis(), e.writer().syncs().repeatedMillis());
         String line = name + ": durable up to " + log.stable().stableIndex() + " of " + log.lastIndex() + ", " + e.writer().queued()
-                + " writes are queued; the last sync took " + Phrases.time(e.writer().syncs().lastMillis()) + ", the slowest in the last 10 s took "
+                + " writes are queued; the last sync took " + Phrases.time(e.writer().syncs().lastMillis())
+                + ", the slowest in the last 10 s took "
                 + Phrases.time(own.activity().disk().syncNanosMaxRecent() / 1_000_000);
         Cause normal = Cause.of(CauseCode.IN_FLIGHT, e.id(),
                 name + " is writing the entries after " + log.stable().stableIndex() + " to its disk", line);

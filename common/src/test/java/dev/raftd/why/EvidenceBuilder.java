@@ -91,7 +91,8 @@ final class EvidenceBuilder {
 
     EvidenceBuilder link(long to, String cause, String detail) {
         links.put(to,
-                new Link(to, "http://peer" + to, cause.isEmpty(), 9_000, breaks, cause, detail, 0, 100, -1, connectMillis, lossPercent, null, exit,
+                new Link(to, "http://peer" + to, cause.isEmpty(), 9_000, breaks, cause, detail, 0, 100, -1, connectMillis, lossPercent,
+                        null, exit,
                         shortage));
         return this;
     }
@@ -153,6 +154,7 @@ final class EvidenceBuilder {
     }
 
     private Writer diskWriter() {
-        return new Writer(writer.full(), writer.freeBytes(), writer.queued(), writer.stalledMillis(), new Evidence.RecentSyncs(writer.syncs().lastMillis(), slowSyncMillis, steadySyncMillis));
+        return new Writer(writer.full(), writer.freeBytes(), writer.queued(), writer.stalledMillis(),
+                new Evidence.RecentSyncs(writer.syncs().lastMillis(), slowSyncMillis, steadySyncMillis));
     }
 }

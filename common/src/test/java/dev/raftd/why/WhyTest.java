@@ -52,6 +52,7 @@ class WhyTest {
         one.match(3, 0).lastHeard(3, 60_000);
         assertThat(newest().first().code()).isEqualTo(CauseCode.WRONG_CLUSTER);
         assertThat(newest().first().member()).isEqualTo(3);
+        assertThat(newest().first().next()).contains("--peers", "--cluster-token");
     }
 
     @Test
@@ -95,7 +96,8 @@ class WhyTest {
     @Test
     void aSnapshotIsReportedWithItsProgress() {
         one.match(3, 0).match(2, EvidenceBuilder.LAST).state = "StateSnapshot";
-        one.link(new Link(3, "http://peer3", true, 9_000, 0, "", "", 0, 100, -1, 1, 0, new SnapshotProgress(90, 250, 1_000, 700), null, null));
+        one.link(new Link(3, "http://peer3", true, 9_000, 0, "", "", 0, 100, -1, 1, 0, new SnapshotProgress(90, 250, 1_000, 700), null,
+                null));
         three.applied = 0;
         three.last = 0;
         assertThat(newest().first().code()).isEqualTo(CauseCode.SNAPSHOT_PENDING);

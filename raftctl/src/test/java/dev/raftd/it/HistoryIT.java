@@ -2,12 +2,15 @@ package dev.raftd.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A member's incidents after restarts.
+/// A member's incidents, metrics and log after restarts and elections.
 final class HistoryIT {
     @Test
     @Timeout(300)
@@ -25,6 +28,35 @@ final class HistoryIT {
             assertThat(history.out()).containsSubsequence("this member started; the data directory is new\n",
                     "this member started; the previous process ended at ", " with status 0, stopped: ",
                     "this member started; the previous process stored no reason for its end");
+        }
+    }
+
+    @Test
+    @Timeout(300)
+    void aBundleContainsTheOptionsAndTheMetricsOfALeaderChange(@TempDir Path dir) throws Exception {
+        try (RealCluster cluster = new RealCluster(dir, 3)) {
+            Member old = cluster.awaitLeader();
+            cluster.await("every member to record the leader", () -> {
+                for (Member member : cluster.members) {
+                    if (!member.get("/v1/incidents").body().contains("leader_changed")) {
+                        return false;
+                    }
+                }
+                return true;
+            });
+            old.kill();
+            Member leader = cluster.awaitLeader();
+            cluster.await("the metrics of the new leader", () -> Stream.of("raftd_applied_index ", "raftd_commit_duration_seconds_bucket{",
+                    "raftd_apply_duration_seconds_bucket{", "raftd_peer_lag_bytes{", "raftd_peer_lag_seconds{",
+                    "raftd_leader_losses_total{reason=", "process_open_fds ", "process_max_fds ")
+                    .allMatch(leader.get("/metrics").body()::contains));
+            Path file = dir.resolve("bundle.zip");
+            Dist.Result saved = Dist.run("raftctl", "bundle", "-o", file.toString(), "-e", leader.clientUrl);
+            assertThat(saved.status()).as(saved.err()).isZero();
+            try (FileSystem bundle = FileSystems.newFileSystem(file)) {
+                assertThat(bundle.getPath("member-" + leader.id, "log.txt")).content().contains("arguments:", "--peers");
+                assertThat(bundle.getPath("member-" + leader.id, "metrics.txt")).content().contains("raftd_leader_losses_total{reason=");
+            }
         }
     }
 }

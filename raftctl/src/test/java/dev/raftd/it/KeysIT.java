@@ -239,4 +239,12 @@ final class KeysIT {
         assertThat(out("put", "t", "b", "--prev")).endsWith("was a value\n");
         assertThat(run("put", "t", "c", "--if-revision", "0").status()).isEqualTo(5);
     }
+
+    @Test
+    void benchOverGrpcDeletesItsKeysUnlessItShouldKeepThem() {
+        out("bench", "put", "--grpc", "--keep", "--keys", "1", "--warmup", "1ms", "--duration", "100ms");
+        assertThat(out("get", "--prefix", "--count", "bench/")).isEqualTo("1\n");
+        out("bench", "get", "--grpc", "--keys", "5", "--warmup", "1ms", "--duration", "100ms");
+        assertThat(out("get", "--prefix", "--count", "bench/")).isEqualTo("0\n");
+    }
 }

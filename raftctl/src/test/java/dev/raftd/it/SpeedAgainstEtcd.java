@@ -30,13 +30,15 @@ import org.junit.jupiter.api.io.TempDir;
 final class SpeedAgainstEtcd {
     private static final int MEMBERS = 3;
     private static final int ROUNDS = 3;
-    private static final int CELL_SECONDS = 3;
-    private static final int WARMUP_SECONDS = 30;
+    private static final int CELL_SECONDS = 2;
+    /// For the JIT compiler, which etcd does not have.
+    private static final int WARMUP_SECONDS = 60;
     private static final int VALUE_BYTES = 256;
     private static final int CALLS_PER_CONNECTION = 64;
     private static final int[] IN_FLIGHT = {1, 16, 64, 256, 1000};
     private static final ByteString KEY = ByteString.copyFromUtf8("bench/key");
     private static final ByteString VALUE = ByteString.copyFromUtf8("v".repeat(VALUE_BYTES));
+    private static final String REVISION = "/Status/header/revision";
     private static final Path REPORT = Path.of(System.getProperty("top.dir"), "target", "bench", "etcd.md");
 
     private enum Operation {
@@ -78,7 +80,7 @@ final class SpeedAgainstEtcd {
                     "|---|--:|--:|--:|--:|--:|--:|--:|--:|"));
             for (Servers servers : List.of(etcd, raftd)) {
                 for (Operation operation : Operation.values()) {
-                    sample(servers, operation, CALLS_PER_CONNECTION, WARMUP_SECONDS / Operation.values().length, dir);
+                    sample(servers, operation, CALLS_PER_CONNECTION, servers == etcd ? 1 : WARMUP_SECONDS / Operation.values().length, dir);
                 }
             }
             for (Operation operation : Operation.values()) {
@@ -114,15 +116,20 @@ final class SpeedAgainstEtcd {
         Path body = Files.write(dir.resolve("body"), framed(operation.message));
         Path log = dir.resolve("requests.log");
         Files.deleteIfExists(log);
+        JsonNode leader = leader(servers);
         int connections = Math.ceilDiv(inFlight, CALLS_PER_CONNECTION);
         List<String> command = List.of("h2load", "-t", "1", "-c", "" + connections, "-m", "" + Math.ceilDiv(inFlight, connections), "-D",
                 "" + seconds, "-d", body.toString(), "-H", "content-type: application/grpc", "-H", "te: trailers", "--log-file",
-                log.toString(), "http://" + leader(servers) + "/etcdserverpb.KV/" + operation.method);
+                log.toString(), "http://" + leader.get("Endpoint").asText() + "/etcdserverpb.KV/" + operation.method);
         long cpuMicros = cpuMicros(servers);
         Dist.Result result = Dist.run("", command);
         long usedMicros = cpuMicros(servers) - cpuMicros;
         assertThat(result.out()).as(result.err()).contains(" 0 failed, 0 errored");
         long[] micros = latencies(log);
+        if (!operation.method.equals("Range")) {
+            // h2load counts gRPC errors as successes
+            assertThat(leader(servers).at(REVISION).asLong() - leader.at(REVISION).asLong()).isGreaterThanOrEqualTo(micros.length);
+        }
         return new Sample((double) micros.length / seconds, micros[micros.length / 2] / 1e3, micros[micros.length * 99 / 100] / 1e3,
                 (double) usedMicros / micros.length);
     }
@@ -144,13 +151,13 @@ final class SpeedAgainstEtcd {
         return servers.processes.stream().mapToLong(p -> p.info().totalCpuDuration().orElseThrow().toNanos() / 1000).sum();
     }
 
-    private static String leader(Servers servers) throws IOException, InterruptedException {
+    private static JsonNode leader(Servers servers) throws IOException, InterruptedException {
         String endpoints = String.join(",", servers.clientPorts.stream().map(port -> "127.0.0.1:" + port).toList());
         Dist.Result result = Dist.run("",
                 List.of("env", "ETCDCTL_API=3", "etcdctl", "--endpoints=" + endpoints, "endpoint", "status", "-w", "json"));
         for (JsonNode member : Member.JSON.readTree(result.out())) {
             if (member.at("/Status/leader").equals(member.at("/Status/header/member_id"))) {
-                return member.get("Endpoint").asText();
+                return member;
             }
         }
         throw new AssertionError("no member leads: " + result);

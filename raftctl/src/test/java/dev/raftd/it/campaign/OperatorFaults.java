@@ -174,7 +174,8 @@ final class OperatorFaults {
                 slow("packets of the leader are delayed by 120 ms", Victim.LEADER, Set.of(CauseCode.SLOW_NETWORK),
                         scene -> degrade(scene, List.of(scene.victim), 120, 0)),
                 slow("half of a follower's packets are lost", Victim.FOLLOWER,
-                        Set.of(CauseCode.SLOW_NETWORK, CauseCode.PARTITION, CauseCode.ONE_WAY), scene -> degrade(scene, List.of(scene.victim), 0, 50)));
+                        Set.of(CauseCode.SLOW_NETWORK, CauseCode.PARTITION, CauseCode.ONE_WAY),
+                        scene -> degrade(scene, List.of(scene.victim), 0, 50)));
     }
 
     private static ActiveFault port(Scene scene, int port, Rule rule) throws IOException {

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles the core's storage messages: appends everything that is queued, syncs once, and only then sends the responses.
 ///
-///     MsgStorageAppend ─┐                                        ┌─> responses to this node ─> Outcomes.durable ─> mailbox
-///     mark a snapshot  ─┴─> queue ─> runOnce: append…, one sync ─┴─> responses to others ────> Outcomes.send ────> transport
+///     MsgStorageAppend ─┐                                        ┌─> responses to this node ─> listener.durable ─> mailbox
+///     mark a snapshot  ─┴─> queue ─> runOnce: append…, one sync ─┴─> responses to others ────> listener.send ────> transport
 ///
 /// If only the commit index advanced, the sync is delayed until the next write or until the log is idle: no response depends on it, so it
 /// may be lost in a crash. Such a message does not even wake the log writer before the next tick.

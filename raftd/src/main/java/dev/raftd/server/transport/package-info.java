@@ -1,6 +1,6 @@
 /// Exchanges messages between members over HTTP/1.1: one long-lived streaming POST per direction, and separate requests for snapshots.
 ///
-///     HttpTransport ── send ──> PeerLink: bounded queue ─> platform thread ─> POST /raft/v1/stream   ──> the peer's PeerServer
+///     HttpTransport ── send ──> PeerLink: bounded queue ─> StreamWriter ─> POST /raft/v1/stream   ──> the peer's PeerServer
 ///                                  └── MsgSnap ─> virtual thread, checksummed chunks ─> POST /raft/v1/snapshot
 ///     PeerServer ─> ForwardingDetector ── requests that a follower forwards to the leader ──> ForwardedConnections: the client port's handlers
 ///                     v
@@ -29,8 +29,9 @@
 ///
 /// The transport does not interpret entries, makes no Raft decisions and never resends a message.
 ///
-/// Threads: one event loop reads from all peers. A platform thread per peer writes to it. Virtual threads transfer snapshots and store new
-/// incarnations. [HttpTransport] is thread-safe and does not block its callers, except when it is started or closed.
+/// Threads: one event loop reads from all peers. Senders write small messages themselves; a platform thread per peer connects and writes the
+/// rest. Virtual threads transfer snapshots and store new incarnations. [HttpTransport] is thread-safe and does not block its callers,
+/// except when it is started or closed.
 ///
 /// ## Decisions
 ///

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.raftpb.HardState;
 import dev.raftd.server.ExitStatus;
+import dev.raftd.server.RaftdConfig;
 import dev.raftd.server.TestPorts;
+import dev.raftd.server.UsageException;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.LogConfig;
@@ -174,5 +176,23 @@ class StartInputTest {
         assertThat(result.status()).isEqualTo(ExitStatus.CANNOT_CREATE);
         assertThat(result.error()).isEqualTo("raftd: not_a_directory: " + file + " is not a directory; use the path of a directory\n");
         assertThat(dataDir).doesNotExist();
+    }
+
+    private static RaftdConfig.RetentionConfig retention(String options) throws UsageException {
+        StartCommand command = new StartCommand();
+        new CommandLine(command).parseArgs(("--id 1 --peers 1=http://127.0.0.1:1 " + options).split(" "));
+        return command.config().storage().history();
+    }
+
+    @Test
+    void onlyTheDefaultRetentionHasASizeLimit() throws UsageException {
+        assertThat(retention("").time()).hasMinutes(10);
+        assertThat(retention("").oldBytesMax()).isEqualTo(128L << 20);
+        assertThat(retention("--auto-compaction-retention 10m").oldBytesMax()).isZero();
+    }
+
+    @Test
+    void compactionByRevisionNeedsANumber() throws IOException {
+        assertRefused(start(temporary, "--auto-compaction-mode", "revision"), ExitStatus.USAGE, "usage", "--auto-compaction-retention N");
     }
 }

@@ -326,4 +326,15 @@ final class WatchStreamTest {
         assertThat(client.received.stream().filter(r -> r.getWatchId() == 1 && r.getEventsCount() > 0).toList())
                 .extracting(WatchResponse::getFragment).containsExactly(false, false);
     }
+
+    @Test
+    void filtersLeaveOutPutsOrDeletes() {
+        create(watch("a").addFilters(WatchCreateRequest.FilterType.NOPUT));
+        create(watch("a").addFilters(WatchCreateRequest.FilterType.NODELETE));
+        received();
+        put("a", "1");
+        assertThat(received()).containsExactly("1 +a=1@2");
+        apply(Write.of(new Operation.Delete(KeyRange.of(Bytes.utf8("a")), false)));
+        assertThat(received()).singleElement().asString().startsWith("0 -a");
+    }
 }

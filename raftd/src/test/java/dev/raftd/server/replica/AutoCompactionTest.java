@@ -91,7 +91,8 @@ class AutoCompactionTest {
 
     @Test
     void historyIsCompactedEarlierWhenItExceedsItsSizeLimit() {
-        AutoCompaction compaction = new AutoCompaction(new ReplicaConfig.StoreLimits(600_000, 0, 10_000, 0, ReplicaConfig.FullStore.COMPACT),
+        AutoCompaction compaction = new AutoCompaction(
+                new ReplicaConfig.StoreLimits(600_000, 0, 10_000, 0, ReplicaConfig.FullStore.COMPACT),
                 TICK_MILLIS);
         quota(1_000_000);
         while (compaction.due(store.publish()) == 0) {

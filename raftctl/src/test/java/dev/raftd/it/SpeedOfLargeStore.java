@@ -1,0 +1,137 @@
+package dev.raftd.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Measures three members with a large store, and prints the results. Needs a quiet machine.
+///
+///     mvn verify -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dit.test=SpeedOfLargeStore -Dstore.keys=1000000 -Dstore.minutes=60
+final class SpeedOfLargeStore {
+    private static final int KEYS = Integer.getInteger("store.keys", 1_000_000);
+    private static final int MINUTES = Integer.getInteger("store.minutes", 5);
+    /// Keys that are overwritten per second while memory or latency is measured.
+    private static final int RATE = Integer.getInteger("store.rate", 5_000);
+    private static final int FEW_KEYS = 10_000;
+    private static final int KEYS_PER_TRANSACTION = 125;
+    private static final int ROUNDS = 3;
+    private static final String VALUE = "v".repeat(256);
+
+    @TempDir
+    private Path dir;
+
+    @Test
+    void throughputAndRestart() throws Exception {
+        try (RealCluster small = filled("small", FEW_KEYS); RealCluster large = filled("large", KEYS)) {
+            bench(small, FEW_KEYS, "--duration", "30s");
+            bench(large, KEYS, "--duration", "30s");
+            for (int round = 0; round < ROUNDS; round++) {
+                double few = bench(small, FEW_KEYS).get("opsPerSecond").asDouble();
+                double many = bench(large, KEYS).get("opsPerSecond").asDouble();
+                print("puts per second: %.0f with %d keys, %.0f with %d keys, ratio %.2f", few, FEW_KEYS, many, KEYS, many / few);
+            }
+            for (Member member : large.members) {
+                restart(large, member);
+            }
+        }
+    }
+
+    /// Compares a cluster that compacts and takes snapshots with one that does neither.
+    @Test
+    void latencyDuringMaintenance() throws Exception {
+        try (RealCluster with = filled("with", KEYS);
+                RealCluster without = filled("without", KEYS, "--auto-compaction-retention", "0", "--snapshot-log-size", "64GiB")) {
+            for (RealCluster cluster : List.of(with, without)) {
+                JsonNode result = bench(cluster, KEYS, "--rate", "" + RATE, "--warmup", "40s", "--duration", MINUTES + "m");
+                print("%s maintenance: %s", cluster == with ? "with" : "without", result);
+            }
+        }
+    }
+
+    /// Overwrites random keys in transactions, so that even a small machine reaches the rate.
+    @Test
+    void memoryWhileKeysAreOverwritten() throws Exception {
+        try (RealCluster cluster = filled("memory", KEYS)) {
+            Member leader = cluster.awaitLeader();
+            Random random = new Random(1);
+            long startNanos = System.nanoTime();
+            long written = 0;
+            for (int minute = 0; minute <= MINUTES; minute++) {
+                while (System.nanoTime() - startNanos < TimeUnit.MINUTES.toNanos(minute)) {
+                    put(cluster, leader, random.ints(0, KEYS).distinct().limit(KEYS_PER_TRANSACTION));
+                    written += KEYS_PER_TRANSACTION;
+                    LockSupport.parkNanos(startNanos + TimeUnit.SECONDS.toNanos(written) / RATE - System.nanoTime());
+                }
+                print("minute %d: %d keys overwritten, resident MB %s", minute, written, residentMegabytes(cluster));
+            }
+        }
+    }
+
+    private RealCluster filled(String name, int keys, String... options) throws Exception {
+        RealCluster cluster = new RealCluster(Files.createDirectory(dir.resolve(name)), 3, options);
+        Member leader = cluster.awaitLeader();
+        try {
+            IntStream.range(0, keys / KEYS_PER_TRANSACTION).parallel().forEach(
+                    number -> put(cluster, leader, IntStream.range(number * KEYS_PER_TRANSACTION, (number + 1) * KEYS_PER_TRANSACTION)));
+            return cluster;
+        } catch (AssertionError e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    private static void put(RealCluster cluster, Member member, IntStream keys) {
+        String body = keys.mapToObj(key -> "{\"put\":\"" + key(key) + "\",\"value\":\"" + VALUE + "\"}")
+                .collect(Collectors.joining(",", "{\"then\":[", "]}"));
+        cluster.await("a transaction", () -> member.post("/v1/txn", body).statusCode() == 200);
+    }
+
+    /// The name that `raftctl bench` uses.
+    private static String key(int number) {
+        return String.format(Locale.ROOT, "bench/%08d", number);
+    }
+
+    private static void restart(RealCluster cluster, Member member) throws Exception {
+        member.kill();
+        long startNanos = System.nanoTime();
+        member.start();
+        cluster.await("a linearizable read", () -> member.get("/v1/kv/" + key(0)).statusCode() == 200);
+        print("member %d served a read %.1f s after kill -9", member.id, (System.nanoTime() - startNanos) / 1e9);
+    }
+
+    private static JsonNode bench(RealCluster cluster, int keys, String... options) throws Exception {
+        List<String> command = new ArrayList<>(Dist.command("raftctl", "bench", "put", "--grpc", "--keep", "--clients", "64", "--keys",
+                "" + keys, "-o", "json", "-e", cluster.awaitLeader().clientUrl));
+        command.addAll(List.of(options));
+        Process bench = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+        JsonNode result = Member.JSON.readTree(bench.getInputStream());
+        assertThat(bench.waitFor()).isZero();
+        return result;
+    }
+
+    private static List<Long> residentMegabytes(RealCluster cluster) throws IOException {
+        List<Long> sizes = new ArrayList<>();
+        for (Member member : cluster.members) {
+            String status = Files.readString(Path.of("/proc/" + member.pid() + "/status"));
+            sizes.add(Long.parseLong(status.replaceAll("(?s).*VmRSS:\\s*(\\d+).*", "$1")) * 1_024 / 1_000_000);
+        }
+        return sizes;
+    }
+
+    private static void print(String format, Object... values) {
+        System.out.println(String.format(Locale.ROOT, format, values));
+    }
+}
