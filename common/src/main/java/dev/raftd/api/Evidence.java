@@ -149,7 +149,7 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     ///
     /// @param lastMillis     duration of the last sync, even if it is older
     /// @param repeatedMillis duration that syncs reached repeatedly, so that a single slow one does not count
-    /// @param steadyMillis   duration that each of the last five syncs reached
+    /// @param steadyMillis   the shortest of the last five syncs
     public record RecentSyncs(long lastMillis, long repeatedMillis, long steadyMillis) {}
 
     /// When the last message from a member arrived.

@@ -168,7 +168,7 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
         return diagnosis(index, answer, !waits, List.of(), voters, causes);
     }
 
-    /// Problems that do not delay any entry now, but that an operator must solve.
+    /// Problems that may not delay the newest entry, but that an operator must solve.
     private List<Cause> otherProblems() {
         List<Cause> causes = new ArrayList<>();
         state.members().stream().filter(e -> state.all().contains(e.id())).map(this::slowness).flatMap(Optional::stream)

@@ -105,7 +105,7 @@ final class LinkTrouble {
             return Optional.empty();
         }
         String how = losesPackets(one, link)
-                ? " lose packets in " + link.lossPercent() + " % of the attempts"
+                ? " lose about " + link.lossPercent() + " % of their packets"
                 : " take " + Phrases.time(link.connectMillis()) + ", longer than a heartbeat interval of " + Phrases.time(one.tickMillis());
         return Optional.of(Cause.of(CauseCode.SLOW_NETWORK, isSlowOnlyAt(one) ? one.id() : other.id(),
                 "connections from " + MemberIds.member(one.id()) + " to " + MemberIds.member(other.id()) + how,
@@ -124,7 +124,7 @@ final class LinkTrouble {
     /// Whether all connections of this member are slow, while two other members have a good one.
     private boolean isSlowOnlyAt(Evidence member) {
         return member.links().stream().allMatch(link -> isSlow(member, link)) && state.members().stream().filter(e -> e != member)
-                .anyMatch(e -> e.links().stream().anyMatch(link -> link.peer() != member.id() && isUp(link) && !isSlow(e, link)));
+                .anyMatch(e -> e.links().stream().anyMatch(link -> link.peer() != member.id() && isUp(link) && link.connectMillis() >= 0 && !isSlow(e, link)));
     }
 
     /// Describes a member's connection to another, such as `member 1: last heard 2.0 s ago`.

@@ -15,6 +15,8 @@ final class ProcessTrouble {
     private static final int STALLED_DIVISOR = 2;
     /// Period for which members report their longest sync.
     private static final long SYNCS_MILLIS = 10_000;
+    /// Even a spinning disk syncs faster.
+    private static final long SLOW_SYNC_MILLIS_MIN = 40;
     private static final long MEBIBYTE = 1 << 20;
 
     private ProcessTrouble() {}
@@ -114,7 +116,7 @@ final class ProcessTrouble {
     /// A disk on which every sync takes half a heartbeat interval or more. It delays each write, even if none is waiting right now.
     static Optional<Cause> slowDisk(Evidence e) {
         Evidence.RecentSyncs syncs = e.writer().syncs();
-        if (2 * syncs.steadyMillis() < e.tickMillis()) {
+        if (syncs.steadyMillis() < Math.max(SLOW_SYNC_MILLIS_MIN, e.tickMillis() / 2)) {
             return Optional.empty();
         }
         String name = MemberIds.member(e.id());
@@ -122,9 +124,9 @@ final class ProcessTrouble {
         return Optional
                 .of(new Cause(CauseCode.LOG_WRITER_QUEUE, e.id(), name + "'s disk is slow: it delays every entry by " + time + " or more",
                         "check that member's disk, and move other programs or the data directory to another one",
-                        List.of(name + ": each of the last five syncs took at least " + time + ", the last one "
-                                + Phrases.time(syncs.lastMillis())),
-                        syncs.steadyMillis()));
+                        List.of(name + ": each of the last five syncs took at least " + time + ", the slower ones "
+ + Phrases.time(Math.max(syncs.lastMillis(), syncs.repeatedMillis()))),
+                        Math.max(syncs.steadyMillis(), syncs.repeatedMillis())));
     }
 
     /// A pause that ended recently. It may explain problems that have no other visible cause.

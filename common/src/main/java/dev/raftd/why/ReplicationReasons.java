@@ -108,7 +108,9 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
     private Optional<Cause> slowTransfer(Evidence e) {
         Link link = ClusterState.link(leader, e.id()).filter(Link::connected).orElse(null);
         PeerStatus p = progress(e.id()).filter(peer -> peer.state().equals("StateReplicate")).orElse(null);
-        if (link == null || p == null || e.writer().queued() > 1 || ProcessTrouble.longestPauseMillis(e) >= e.electionMillis() / 2) {
+        StatusResponse own = e.status();
+        boolean isDurable = own != null && own.log().stable().stableIndex() >= own.log().lastIndex();
+        if (link == null || p == null || !isDurable || ProcessTrouble.longestPauseMillis(e) >= e.electionMillis() / 2) {
             return Optional.empty();
         }
         return lag(e.id()).filter(l -> l.millis() > e.electionMillis() * 3 / 2 && l.millis() + 2 * e.electionMillis() < link.sinceMillis())

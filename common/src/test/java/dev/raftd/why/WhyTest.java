@@ -582,7 +582,7 @@ class WhyTest {
     void packetLossIsReportedUnlessAPauseExplainsIt() {
         one.lossPercent = 20;
         one.link(3, "", "");
-        assertThat(newest().first().sentence()).isEqualTo("connections from member 1 to member 3 lose packets in 20 % of the attempts");
+        assertThat(newest().first().sentence()).isEqualTo("connections from member 1 to member 3 lose about 20 % of their packets");
         one.cpu = new Cpu(1, 950, 0, 0, 950, 0, 0);
         assertThat(newest().healthy()).isTrue();
     }

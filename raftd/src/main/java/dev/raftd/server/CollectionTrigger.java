@@ -11,9 +11,9 @@ import java.util.function.LongSupplier;
 /// the heap then either grows with every collection, or shrinks until collections never stop. So the launcher turns that trigger off.
 final class CollectionTrigger implements Runnable {
     static final long PERIOD_MILLIS = 250;
-    /// The old generation may grow by this size plus 1/GROWTH_SHARE of the live data.
+    /// The old generation may grow by this size, or by 1/GROWTH_DIVISOR of the live data if that is more.
     private static final long GROWTH_BYTES = 128L << 20;
-    private static final int GROWTH_SHARE = 10;
+    private static final int GROWTH_DIVISOR = 12;
 
     private final LongSupplier oldBytes;
     private final long heapBytesMax;
@@ -42,7 +42,7 @@ final class CollectionTrigger implements Runnable {
         long usedBytes = oldBytes.getAsLong();
         liveBytes = Math.min(liveBytes, usedBytes);
         // a small heap needs room for the objects that are created during the collection
-        long growthBytesMax = Math.min(GROWTH_BYTES + liveBytes / GROWTH_SHARE, (heapBytesMax - liveBytes) / 3);
+        long growthBytesMax = Math.min(Math.max(GROWTH_BYTES, liveBytes / GROWTH_DIVISOR), (heapBytesMax - liveBytes) / 3);
         if (usedBytes - liveBytes > growthBytesMax) {
             collection.run();
             liveBytes = oldBytes.getAsLong();

@@ -27,7 +27,7 @@ class CollectionTriggerTest {
 
     @Test
     void growthIsMeasuredFromTheSizeAfterTheGarbageWasFreed() {
-        assertThat(collections(8_000, 1_000, 800, 600, 780, 800, 600, 780, 800)).containsExactly(1_000L, 800L, 800L);
+        assertThat(collections(8_000, 1_000, 800, 600, 720, 800, 600, 720, 800)).containsExactly(1_000L, 800L, 800L);
     }
 
     @Test

@@ -15,6 +15,8 @@ final class LogProgress {
     ///
     /// @param bytes written to the log so far
     synchronized void add(long nowNanos, long lastIndex, long bytes) {
+        // the log was truncated, and these indexes will belong to other entries
+        marks.removeIf(mark -> mark.lastIndex > lastIndex);
         marks.addLast(new Mark(nowNanos, lastIndex, bytes));
         if (marks.size() > SECONDS_MAX) {
             marks.removeFirst();

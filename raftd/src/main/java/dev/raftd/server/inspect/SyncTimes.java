@@ -61,7 +61,7 @@ public final class SyncTimes {
         return recentMaxNanos.repeated(nowNanos);
     }
 
-    /// The duration that each of the last five syncs reached; 0 if there was no sync in the last ten seconds.
+    /// The shortest of the last five syncs; 0 if there was no sync in the last ten seconds.
     long steadyNanos(long nowNanos) {
         long nanos = recentMaxNanos(nowNanos);
         for (int i = 0; i < LATEST_COUNT; i++) {

@@ -28,6 +28,8 @@ public final class KvStore {
     private static final int KEYS_READ_MAX = 1_000;
     /// Number of old versions that a running compaction examines for each new version.
     private static final int COMPACTION_FACTOR = 4;
+    /// Limits a slice of the compaction to about 80 ms, even after a delete of many keys.
+    private static final int CHANGES_PER_SLICE_MAX = 10_000;
 
     private final Versions versions;
     private final Contents contents;
@@ -39,7 +41,7 @@ public final class KvStore {
     private long revision;
     private long compacted;
     private StoreObserver observer = StoreObserver.NONE;
-    /// Number of versions added since the last call of [#compactAfterWrites].
+    /// Number of new versions that [#compactAfterWrites] has not accounted for yet.
     private long recentChanges;
     private long hash;
     private boolean refusesData;
@@ -378,8 +380,8 @@ public final class KvStore {
     /// Continues a running compaction in proportion to the keys written since the last call. The quota no longer counts compacted
     /// versions, so they would fill the heap if writes were faster than the compaction.
     public void compactAfterWrites() {
-        continueCompaction(Math.clamp(COMPACTION_FACTOR * recentChanges, 0, Integer.MAX_VALUE));
-        recentChanges = 0;
+        int changes = (int) Math.min(recentChanges, CHANGES_PER_SLICE_MAX);
+        recentChanges = continueCompaction(COMPACTION_FACTOR * changes) ? 0 : recentChanges - changes;
     }
 
     // members

@@ -61,9 +61,11 @@ final class ConnectTimer {
     }
 
     long measure() {
+        // resolved first, so that a slow name server does not count as a slow network
+        InetSocketAddress address = new InetSocketAddress(host, port);
         long begunNanos = System.nanoTime();
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(host, port), (int) Evidence.Link.CONNECT_MILLIS_MAX);
+            socket.connect(address, (int) Evidence.Link.CONNECT_MILLIS_MAX);
         } catch (IOException e) {
             // a refused connection takes one round trip as well; a timeout counts as the maximum
         }

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import okio.BufferedSink;
 
-/// Writes frames to a connection without flushing. Confined to the writing thread.
+/// Writes frames to a connection without flushing. Not thread-safe.
 final class FrameWriter {
     private static final int SCRATCH_BYTES = 16 << 10;
     private static final int SCRATCH_BYTES_KEPT = 256 << 10;
@@ -43,7 +43,7 @@ final class FrameWriter {
         return sink.write(frame.flip());
     }
 
-    /// Writes the header at the buffer's position, and skips the payload that is already behind it.
+    /// Writes the header at the buffer's position, and skips the payload that follows it.
     private void addHeader(ByteBuffer frame, int length) {
         int payload = frame.position() + FrameReader.HEADER_BYTES;
         crc.reset();

@@ -19,7 +19,7 @@ final class LossProbe {
     /// Pause after a series that found no loss.
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final int CONCURRENT_MAX = 4;
+    private static final int BURST_MAX = 4;
     private static final long REPEATED_MILLIS_MIN = 950;
     private static final int LOST_MIN = 3;
 
@@ -28,6 +28,7 @@ final class LossProbe {
     private final RecentValues attempts = new RecentValues(Long::sum);
     private final RecentValues lost = new RecentValues(Long::sum);
     private long heardNanos;
+    private long lastGapNanos;
     private long seriesEndNanos;
     private long nextNanos;
 
@@ -42,16 +43,17 @@ final class LossProbe {
     /// Called when data from the peer arrives.
     synchronized void heard(long nowNanos) {
         long gapNanos = nowNanos - heardNanos;
+        boolean isIrregular = gapNanos >= Math.max(GAP_NANOS_MIN, lastGapNanos * 3 / 2) && gapNanos < GAP_NANOS_MAX;
+        lastGapNanos = gapNanos;
         heardNanos = nowNanos;
         if (nowNanos - seriesEndNanos >= 0) {
-            boolean isIrregular = gapNanos >= GAP_NANOS_MIN && gapNanos < GAP_NANOS_MAX;
             if (!isIrregular || nowNanos - seriesEndNanos < PAUSE_NANOS && lost.at(nowNanos) == 0) {
                 return;
             }
             seriesEndNanos = nowNanos + SERIES_NANOS;
             nextNanos = nowNanos;
         }
-        for (int i = 0; i < CONCURRENT_MAX && nowNanos - nextNanos >= 0; i++) {
+        for (int i = 0; i < BURST_MAX && nowNanos - nextNanos >= 0; i++) {
             nextNanos += INTERVAL_NANOS;
             background.execute(() -> count(connectMillis.getAsLong(), nowNanos));
         }
@@ -65,7 +67,7 @@ final class LossProbe {
         }
     }
 
-    /// The share of connection attempts in the last ten seconds that lost a packet; 0 if too few did to tell.
+    /// The share of connection attempts in the last ten seconds that lost a packet; 0 if fewer than three did.
     int percent(long nowNanos) {
         long count = lost.at(nowNanos);
         return count < LOST_MIN ? 0 : (int) (100 * count / Math.max(count, attempts.at(nowNanos)));

@@ -31,4 +31,13 @@ class LogProgressTest {
         assertThat(log.secondsBehind(0)).isEqualTo(599);
         assertThat(log.bytesBehind(0)).isEqualTo(599);
     }
+
+    @Test
+    void truncatedEntriesDoNotMakeTheirReplacementsOld() {
+        LogProgress truncated = new LogProgress();
+        truncated.add(0, 5_000, 0);
+        truncated.add(1_000_000_000L, 1_000, 0);
+        truncated.add(300_000_000_000L, 1_101, 0);
+        assertThat(truncated.millisBehind(1_100)).isZero();
+    }
 }

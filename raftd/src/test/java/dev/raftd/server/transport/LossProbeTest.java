@@ -19,17 +19,25 @@ class LossProbeTest {
         }
     }
 
+    private void receiveIrregularly(int gaps) {
+        for (int i = 0; i < gaps; i++) {
+            receive(2, 100);
+            receive(1, 300);
+        }
+    }
+
     @Test
     void regularOrRareMessagesCauseNoConnections() {
         receive(100, 100);
         receive(100, 5_000);
+        receive(100, 500);
         assertThat(connections).isZero();
     }
 
     @Test
     void aGapStartsASeriesThatMeasuresTheLoss() {
         connectMillis = number -> number % 5 == 0 ? 1_020 : 1;
-        receive(2, 300);
+        receiveIrregularly(1);
         receive(60, 100);
         assertThat(connections).isEqualTo(50);
         assertThat(probe.percent(nowNanos)).isEqualTo(20);
@@ -39,14 +47,15 @@ class LossProbeTest {
 
     @Test
     void aSeriesWithoutLossIsFollowedByAPause() {
-        receive(45, 300);
+        receiveIrregularly(28);
         assertThat(connections).isBetween(45, 50);
     }
 
     @Test
     void timeoutsAndSingleDelaysAreNotLoss() {
         connectMillis = number -> number <= 2 ? 1_020 : 2_000;
-        receive(20, 300);
+        receiveIrregularly(12);
+        assertThat(connections).isGreaterThan(40);
         assertThat(probe.percent(nowNanos)).isZero();
     }
 }

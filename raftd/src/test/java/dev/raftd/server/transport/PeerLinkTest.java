@@ -1,6 +1,10 @@
 package dev.raftd.server.transport;
 
 import dev.raftd.InvariantError;
+import dev.raftd.raftpb.Entry;
+import dev.raftd.raftpb.EntryType;
+import dev.raftd.raftpb.Message;
+import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.incarnation.IncarnationHistory;
 import dev.raftd.server.transport.TransportConfig.LinkLimits;
@@ -158,6 +162,53 @@ class PeerLinkTest {
                 long closedNanos = System.nanoTime();
                 peer.accept(true);
                 pause = System.nanoTime() - closedNanos;
+            }
+            link.close();
+        }
+    }
+
+    private static Message append(long index, int bytes) {
+        return Message.builder(MessageType.MSG_APP).from(1).to(2).term(7).logTerm(7).index(index)
+                .entries(List.of(new Entry(7, index + 1, EntryType.NORMAL, new byte[bytes]))).build();
+    }
+
+    /// The sender writes small messages, and the link's thread large ones.
+    @Test
+    @Timeout(TestPeer.WAIT_SECONDS)
+    void smallAndLargeMessagesArriveInOrder() throws Exception {
+        try (TestPeer a = new TestPeer(1); TestPeer b = new TestPeer(2)) {
+            b.transport.members(Map.of(1L, a.url(), 2L, b.url()));
+            PeerLink link = link(a, b.url(), this::handshake);
+            link.send(append(1, 1));
+            b.received.take();
+            link.heard(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
+            for (int index = 2; index < 500; index++) {
+                link.send(append(index, index % 50 == 0 ? 2 << 20 : index * 100));
+            }
+            for (int index = 2; index < 500; index++) {
+                assertThat(b.received.take().index()).isEqualTo(index);
+            }
+            link.close();
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void aPeerThatDoesNotReadIsDisconnectedWithoutBlockingTheSender() throws Exception {
+        try (TestPeer a = new TestPeer(1); ClosingServer peer = new ClosingServer()) {
+            PeerLink link = link(a, peer.url(), this::handshake);
+            try (Socket unread = peer.listening.accept()) {
+                unread.getOutputStream().write("HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                while (!link.evidence(null, null).connected()) {
+                    Thread.yield();
+                }
+                link.heard(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
+                for (int index = 1; index < 500; index++) {
+                    link.send(append(index, 100_000));
+                }
+                assertThat(link.evidence(null, null).queued()).isPositive();
+                a.unreachable.take();
+                assertThat(link.evidence(null, null).detail()).startsWith("the peer accepted no data");
             }
             link.close();
         }
