@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 ///
 /// The two newest snapshots are kept, together with the log since the older one, so that a damaged newest snapshot causes no loss. If there
 /// is no disk space for a snapshot, it is retried after one second, then two, up to once a minute. Confined to the raft loop, except for
-/// writing the file.
+/// writing and deleting files.
 final class Compactor {
     private static final int KEPT = 2;
     private static final long RETRY_MILLIS = 1_000;
@@ -127,7 +127,7 @@ final class Compactor {
         try (store) {
             files.write(store, metadata);
             long compactTo = kept == 1 ? metadata.index() : compactTo(metadata);
-            writer.enqueueMark(metadata, compactTo, () -> marked(metadata, kept));
+            writer.enqueueMark(metadata, compactTo, () -> background.execute(() -> deleteOlder(metadata, kept)));
         } catch (StorageException e) {
             if (e.code() != StorageException.StorageFault.NO_SPACE) {
                 onFailure.accept(e);
@@ -148,10 +148,15 @@ final class Compactor {
         return Math.max(0, Math.min(older, metadata.index() - limits.retainEntries()));
     }
 
-    private void marked(SnapshotMetadata metadata, int kept) {
-        files.store().retain(kept, metadata.index());
-        counters.snapshotsTaken.increment();
-        onLoop.accept(() -> done(metadata.index()));
+    /// Runs in the background, because deleting a file takes about half a second per GiB.
+    private void deleteOlder(SnapshotMetadata metadata, int kept) {
+        try {
+            files.store().retain(kept, metadata.index());
+            counters.snapshotsTaken.increment();
+            onLoop.accept(() -> done(metadata.index()));
+        } catch (RuntimeException | Error e) {
+            onFailure.accept(e);
+        }
     }
 
     private void done(long index) {

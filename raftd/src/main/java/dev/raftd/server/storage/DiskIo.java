@@ -8,6 +8,9 @@ import java.util.List;
 final class DiskIo {
     /// Linux caches a file in pages as large as the writes that filled it. Later small writes to a page of 1 MiB take 50 % more CPU time.
     private static final int ZERO_BYTES = 16 << 10;
+    /// Large files are synced in pieces of this size. A sync of the log waits for the pieces that the disk is writing: about 300 ms for
+    /// 100 MiB at once.
+    static final int SYNC_BYTES = 2 << 20;
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(ZERO_BYTES).asReadOnlyBuffer();
 
     /// Writes the remaining bytes at `offset`; returns the position after them.
@@ -23,6 +26,14 @@ final class DiskIo {
     static void writeZeros(DiskFile file, long from, long to) throws IOException {
         for (long at = from; at < to;) {
             at = write(file, ZEROS.duplicate().limit((int) Math.min(ZERO_BYTES, to - at)), at);
+        }
+    }
+
+    /// Fills a new file with zeros and syncs it, while the log is in use.
+    static void preallocate(DiskFile file, long sizeBytes) throws IOException {
+        for (long at = 0; at < sizeBytes; at += SYNC_BYTES) {
+            writeZeros(file, at, Math.min(at + SYNC_BYTES, sizeBytes));
+            file.sync();
         }
     }
 

@@ -225,8 +225,7 @@ final class SegmentFiles {
         String name = number + SegmentFormat.SPARE_SUFFIX;
         DiskFile file = disk.open(unnamed, Disk.OpenMode.CREATE);
         try {
-            DiskIo.writeZeros(file, 0, config.segmentBytes());
-            file.sync();
+            DiskIo.preallocate(file, config.segmentBytes());
             disk.rename(unnamed, name);
         } catch (IOException e) {
             abandon(file, unnamed);

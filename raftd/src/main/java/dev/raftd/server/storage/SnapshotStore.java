@@ -274,6 +274,7 @@ public final class SnapshotStore {
     final class UnfinishedSnapshot {
         private final String name;
         private final DiskFile file;
+        private long syncedOffset;
         private boolean done;
 
         UnfinishedSnapshot(String name, DiskFile file) {
@@ -285,6 +286,10 @@ public final class SnapshotStore {
         ///
         /// @return the position after them
         long write(ByteBuffer bytes, long offset) throws IOException {
+            if (offset - syncedOffset >= DiskIo.SYNC_BYTES) {
+                file.sync();
+                syncedOffset = offset;
+            }
             int start = bytes.position();
             try {
                 return DiskIo.write(file, bytes, offset);

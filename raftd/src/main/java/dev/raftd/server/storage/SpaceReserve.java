@@ -84,8 +84,7 @@ final class SpaceReserve {
             return true;
         }
         try (DiskFile file = root.open(UNNAMED, Disk.OpenMode.CREATE)) {
-            DiskIo.writeZeros(file, 0, sizeBytes);
-            file.sync();
+            DiskIo.preallocate(file, sizeBytes);
             root.rename(UNNAMED, NAME);
             root.sync();
         } catch (DiskException e) {
