@@ -17,6 +17,7 @@
     <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId></dependency>
     <dependency><groupId>com.squareup.okhttp3</groupId><artifactId>okhttp-jvm</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId></dependency>
     <dependency><groupId>com.squareup.okhttp3</groupId><artifactId>mockwebserver3</artifactId></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId></dependency>

@@ -108,6 +108,7 @@ final class SpeedOfLargeStore {
         member.kill();
         long startNanos = System.nanoTime();
         member.start();
+        cluster.await("the client port", () -> RealCluster.statusOrNull(member) != null);
         cluster.await("a linearizable read", () -> member.get("/v1/kv/" + key(0)).statusCode() == 200);
         print("member %d served a read %.1f s after kill -9", member.id, (System.nanoTime() - startNanos) / 1e9);
     }

@@ -3,6 +3,10 @@ package dev.raftd.ctl.client;
 import com.google.protobuf.CodedOutputStream;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.NoDelaySocketFactory;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,6 +15,8 @@ import java.net.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import okhttp3.Call;
 import okhttp3.ConnectionPool;
@@ -23,23 +29,19 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
-/// The three calls of etcd's KV service that a load generator needs, on one HTTP/2 connection per endpoint. Thread-safe.
+/// The three calls of etcd's KV service that a load generator needs, on one clear-text HTTP/2 connection per endpoint. Thread-safe.
 ///
 /// The endpoint may be a member of raftd or of etcd. Both receive exactly the same bytes.
 public final class GrpcCalls implements AutoCloseable {
-    private static final @Nullable MediaType GRPC = MediaType.parse("application/grpc");
     private static final int PREFIX_BYTES = 5;
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
-
     /// Field numbers of PutRequest, RangeRequest and DeleteRangeRequest.
     private static final int KEY = 1;
     private static final int VALUE = 2;
     private static final int SERIALIZABLE = 7;
 
-    private final ConnectionPool pool = new ConnectionPool();
-    private final OkHttpClient client = new OkHttpClient.Builder().connectionPool(pool).socketFactory(new NoDelaySocketFactory())
-            .proxy(Proxy.NO_PROXY).protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE)).connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
-            .retryOnConnectionFailure(false).connectTimeout(CONNECT_TIMEOUT).readTimeout(Duration.ZERO).writeTimeout(Duration.ZERO).build();
+    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("grpc", true),
+            NioIoHandler.newFactory());
+    private final Map<Endpoint, GrpcChannel> channels = new ConcurrentHashMap<>();
 
     public enum CallOutcome {
         ANSWERED,
@@ -75,20 +77,13 @@ public final class GrpcCalls implements AutoCloseable {
     }
 
     private CallOutcome call(Endpoint endpoint, String method, Duration timeout, RequestFields message) {
-        Request request = new Request.Builder().url(endpoint.url() + "/etcdserverpb.KV/" + method).header("te", "trailers")
-                .post(RequestBody.create(framed(message), GRPC)).build();
-        Call call = client.newCall(request);
-        call.timeout().timeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        try (Response response = call.execute()) {
-            response.body().source().readByteString();
-            String inHeaders = response.header("grpc-status");
-            String status = inHeaders != null ? inHeaders : response.trailers().get("grpc-status");
-            return result(status);
-        } catch (ConnectException e) {
+        if (endpoint.isSecure()) {
             return CallOutcome.UNREACHABLE;
-        } catch (IOException e) {
-            return CallOutcome.UNKNOWN;
         }
+        GrpcChannel channel = channels.compute(endpoint, (_, old) -> old != null && old.isOpen() ? old : new GrpcChannel(endpoint, loop));
+        return channel.awaitConnection()
+                ? result(channel.call("/etcdserverpb.KV/" + method, framed(message), timeout))
+                : CallOutcome.UNREACHABLE;
     }
 
     /// etcd reports a write of unknown outcome as UNAVAILABLE (14), DEADLINE_EXCEEDED (4), CANCELLED (1) or UNKNOWN (2).
@@ -115,14 +110,8 @@ public final class GrpcCalls implements AutoCloseable {
         }
     }
 
-    /// Cancels all running calls.
-    public void cancelAll() {
-        client.dispatcher().cancelAll();
-    }
-
     @Override
     public void close() {
-        cancelAll();
-        pool.evictAll();
+        loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
 }

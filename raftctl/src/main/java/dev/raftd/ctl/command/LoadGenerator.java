@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 final class LoadGenerator implements AutoCloseable {
     static final String KEY_PREFIX = "bench/";
     private static final long SEED = 42;
+    private static final int KEY_DIGITS = 8;
     /// Pause after a failed request. A refused connection takes only microseconds, so clients without a pause would take CPU time from the
     /// member that is restarting.
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -222,7 +223,8 @@ final class LoadGenerator implements AutoCloseable {
     }
 
     private static Bytes key(int number) {
-        return Bytes.utf8(String.format(Locale.ROOT, KEY_PREFIX + "%08d", number));
+        String digits = Integer.toString(number);
+        return Bytes.utf8(KEY_PREFIX + "0".repeat(Math.max(0, KEY_DIGITS - digits.length())) + digits);
     }
 
     /// Letters only, so that the value does not grow when it is encoded as JSON.

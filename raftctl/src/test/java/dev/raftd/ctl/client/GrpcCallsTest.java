@@ -75,4 +75,9 @@ class GrpcCallsTest {
         server.close();
         assertThat(calls.get(endpoint, Bytes.utf8("k"), false, TIMEOUT)).isEqualTo(CallOutcome.UNREACHABLE);
     }
+
+    @Test
+    void aCallWithoutAResponseHasAnUnknownOutcome() {
+        assertThat(calls.delete(endpoint(), Bytes.utf8("k"), Duration.ofMillis(100))).isEqualTo(CallOutcome.UNKNOWN);
+    }
 }

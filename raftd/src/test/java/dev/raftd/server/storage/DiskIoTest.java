@@ -1,0 +1,55 @@
+package dev.raftd.server.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class DiskIoTest {
+    /// Records its size at each sync, and discards the data.
+    private static final class CountingFile implements DiskFile {
+        private final List<Long> syncedSizes = new ArrayList<>();
+        private long sizeBytes;
+
+        @Override
+        public int write(ByteBuffer buffer, long offset) {
+            int count = buffer.remaining();
+            buffer.position(buffer.limit());
+            sizeBytes = offset + count;
+            return count;
+        }
+
+        @Override
+        public int read(ByteBuffer buffer, long offset) {
+            return -1;
+        }
+
+        @Override
+        public void truncate(long newBytes) {
+            sizeBytes = newBytes;
+        }
+
+        @Override
+        public long size() {
+            return sizeBytes;
+        }
+
+        @Override
+        public void sync() {
+            syncedSizes.add(sizeBytes);
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    @Test
+    void aLargeFileIsSyncedInPieces() throws IOException {
+        CountingFile file = new CountingFile();
+        DiskIo.preallocate(file, 5 << 20);
+        assertThat(file.syncedSizes).containsExactly(2L << 20, 4L << 20, 5L << 20);
+    }
+}
