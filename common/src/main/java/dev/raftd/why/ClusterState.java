@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class ClusterState {
     /// Events that are older than this number of election timeouts do not explain the current state.
     static final int RECENT_TIMEOUTS = 3;
+    /// A leader or follower counts as silent after this many missed heartbeats.
+    static final int SILENT_TICKS = 3;
     /// Why connections to a process that ended are down: first they break, then the machine refuses new ones.
     private static final Set<String> ENDED = Set.of("connection_broken", "connection_refused");
     static final long NEVER_MILLIS = Long.MAX_VALUE / 4;

@@ -9,9 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Why messages do not pass between two members that both answer the caller.
 final class LinkTrouble {
-    /// If there is no connection, a member counts as silent after this many ticks.
-    private static final int SILENT_TICKS = 3;
-
     private final ClusterState state;
 
     LinkTrouble(ClusterState state) {
@@ -22,7 +19,7 @@ final class LinkTrouble {
     Optional<Cause> betweenOrPaused(Evidence one, Evidence other) {
         Optional<Cause> between = between(one, other);
         return between.isEmpty()
-                ? slow(one, other)
+                ? slow(one, other.id())
                 : ProcessTrouble.recentPause(other).or(() -> ProcessTrouble.recentPause(one)).or(() -> between);
     }
 
@@ -32,7 +29,7 @@ final class LinkTrouble {
         long otherHeardAgo = state.heardAgoMillis(other, one.id()).orElse(ClusterState.NEVER_MILLIS);
         Link out = ClusterState.link(one, other.id()).orElse(null);
         Link in = ClusterState.link(other, one.id()).orElse(null);
-        boolean isDown = isDown(out) && oneHeardAgo > SILENT_TICKS * one.tickMillis();
+        boolean isDown = isDown(out) && oneHeardAgo > ClusterState.SILENT_TICKS * one.tickMillis();
         boolean oneHears = passes(oneHeardAgo, otherHeardAgo, one.electionMillis());
         boolean otherHears = passes(otherHeardAgo, oneHeardAgo, one.electionMillis());
         if (oneHears && otherHears && !isDown) {
@@ -99,17 +96,18 @@ final class LinkTrouble {
     }
 
     /// The network works, but delays or loses packets.
-    private Optional<Cause> slow(Evidence one, Evidence other) {
-        Link link = ClusterState.link(one, other.id()).filter(l -> isSlow(one, l)).orElse(null);
+    Optional<Cause> slow(Evidence one, long other) {
+        Link link = ClusterState.link(one, other).filter(l -> isSlow(one, l)).orElse(null);
         if (link == null) {
             return Optional.empty();
         }
         String how = losesPackets(one, link)
                 ? " lose about " + link.lossPercent() + " % of their packets"
                 : " take " + Phrases.time(link.connectMillis()) + ", longer than a heartbeat interval of " + Phrases.time(one.tickMillis());
-        return Optional.of(Cause.of(CauseCode.SLOW_NETWORK, isSlowOnlyAt(one) ? one.id() : other.id(),
-                "connections from " + MemberIds.member(one.id()) + " to " + MemberIds.member(other.id()) + how,
-                List.of(line(one, other.id()), line(other, one.id()))).delaying(link.connectMillis()));
+        Evidence peer = state.member(other);
+        List<String> lines = peer == null ? List.of(line(one, other)) : List.of(line(one, other), line(peer, one.id()));
+        return Optional.of(Cause.of(CauseCode.SLOW_NETWORK, isSlowOnlyAt(one) ? one.id() : other,
+                "connections from " + MemberIds.member(one.id()) + " to " + MemberIds.member(other) + how, lines).delaying(link.connectMillis()));
     }
 
     private static boolean isSlow(Evidence observer, Link link) {

@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds out why a member does not participate, from the evidence of the others.
 final class MemberTrouble {
-    /// A disconnected member counts as silent after this many ticks.
-    private static final int SILENT_TICKS = 3;
-
     private final ClusterState state;
     private final LinkTrouble links;
 
@@ -131,6 +128,14 @@ final class MemberTrouble {
         if (shortage.isPresent()) {
             return shortage;
         }
+        // a slow network also delays the answer to raftctl
+        Optional<Cause> slow = observer != null && link != null && link.connected()
+                && state.heardAgoMillis(observer, id).filter(ago -> ago <= state.recentMillis(observer)).isPresent()
+                        ? links.slow(observer, id)
+                        : Optional.empty();
+        if (slow.isPresent()) {
+            return slow;
+        }
         if (silent == null || observer != null && isRunning(observer, id)) {
             return Optional.empty(); // only raftctl cannot reach it
         }
@@ -222,7 +227,7 @@ final class MemberTrouble {
     /// probably paused, and a silence of one election timeout is enough to count it as stopped.
     private long longestSilenceMillis(Evidence observer, long id) {
         if (observer == state.leader()) {
-            return SILENT_TICKS * observer.tickMillis();
+            return ClusterState.SILENT_TICKS * observer.tickMillis();
         }
         SilentMember silent = state.silent(id);
         return silent != null && silent.how() == SilentMember.FailureKind.NO_ANSWER

@@ -18,6 +18,8 @@ final class ProcessTrouble {
     /// Even a spinning disk syncs faster.
     private static final long SLOW_SYNC_MILLIS_MIN = 40;
     private static final long MEBIBYTE = 1 << 20;
+    /// Room for one more log segment and a small snapshot, with the default options.
+    private static final long FREE_BYTES_MIN = 128 * MEBIBYTE;
 
     private ProcessTrouble() {}
 
@@ -127,6 +129,14 @@ final class ProcessTrouble {
                         List.of(name + ": each of the last five syncs took at least " + time + ", the slower ones "
  + Phrases.time(Math.max(syncs.lastMillis(), syncs.repeatedMillis()))),
                         Math.max(syncs.steadyMillis(), syncs.repeatedMillis())));
+    }
+
+    static Optional<Cause> nearlyFullDisk(Evidence e) {
+        long freeBytes = e.writer().freeBytes();
+        String name = MemberIds.member(e.id());
+        return !e.writer().full() && freeBytes > 0 && freeBytes < FREE_BYTES_MIN
+                ? Optional.of(Cause.of(CauseCode.DISK_FULL, e.id(), name + "'s disk is nearly full", name + ": " + freeBytes + " bytes are free"))
+                : Optional.empty();
     }
 
     /// A pause that ended recently. It may explain problems that have no other visible cause.

@@ -43,7 +43,7 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
         return first.or(() -> trouble.seen(id, leader))
                 .or(() -> e == null || e == leader ? Optional.empty() : asSeenByBoth(e))
                 .or(() -> e == null ? Optional.empty() : ProcessTrouble.slowDisk(e).or(() -> notYetDurable(e, index)))
-                .or(() -> e == null ? Optional.empty() : slowTransfer(e))
+                .or(() -> e == null ? Optional.empty() : slowTransfer(e).or(() -> stuckProbe(e)))
                 .or(() -> progress(id).flatMap(p -> byProgress(p, index)))
                 .or(() -> e == null ? Optional.empty() : ProcessTrouble.recentPause(e))
                 .or(() -> progress(id).map(p -> late(p, index)))
@@ -113,12 +113,24 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
         if (link == null || p == null || !isDurable || ProcessTrouble.longestPauseMillis(e) >= e.electionMillis() / 2) {
             return Optional.empty();
         }
-        return lag(e.id()).filter(l -> l.millis() > e.electionMillis() * 3 / 2 && l.millis() + 2 * e.electionMillis() < link.sinceMillis())
+        return lag(e.id()).filter(l -> l.millis() > e.electionMillis() * 3 / 2 && l.millis() + e.electionMillis() < link.sinceMillis())
                 .map(l -> new Cause(CauseCode.SLOW_NETWORK, e.id(),
                         "entries take more than " + Phrases.time(l.millis()) + " to reach " + MemberIds.member(e.id())
                                 + ", which is behind by " + amount(l),
                         "check the bandwidth to that member, or write less data",
                         List.of(progressLine(p), trouble.links().line(leader, e.id())), l.millis()));
+    }
+
+    /// A new connection carried a heartbeat and its response, and fell silent with the first append. Lost large packets cause this.
+    private Optional<Cause> stuckProbe(Evidence e) {
+        boolean isProbed = progress(e.id()).filter(p -> p.state().equals("StateProbe")).isPresent();
+        boolean isNew = ClusterState.link(leader, e.id()).filter(link -> link.connected() && link.breaks() > 0).isPresent();
+        boolean isSilent = state.heardAgoMillis(e, leader.id()).filter(ago -> ago >= ClusterState.SILENT_TICKS * leader.tickMillis()).isPresent();
+        return isProbed && isNew && isSilent
+                ? Optional.of(Cause.of(CauseCode.ONE_WAY, e.id(),
+                        "the leader can connect to " + MemberIds.member(e.id()) + ", but its entries do not arrive",
+                        trouble.links().line(leader, e.id()), trouble.links().line(e, leader.id())))
+                : Optional.empty();
     }
 
     private Optional<Cause> byProgress(PeerStatus p, long index) {

@@ -593,4 +593,28 @@ class WhyTest {
         one.link(2, "", "").link(3, "", "");
         assertThat(newest().causes()).extracting(Cause::member).containsOnly(1L);
     }
+
+    @Test
+    void aSlowNetworkExplainsWhyAMemberDoesNotAnswer() {
+        one.lossPercent = 50;
+        one.link(3, "", "").lastHeard(3, 900);
+        assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.NO_ANSWER)), one, two).first().code())
+                .isEqualTo(CauseCode.SLOW_NETWORK);
+    }
+
+    @Test
+    void aNewConnectionThatFallsSilentAtTheFirstAppendIsReported() {
+        one.breaks = 1;
+        one.link(3, "", "").match(3, 100).state = "StateProbe";
+        three.last = three.applied = 100;
+        assertThat(newest().first().code()).isEqualTo(CauseCode.PROBING);
+        three.lastHeard(1, 400);
+        assertThat(newest().first().next()).contains("MTU");
+    }
+
+    @Test
+    void aDiskIsReportedBeforeItIsFull() {
+        three.writer = new Writer(false, 8 << 20, 0, 0, three.writer.syncs());
+        assertThat(newest().first().sentence()).isEqualTo("member 3's disk is nearly full");
+    }
 }

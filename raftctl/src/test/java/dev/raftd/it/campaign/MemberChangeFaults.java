@@ -38,14 +38,14 @@ final class MemberChangeFaults {
                     joining.pause();
                     return removal(scene, joining);
                 }),
-                slow("a new member receives data over a slow link", Victim.CLUSTER, Set.of(CauseCode.BEHIND, CauseCode.SNAPSHOT_PENDING),
+                slow("a new member receives data over a slow link", Victim.CLUSTER, Set.of(CauseCode.BEHIND, CauseCode.SNAPSHOT_PENDING, CauseCode.SLOW_NETWORK),
                         scene -> {
                             for (int i = 0; i < VALUES; i++) {
                                 scene.victim().member.put("large", VALUE, "large-" + scene.victim().id + "-" + i);
                             }
                             Host joining = added(scene);
                             scene.network().limitInboundRate(joining.id, 2_000);
-                            joining.start();
+                            joining.startFully();
                             return removal(scene, joining);
                         }),
                 slow("a removed member is started again", Victim.CLUSTER, Set.of(CauseCode.NOTHING_WAITS, CauseCode.IN_FLIGHT), scene -> {

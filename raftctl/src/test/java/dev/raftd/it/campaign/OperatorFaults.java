@@ -283,9 +283,13 @@ final class OperatorFaults {
         return List.of(
                 slow("a follower gets 4 % of a processor", Victim.FOLLOWER, Set.of(CauseCode.CPU_STARVED), scene -> limited(scene, 4)),
                 slow("the leader gets 4 % of a processor", Victim.LEADER, Set.of(CauseCode.CPU_STARVED), scene -> limited(scene, 4)),
-                slow("the leader cannot open more files", Victim.LEADER, Set.of(CauseCode.CLIENT_PORT_SILENT), scene -> {
+                // it exits when it needs a new segment, and cannot open a connection to report why
+                slow("the leader cannot open more files", Victim.LEADER, Set.of(CauseCode.CLIENT_PORT_SILENT, CauseCode.UNREACHABLE), scene -> {
                     openFiles(scene.victim, "3");
-                    return () -> openFiles(scene.victim, "4096");
+                    return () -> {
+scene.victim.kill();
+scene.victim.start();
+};
                 }));
     }
 

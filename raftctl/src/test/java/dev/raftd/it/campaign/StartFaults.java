@@ -87,7 +87,14 @@ final class StartFaults {
                 slow("the disk of a follower has room for 8 MiB more", Victim.FOLLOWER, Set.of(CauseCode.DISK_FULL),
                         scene -> onOwnDisk(scene, files -> "size=" + (files.stream().mapToLong(File::length).sum() + (8 << 20)))),
                 slow("the disk of a follower has no inodes left", Victim.FOLLOWER, Set.of(CauseCode.DISK_FULL),
-                        scene -> onOwnDisk(scene, files -> "nr_inodes=" + (files.size() + 4))));
+                        scene -> {
+                            ActiveFault disk = onOwnDisk(scene, files -> "nr_inodes=" + (files.size() + 4));
+                            // the fault has no effect until the member has used its existing files
+                            for (int i = 0; i < WRITES; i++) {
+                                scene.other().member.put("inodes", "x".repeat(QUOTA_BYTES / 2), "inodes-" + i);
+                            }
+                            return disk;
+                        }));
     }
 
     /// Starts the victim with one option set to another value.

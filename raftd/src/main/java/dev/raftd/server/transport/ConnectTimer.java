@@ -9,10 +9,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.DoubleConsumer;
 
-/// Measures how long it takes to open a TCP connection to a peer, every two seconds. The peer's kernel accepts connections even if the
+/// Measures how long it takes to open a TCP connection to a peer, every second. The peer's kernel accepts connections even if the
 /// member is busy, so this distinguishes a slow network from a slow member. Thread-safe.
 final class ConnectTimer {
-    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final double NANOS = 1e9;
     private static final int KEPT = 5;
     private static final long UNKNOWN = -1;
@@ -55,8 +55,9 @@ final class ConnectTimer {
     private void run() {
         LockSupport.parkNanos(PERIOD_NANOS);
         while (running) {
+            long nextNanos = System.nanoTime() + PERIOD_NANOS;
             add(measure());
-            LockSupport.parkNanos(PERIOD_NANOS);
+            LockSupport.parkNanos(nextNanos - System.nanoTime());
         }
     }
 
