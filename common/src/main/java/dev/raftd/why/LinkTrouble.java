@@ -18,7 +18,9 @@ final class LinkTrouble {
     /// Like [#between], but if one of the two was paused recently, reports the pause as the cause.
     Optional<Cause> betweenOrPaused(Evidence one, Evidence other) {
         Optional<Cause> between = between(one, other);
-        return between.isEmpty()
+        // heavy packet loss looks like a partition or a closed port from time to time
+        boolean isLossy = ClusterState.link(one, other.id()).filter(link -> losesPackets(one, link)).isPresent();
+        return between.isEmpty() || isLossy
                 ? slow(one, other.id())
                 : ProcessTrouble.recentPause(other).or(() -> ProcessTrouble.recentPause(one)).or(() -> between);
     }
@@ -107,7 +109,8 @@ final class LinkTrouble {
         Evidence peer = state.member(other);
         List<String> lines = peer == null ? List.of(line(one, other)) : List.of(line(one, other), line(peer, one.id()));
         return Optional.of(Cause.of(CauseCode.SLOW_NETWORK, isSlowOnlyAt(one) ? one.id() : other,
-                "connections from " + MemberIds.member(one.id()) + " to " + MemberIds.member(other) + how, lines).delaying(link.connectMillis()));
+                "connections from " + MemberIds.member(one.id()) + " to " + MemberIds.member(other) + how, lines)
+                .delaying(link.connectMillis()));
     }
 
     private static boolean isSlow(Evidence observer, Link link) {
@@ -122,7 +125,8 @@ final class LinkTrouble {
     /// Whether all connections of this member are slow, while two other members have a good one.
     private boolean isSlowOnlyAt(Evidence member) {
         return member.links().stream().allMatch(link -> isSlow(member, link)) && state.members().stream().filter(e -> e != member)
-                .anyMatch(e -> e.links().stream().anyMatch(link -> link.peer() != member.id() && isUp(link) && link.connectMillis() >= 0 && !isSlow(e, link)));
+                .anyMatch(e -> e.links().stream()
+                        .anyMatch(link -> link.peer() != member.id() && isUp(link) && link.connectMillis() >= 0 && !isSlow(e, link)));
     }
 
     /// Describes a member's connection to another, such as `member 1: last heard 2.0 s ago`.

@@ -127,7 +127,7 @@ final class ProcessTrouble {
                 .of(new Cause(CauseCode.LOG_WRITER_QUEUE, e.id(), name + "'s disk is slow: it delays every entry by " + time + " or more",
                         "check that member's disk, and move other programs or the data directory to another one",
                         List.of(name + ": each of the last five syncs took at least " + time + ", the slower ones "
- + Phrases.time(Math.max(syncs.lastMillis(), syncs.repeatedMillis()))),
+                                + Phrases.time(Math.max(syncs.lastMillis(), syncs.repeatedMillis()))),
                         Math.max(syncs.steadyMillis(), syncs.repeatedMillis())));
     }
 
@@ -135,7 +135,8 @@ final class ProcessTrouble {
         long freeBytes = e.writer().freeBytes();
         String name = MemberIds.member(e.id());
         return !e.writer().full() && freeBytes > 0 && freeBytes < FREE_BYTES_MIN
-                ? Optional.of(Cause.of(CauseCode.DISK_FULL, e.id(), name + "'s disk is nearly full", name + ": " + freeBytes + " bytes are free"))
+                ? Optional.of(
+                        Cause.of(CauseCode.DISK_FULL, e.id(), name + "'s disk is nearly full", name + ": " + freeBytes + " bytes are free"))
                 : Optional.empty();
     }
 

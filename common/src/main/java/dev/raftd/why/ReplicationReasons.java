@@ -121,12 +121,15 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
                         List.of(progressLine(p), trouble.links().line(leader, e.id())), l.millis()));
     }
 
-    /// A new connection carried a heartbeat and its response, and fell silent with the first append. Lost large packets cause this.
+    /// A new connection carried a heartbeat and its response, and fell silent with the first append. This happens when the
+    /// network drops large packets.
     private Optional<Cause> stuckProbe(Evidence e) {
         boolean isProbed = progress(e.id()).filter(p -> p.state().equals("StateProbe")).isPresent();
-        boolean isNew = ClusterState.link(leader, e.id()).filter(link -> link.connected() && link.breaks() > 0).isPresent();
-        boolean isSilent = state.heardAgoMillis(e, leader.id()).filter(ago -> ago >= ClusterState.SILENT_TICKS * leader.tickMillis()).isPresent();
-        return isProbed && isNew && isSilent
+        long reconnectedMillis = ClusterState.link(leader, e.id()).filter(link -> link.connected() && link.breaks() > 0)
+                .map(Link::sinceMillis).orElse(0L);
+        boolean fellSilent = state.heardAgoMillis(e, leader.id())
+                .filter(ago -> Math.min(ago, reconnectedMillis) >= ClusterState.SILENT_TICKS * leader.tickMillis()).isPresent();
+        return isProbed && fellSilent && ProcessTrouble.recentPause(e).isEmpty()
                 ? Optional.of(Cause.of(CauseCode.ONE_WAY, e.id(),
                         "the leader can connect to " + MemberIds.member(e.id()) + ", but its entries do not arrive",
                         trouble.links().line(leader, e.id()), trouble.links().line(e, leader.id())))

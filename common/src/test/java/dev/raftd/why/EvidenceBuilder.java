@@ -70,6 +70,7 @@ final class EvidenceBuilder {
     int lossPercent;
     long steadySyncMillis;
     List<Evidence.Lag> lags = List.of();
+    List<Long> learners = List.of();
     int breaks;
     int leaderChanges;
     Exit exit;
@@ -144,7 +145,7 @@ final class EvidenceBuilder {
         return new StatusResponse(
                 new Self(id, "member-" + id, clusterId, "test", new StatusResponse.Urls("http://peer" + id, "http://client" + id), "data"),
                 new RaftState(role, term, lead, lead, 0), log,
-                new ConfigStatus(List.of(1L, 2L, 3L), votersOutgoing, List.of(), List.of(), false), peers,
+                new ConfigStatus(List.of(1L, 2L, 3L), votersOutgoing, learners, List.of(), false), peers,
                 new StoreStatus(1, 1, applied, "00", 0, 1, new StoreSize(3 << 20, 100 << 20, 5, 3),
                         new WatchStatus(2, 0, 0, "", 0)),
                 new DiskStatus(writer.full(), 0, 0, new ScrubStatus(0, new ScrubPass(0, 0), 0, 0, 0)), alarms,

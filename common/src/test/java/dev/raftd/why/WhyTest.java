@@ -617,4 +617,20 @@ class WhyTest {
         three.writer = new Writer(false, 8 << 20, 0, 0, three.writer.syncs());
         assertThat(newest().first().sentence()).isEqualTo("member 3's disk is nearly full");
     }
+
+    @Test
+    void aMissingLearnerIsReportedWhileTheNewestEntryIsInFlight() {
+        one.learners = two.learners = three.learners = List.of(4L);
+        one.committed = two.committed = three.committed = 100;
+        one.match(2, 110).match(3, 110);
+        Cause first = why(new WhyQuestion.Newest(), List.of(silent(4, SilentMember.FailureKind.NO_URL)), one, two, three).first();
+        assertThat(first.sentence()).isEqualTo("no member has heard from member 4 yet");
+    }
+
+    @Test
+    void silenceOnALossyLinkIsNotAPartition() {
+        one.lossPercent = 50;
+        one.link(3, "", "").lastHeard(3, 2_000);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.SLOW_NETWORK);
+    }
 }

@@ -33,7 +33,7 @@ public record Endpoint(String url) {
         return new Endpoint(url.endsWith("/") ? url.substring(0, url.length() - 1) : url);
     }
 
-    boolean isSecure() {
+    public boolean isSecure() {
         return url.startsWith("https:");
     }
 

@@ -2,7 +2,6 @@ package dev.raftd.ctl.client;
 
 import com.google.protobuf.CodedOutputStream;
 import dev.raftd.api.Bytes;
-import dev.raftd.api.NoDelaySocketFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -10,23 +9,11 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ConnectException;
-import java.net.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import okhttp3.Call;
-import okhttp3.ConnectionPool;
-import okhttp3.ConnectionSpec;
-import okhttp3.MediaType;
-import okhttp3.OkHttpClient;
-import okhttp3.Protocol;
-import okhttp3.Request;
-import okhttp3.RequestBody;
-import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /// The three calls of etcd's KV service that a load generator needs, on one clear-text HTTP/2 connection per endpoint. Thread-safe.
@@ -77,9 +64,6 @@ public final class GrpcCalls implements AutoCloseable {
     }
 
     private CallOutcome call(Endpoint endpoint, String method, Duration timeout, RequestFields message) {
-        if (endpoint.isSecure()) {
-            return CallOutcome.UNREACHABLE;
-        }
         GrpcChannel channel = channels.compute(endpoint, (_, old) -> old != null && old.isOpen() ? old : new GrpcChannel(endpoint, loop));
         return channel.awaitConnection()
                 ? result(channel.call("/etcdserverpb.KV/" + method, framed(message), timeout))

@@ -1,7 +1,6 @@
 package dev.raftd.ctl.client;
 
 import io.netty.bootstrap.Bootstrap;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -29,9 +28,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One HTTP/2 connection for unary gRPC calls, which ignores the contents of responses. Thread-safe.
+/// One HTTP/2 connection for unary gRPC calls. Discards response bodies. Thread-safe.
 ///
-/// It uses Netty, because OkHttp needs several times as much CPU time per call as the cluster that a load generator should measure.
+/// It uses Netty, because OkHttp needs several times as much CPU time per call as the cluster under test.
 final class GrpcChannel {
     private static final int CONNECT_MILLIS_MAX = 2_000;
     private static final int DEFAULT_PORT = 80;

@@ -65,6 +65,9 @@ final class BenchRunCommand implements Callable<Integer> {
         }
         Cluster cluster = invocation.cluster();
         List<Endpoint> endpoints = leader ? List.of(leader(cluster)) : cluster.endpoints();
+        if (grpc && endpoints.stream().anyMatch(Endpoint::isSecure)) {
+            throw CommandException.usage("usage", "--grpc does not support TLS", "use http:// endpoints");
+        }
         LoadGenerator.LoadPlan plan = new LoadGenerator.LoadPlan(kind, grpc, clients, rate, sizeBytes, keys, warmup, duration, endpoints,
                 cluster.timeout(),
                 serializable);

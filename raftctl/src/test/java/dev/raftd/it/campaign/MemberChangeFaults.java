@@ -38,7 +38,8 @@ final class MemberChangeFaults {
                     joining.pause();
                     return removal(scene, joining);
                 }),
-                slow("a new member receives data over a slow link", Victim.CLUSTER, Set.of(CauseCode.BEHIND, CauseCode.SNAPSHOT_PENDING, CauseCode.SLOW_NETWORK),
+                slow("a new member receives data over a slow link", Victim.CLUSTER,
+                        Set.of(CauseCode.BEHIND, CauseCode.SNAPSHOT_PENDING, CauseCode.SLOW_NETWORK),
                         scene -> {
                             for (int i = 0; i < VALUES; i++) {
                                 scene.victim().member.put("large", VALUE, "large-" + scene.victim().id + "-" + i);

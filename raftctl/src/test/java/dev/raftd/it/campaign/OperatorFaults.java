@@ -1,5 +1,7 @@
 package dev.raftd.it.campaign;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.raftd.it.campaign.Fault.ActiveFault;
 import dev.raftd.it.campaign.Namespaces.Rule;
 import dev.raftd.why.CauseCode;
@@ -284,13 +286,15 @@ final class OperatorFaults {
                 slow("a follower gets 4 % of a processor", Victim.FOLLOWER, Set.of(CauseCode.CPU_STARVED), scene -> limited(scene, 4)),
                 slow("the leader gets 4 % of a processor", Victim.LEADER, Set.of(CauseCode.CPU_STARVED), scene -> limited(scene, 4)),
                 // it exits when it needs a new segment, and cannot open a connection to report why
-                slow("the leader cannot open more files", Victim.LEADER, Set.of(CauseCode.CLIENT_PORT_SILENT, CauseCode.UNREACHABLE), scene -> {
-                    openFiles(scene.victim, "3");
-                    return () -> {
-scene.victim.kill();
-scene.victim.start();
-};
-                }));
+                slow("the leader cannot open more files", Victim.LEADER, Set.of(CauseCode.CLIENT_PORT_SILENT, CauseCode.UNREACHABLE),
+                        scene -> {
+                            openFiles(scene.victim, "3");
+                            return () -> {
+                                scene.victim.kill();
+                                assertThat(scene.victim.member.output()).doesNotContain("raftd: bug");
+                                scene.victim.start();
+                            };
+                        }));
     }
 
     static ActiveFault limited(Scene scene, int percent) throws IOException {

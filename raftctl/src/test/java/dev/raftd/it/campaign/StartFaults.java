@@ -89,7 +89,7 @@ final class StartFaults {
                 slow("the disk of a follower has no inodes left", Victim.FOLLOWER, Set.of(CauseCode.DISK_FULL),
                         scene -> {
                             ActiveFault disk = onOwnDisk(scene, files -> "nr_inodes=" + (files.size() + 4));
-                            // the fault has no effect until the member has used its existing files
+                            // the fault has no effect until the member has filled its existing files
                             for (int i = 0; i < WRITES; i++) {
                                 scene.other().member.put("inodes", "x".repeat(QUOTA_BYTES / 2), "inodes-" + i);
                             }

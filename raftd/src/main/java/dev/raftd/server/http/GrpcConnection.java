@@ -1,6 +1,6 @@
 package dev.raftd.server.http;
 
-import dev.raftd.server.replica.Batch;
+import dev.raftd.server.replica.WakeUpBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
@@ -243,7 +243,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
             }
             tasksScheduled = true;
         }
-        Batch.atEnd(this::scheduleTasks);
+        WakeUpBatch.atEnd(this::scheduleTasks);
     }
 
     private void scheduleTasks() {

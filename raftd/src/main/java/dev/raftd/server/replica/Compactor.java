@@ -18,7 +18,8 @@ import java.util.function.Consumer;
 /// write is therefore independent of the store's size, and replaying the log takes no longer than loading the snapshot. Backups, lagging
 /// members and a full disk also trigger snapshots.
 ///
-///     enough applied ─> immutable view ── background ──> file, durable ── log writer ──> marker, log released ── loop ──> done
+///     enough applied ─> immutable view ── background ──> file, durable ── log writer ──> marker, log released
+///                    ── background ──> older files deleted ── loop ──> done
 ///
 /// The two newest snapshots are kept, together with the log since the older one, so that a damaged newest snapshot causes no loss. If there
 /// is no disk space for a snapshot, it is retried after one second, then two, up to once a minute. Confined to the raft loop, except for

@@ -145,7 +145,7 @@ final class LogWriter {
 
     private void enqueueAndWake(StorageWork work) {
         queue.add(work);
-        Batch.atEnd(wakeUps::release);
+        WakeUpBatch.atEnd(wakeUps::release);
     }
 
     /// Wakes the log writer if there is work that [#enqueue] left waiting.
@@ -454,7 +454,7 @@ final class LogWriter {
             responses.addAll(m.responses());
         }
         awaitingSync.clear();
-        try (Batch _ = Batch.open()) {
+        try (WakeUpBatch _ = WakeUpBatch.open()) {
             send(responses);
         }
     }

@@ -533,11 +533,11 @@ final class ReadyProcessor implements ReadyHandler {
         }
         measureCommits(ready);
         List<Message> toApply;
-        try (Batch _ = Batch.open()) {
+        try (WakeUpBatch _ = WakeUpBatch.open()) {
             toApply = dispatch(ready.messages());
         }
         List<Message> done = new ArrayList<>();
-        try (Batch _ = Batch.open()) {
+        try (WakeUpBatch _ = WakeUpBatch.open()) {
             for (Message m : toApply) {
                 apply(m.entries());
                 done.addAll(m.responses());

@@ -182,7 +182,8 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
                         transport,
                         inbox, instruments, fatal, environment.removed),
                 store, hashes, log.initialState().confState(), bootstrap.peerUrls());
-        node = new Node(NodeConfig.of(config.timing().tickNanos()), raft, processor, () -> Batch.atEnd(() -> LockSupport.unpark(loop)));
+        node = new Node(NodeConfig.of(config.timing().tickNanos()), raft, processor,
+                () -> WakeUpBatch.atEnd(() -> LockSupport.unpark(loop)));
         inspector = new Inspector(
                 new Inspector.MemberSettings(config.self(), config.timing().tickMillis(), config.timing().electionTicks(),
                         config.limits().uncommittedBytes(),

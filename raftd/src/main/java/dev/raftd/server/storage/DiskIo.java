@@ -8,8 +8,7 @@ import java.util.List;
 final class DiskIo {
     /// Linux caches a file in pages as large as the writes that filled it. Later small writes to a page of 1 MiB take 50 % more CPU time.
     private static final int ZERO_BYTES = 16 << 10;
-    /// Large files are synced in pieces of this size. A sync of the log waits for the pieces that the disk is writing: about 300 ms for
-    /// 100 MiB at once.
+    /// Large files are synced in pieces of this size, because syncing 100 MiB at once stalls the log for about 300 ms.
     static final int SYNC_BYTES = 2 << 20;
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(ZERO_BYTES).asReadOnlyBuffer();
 
@@ -29,7 +28,7 @@ final class DiskIo {
         }
     }
 
-    /// Fills a new file with zeros and syncs it, while the log is in use.
+    /// Fills a new file with zeros, syncing in pieces to avoid stalling the log.
     static void preallocate(DiskFile file, long sizeBytes) throws IOException {
         for (long at = 0; at < sizeBytes; at += SYNC_BYTES) {
             writeZeros(file, at, Math.min(at + SYNC_BYTES, sizeBytes));

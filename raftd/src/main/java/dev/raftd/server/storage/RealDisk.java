@@ -3,6 +3,7 @@ package dev.raftd.server.storage;
 import dev.raftd.server.storage.StorageException.StorageFault;
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.foreign.Linker;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -57,6 +58,8 @@ public final class RealDisk implements Disk {
     }
 
     private static Disk open(Path directory, boolean syncs) {
+        // Errno needs this library, which cannot be loaded any more once the process has run out of file descriptors
+        Linker.nativeLinker().defaultLookup();
         Path path = directory.toAbsolutePath().normalize();
         try {
             makeDurably(path);

@@ -84,7 +84,8 @@ final class SpaceReserve {
             return true;
         }
         try (DiskFile file = root.open(UNNAMED, Disk.OpenMode.CREATE)) {
-            DiskIo.preallocate(file, sizeBytes);
+            DiskIo.writeZeros(file, 0, sizeBytes);
+            file.sync();
             root.rename(UNNAMED, NAME);
             root.sync();
         } catch (DiskException e) {

@@ -1,6 +1,6 @@
 package dev.raftd.server.transport;
 
-import dev.raftd.server.replica.Batch;
+import dev.raftd.server.replica.WakeUpBatch;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
@@ -13,7 +13,8 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.concurrent.Executor;
 
-/// Creates the event loops of the client port and the peer port. They read all ready sockets in one [Batch], and then wake the raft loop.
+/// Creates the event loops of the client port and the peer port. They read all ready sockets in one [WakeUpBatch], and then wake
+/// the raft loop.
 public final class EventLoops {
     /// By default, Netty runs queued tasks for up to a second before it reads from the sockets, which would delay new requests.
     private static final long TASKS_MILLIS_MAX = 5;
@@ -29,7 +30,7 @@ public final class EventLoops {
                         TASKS_MILLIS_MAX) {
                     @Override
                     protected int runIo() {
-                        try (Batch _ = Batch.open()) {
+                        try (WakeUpBatch _ = WakeUpBatch.open()) {
                             return super.runIo();
                         }
                     }

@@ -3,7 +3,7 @@ package dev.raftd.server.transport;
 import dev.raftd.api.Evidence;
 import dev.raftd.raftpb.Message;
 import dev.raftd.server.inspect.RecentValues;
-import dev.raftd.server.replica.Batch;
+import dev.raftd.server.replica.WakeUpBatch;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -77,7 +77,7 @@ final class PeerLink {
 
     void send(Message m) {
         if (!isClosed() && queue.offer(m)) {
-            Batch.atEnd(this::flush);
+            WakeUpBatch.atEnd(this::flush);
             return;
         }
         droppedNanos = System.nanoTime();

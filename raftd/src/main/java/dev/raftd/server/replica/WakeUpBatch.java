@@ -6,29 +6,29 @@ import org.jspecify.annotations.Nullable;
 
 /// Delays wake-ups and socket writes until the current thread has finished a batch of work.
 ///
-///     try (Batch _ = Batch.open()) {
-///         messages.forEach(transport::send);      // queues the message and calls Batch.atEnd(flush)
+///     try (WakeUpBatch _ = WakeUpBatch.open()) {
+///         messages.forEach(transport::send);      // queues the message and calls WakeUpBatch.atEnd(flush)
 ///     }                                           // one write per peer
 ///
 /// A thread that is woken for the first of 64 requests starts with that request alone, and often preempts the thread that holds the other
 /// 63. Each batch belongs to the thread that opened it. Batches can be nested.
-public final class Batch implements AutoCloseable {
-    private static final ThreadLocal<@Nullable Batch> CURRENT = new ThreadLocal<>();
+public final class WakeUpBatch implements AutoCloseable {
+    private static final ThreadLocal<@Nullable WakeUpBatch> CURRENT = new ThreadLocal<>();
 
-    private final @Nullable Batch outer = CURRENT.get();
+    private final @Nullable WakeUpBatch outer = CURRENT.get();
     private final List<Runnable> actions = new ArrayList<>();
 
-    private Batch() {}
+    private WakeUpBatch() {}
 
-    public static Batch open() {
-        Batch batch = new Batch();
+    public static WakeUpBatch open() {
+        WakeUpBatch batch = new WakeUpBatch();
         CURRENT.set(batch);
         return batch;
     }
 
     /// Runs the action when this thread closes its innermost batch, or immediately if it has none. The action must not block or throw.
     public static void atEnd(Runnable action) {
-        Batch batch = CURRENT.get();
+        WakeUpBatch batch = CURRENT.get();
         if (batch == null) {
             action.run();
         } else {
