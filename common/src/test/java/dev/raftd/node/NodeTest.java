@@ -188,16 +188,18 @@ class NodeTest {
     }
 
     @Test
-    void onlyTheFirstEventWakesTheLoop() {
+    void onlyTheFirstEventOfEachQueueWakesTheLoop() {
         Node node = node(3);
         wakes = 0;
         node.offer(new Event.PeerUnreachable(2));
         node.offer(new Event.PeerUnreachable(2));
-        node.post(new Event.StorageDone(List.of()));
         assertThat(wakes).isEqualTo(1);
-        run(node);
+        node.post(new Event.StorageDone(List.of()));
         node.post(new Event.StorageDone(List.of()));
         assertThat(wakes).isEqualTo(2);
+        run(node);
+        node.post(new Event.StorageDone(List.of()));
+        assertThat(wakes).isEqualTo(3);
     }
 
     @Test
