@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class SpeedOfLargeStore {
     private static final int KEYS = Integer.getInteger("store.keys", 1_000_000);
     private static final int MINUTES = Integer.getInteger("store.minutes", 5);
-    /// Keys that are overwritten per second while memory or latency is measured.
+    /// Keys that are overwritten per second while the memory is measured.
     private static final int RATE = Integer.getInteger("store.rate", 5_000);
     private static final int FEW_KEYS = 10_000;
     private static final int KEYS_PER_TRANSACTION = 125;
@@ -49,18 +49,6 @@ final class SpeedOfLargeStore {
         }
     }
 
-    /// Compares a cluster that compacts and takes snapshots with one that does neither.
-    @Test
-    void latencyDuringMaintenance() throws Exception {
-        try (RealCluster with = filled("with", KEYS);
-                RealCluster without = filled("without", KEYS, "--auto-compaction-retention", "0", "--snapshot-log-size", "64GiB")) {
-            for (RealCluster cluster : List.of(with, without)) {
-                JsonNode result = bench(cluster, KEYS, "--rate", "" + RATE, "--warmup", "40s", "--duration", MINUTES + "m");
-                print("%s maintenance: %s", cluster == with ? "with" : "without", result);
-            }
-        }
-    }
-
     /// Overwrites random keys in transactions, so that even a small machine reaches the rate.
     @Test
     void memoryWhileKeysAreOverwritten() throws Exception {
@@ -80,8 +68,8 @@ final class SpeedOfLargeStore {
         }
     }
 
-    private RealCluster filled(String name, int keys, String... options) throws Exception {
-        RealCluster cluster = new RealCluster(Files.createDirectory(dir.resolve(name)), 3, options);
+    private RealCluster filled(String name, int keys) throws Exception {
+        RealCluster cluster = new RealCluster(Files.createDirectory(dir.resolve(name)), 3);
         Member leader = cluster.awaitLeader();
         try {
             IntStream.range(0, keys / KEYS_PER_TRANSACTION).parallel().forEach(
