@@ -36,9 +36,10 @@ final class HistoryIT {
     void aBundleContainsTheOptionsAndTheMetricsOfALeaderChange(@TempDir Path dir) throws Exception {
         try (RealCluster cluster = new RealCluster(dir, 3)) {
             Member old = cluster.awaitLeader();
-            cluster.await("every member to record the leader", () -> {
+            // members sample their state once a second; the first three entries are the configuration, and later ones need a leader
+            cluster.await("every member to take a sample with a leader", () -> {
                 for (Member member : cluster.members) {
-                    if (!member.get("/v1/incidents").body().contains("leader_changed")) {
+                    if (!member.get("/metrics").body().matches("(?s).*\nraftd_applied_index ([7-9]|\\d\\d).*")) {
                         return false;
                     }
                 }
