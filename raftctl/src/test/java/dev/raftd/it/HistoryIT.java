@@ -35,7 +35,7 @@ final class HistoryIT {
     @Timeout(300)
     void aBundleContainsTheOptionsAndTheMetricsOfALeaderChange(@TempDir Path dir) throws Exception {
         try (RealCluster cluster = new RealCluster(dir, 3)) {
-            Member old = cluster.awaitLeader();
+            cluster.awaitApplied(1);
             // members sample their state once a second; the first three entries are the configuration, and later ones need a leader
             cluster.await("every member to take a sample with a leader", () -> {
                 for (Member member : cluster.members) {
@@ -45,7 +45,7 @@ final class HistoryIT {
                 }
                 return true;
             });
-            old.kill();
+            cluster.awaitLeader().kill();
             Member leader = cluster.awaitLeader();
             cluster.await("the metrics of the new leader", () -> Stream.of("raftd_applied_index ", "raftd_commit_duration_seconds_bucket{",
                     "raftd_apply_duration_seconds_bucket{", "raftd_peer_lag_bytes{", "raftd_peer_lag_seconds{",
