@@ -18,8 +18,8 @@ final class BadBytesException extends Exception {
         return offset;
     }
 
-    static BadBytesException checksum(long offset, String what, int expected, int actual) {
+    static BadBytesException checksum(long offset, String what, int stored, int computed) {
         return new BadBytesException(offset,
-                String.format(Locale.ROOT, "%s has checksum %08x, expected %08x", what, expected, actual));
+                String.format(Locale.ROOT, "%s has checksum %08x, expected %08x", what, stored, computed));
     }
 }

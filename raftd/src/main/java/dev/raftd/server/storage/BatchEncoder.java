@@ -6,7 +6,7 @@ import java.util.List;
 
 /// Encodes records into a batch. Reuses one buffer; confined to one thread.
 final class BatchEncoder {
-    private static final int KEEP_BYTES_MAX = 4 << 20;
+    private static final int RETAINED_BYTES_MAX = 4 << 20;
 
     private final PositionChecksum checksum;
     private ByteBuffer buffer = ByteBuffer.allocateDirect(4 << 10);
@@ -36,7 +36,7 @@ final class BatchEncoder {
     /// @param durable     everything before this position is durable
     /// @param beforeIndex the last log index before the batch
     Encoded encode(List<LogRecord> records, long bodyBytes, LogPosition at, LogPosition durable, long beforeIndex) {
-        ByteBuffer out = cleared(sizeOf(bodyBytes) + SegmentFormat.SECTOR_BYTES);
+        ByteBuffer out = emptyBuffer(sizeOf(bodyBytes) + SegmentFormat.SECTOR_BYTES);
         out.position(BatchHeader.BYTES);
         IntList offsets = new IntList();
         for (LogRecord record : records) {
@@ -51,10 +51,10 @@ final class BatchEncoder {
         return new Encoded(out.flip(), offsets.toArray());
     }
 
-    private ByteBuffer cleared(long bytes) {
-        boolean keep = bytes <= buffer.capacity() && (buffer.capacity() <= KEEP_BYTES_MAX || bytes > KEEP_BYTES_MAX);
-        if (!keep) {
-            buffer = ByteBuffer.allocateDirect((int) Math.max(bytes, Math.min(2L * bytes, KEEP_BYTES_MAX)));
+    private ByteBuffer emptyBuffer(long bytes) {
+        boolean reusable = bytes <= buffer.capacity() && (buffer.capacity() <= RETAINED_BYTES_MAX || bytes > RETAINED_BYTES_MAX);
+        if (!reusable) {
+            buffer = ByteBuffer.allocateDirect((int) Math.max(bytes, Math.min(2L * bytes, RETAINED_BYTES_MAX)));
         }
         return buffer.clear().limit((int) bytes);
     }

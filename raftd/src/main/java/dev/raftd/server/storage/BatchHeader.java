@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param beforeIndex the last log index before the batch; limits the affected range if earlier data is damaged
 record BatchHeader(int bodyBytes, LogPosition durable, long beforeIndex) {
     static final int BYTES = 36;
-    /// Larger than any record's length, so that the two cannot be confused. "RBAT"
+    /// "RBAT" in ASCII. Larger than any record's length, so a batch header cannot be mistaken for a record.
     static final int MAGIC = 0x52424154;
     private static final int CHECKSUM_AT = 4;
     private static final int FIELDS_AT = 8;

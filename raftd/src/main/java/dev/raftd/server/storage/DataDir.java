@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 ///     identity    member, cluster, format version, checksum; written last when the directory is created
 ///     incarnation the directory's id, the number of starts, and the ids of recent starts
 ///     peers       the known incarnations of the other members
-///     exit        why the last process ended, for display; missing while a process is running
+///     exit        why the last process exited, for display; missing while a process is running
 ///     incidents   recent incidents of this member, for display
-///     samples     its measurements of the last hour, for display
+///     samples     this member's measurements of the last hour, for display
 ///     removed     present once the member was removed from the cluster and is no longer needed; empty
 ///     reserve     space for essential writes on a full disk; see [SpaceReserve]
 ///     wal/        the segmented log
@@ -54,7 +54,7 @@ public final class DataDir implements AutoCloseable {
         this.isNew = isNew;
     }
 
-    /// Locks the directory and verifies its owner. An empty directory becomes this member's in [Recovery#open].
+    /// Locks the directory and verifies its owner. If the directory is empty, [Recovery#open] initializes it for this member.
     ///
     /// @throws StorageException LOCKED, OTHER_MEMBER, OTHER_CLUSTER, NEWER_FORMAT, NOT_WRITABLE, CORRUPT, IO
     public static DataDir open(Disk root, Identity identity) {
@@ -220,13 +220,13 @@ public final class DataDir implements AutoCloseable {
     void writeIdentity() throws IOException {
         String text = "raftd data directory, format " + VERSION + "\nnode " + Long.toUnsignedString(identity.memberId()) + "\ncluster "
                 + Identity.hex(identity.clusterId()) + "\n";
-        String unnamed = IDENTITY + SegmentFormat.TEMPORARY_SUFFIX;
-        try (DiskFile file = root.open(unnamed, Disk.OpenMode.CREATE)) {
+        String temporary = IDENTITY + SegmentFormat.TEMPORARY_SUFFIX;
+        try (DiskFile file = root.open(temporary, Disk.OpenMode.CREATE)) {
             byte[] bytes = (text + "checksum " + checksum(text) + "\n").getBytes(StandardCharsets.ISO_8859_1);
             DiskIo.write(file, ByteBuffer.wrap(bytes), 0);
             file.sync();
         }
-        root.rename(unnamed, IDENTITY);
+        root.rename(temporary, IDENTITY);
         root.sync();
         isNew = false;
     }
@@ -259,7 +259,7 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
-    /// Returns and deletes the reason for which the previous process ended; null if it stored none.
+    /// Returns and deletes the exit reason of the previous process; null if it stored none.
     ///
     /// @throws StorageException IO
     public @Nullable String takeExit() {
@@ -274,7 +274,7 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
-    /// Stores the reason for which this process ends.
+    /// Stores the exit reason of this process.
     ///
     /// @throws StorageException NO_SPACE, IO
     public void writeExit(String reason) {
@@ -305,12 +305,12 @@ public final class DataDir implements AutoCloseable {
     /// @throws StorageException NO_SPACE, IO
     public void writeNote(String name, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        String unnamed = name + SegmentFormat.TEMPORARY_SUFFIX;
+        String temporary = name + SegmentFormat.TEMPORARY_SUFFIX;
         try {
-            try (DiskFile file = root.open(unnamed, Disk.OpenMode.CREATE)) {
+            try (DiskFile file = root.open(temporary, Disk.OpenMode.CREATE)) {
                 DiskIo.write(file, ByteBuffer.wrap(bytes, 0, Math.min(bytes.length, NOTE_BYTES_MAX)), 0);
             }
-            root.rename(unnamed, name);
+            root.rename(temporary, name);
         } catch (IOException e) {
             throw StorageException.of(e, "cannot write " + root.path(name));
         }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// Reads and writes complete buffers by repeating the partial operations of a file.
+/// File helpers. Reads and writes loop until the whole buffer is transferred.
 final class DiskIo {
     /// Linux caches a file in pages as large as the writes that filled it. Later small writes to a page of 1 MiB take 50 % more CPU time.
     private static final int ZERO_BYTES = 16 << 10;
@@ -47,8 +47,8 @@ final class DiskIo {
         return into.position() - start;
     }
 
-    /// Makes the name of a new file durable. After an error, the name may or may not survive a crash, so the error is never reported as a
-    /// full disk, which would mean that nothing has changed.
+    /// Makes the name of a new file durable. After an error, the name may or may not survive a crash. The error is therefore
+    /// never reported as NO_SPACE, which callers take to mean that nothing has changed.
     static void syncNames(Disk disk) throws IOException {
         try {
             disk.sync();
@@ -58,9 +58,9 @@ final class DiskIo {
     }
 
     /// Deletes an unfinished file if it exists.
-    static void discard(Disk disk, String unnamed) throws IOException {
+    static void discard(Disk disk, String name) throws IOException {
         try {
-            disk.delete(unnamed);
+            disk.delete(name);
         } catch (DiskException e) {
             if (!DiskException.isMissing(e)) {
                 throw e;

@@ -25,7 +25,7 @@ enum Errno {
         text = text(number);
     }
 
-    /// @param reason the system's message in an exception
+    /// Whether an exception's message from the operating system is the one for this error.
     boolean isReason(String reason) {
         return text.equals(reason);
     }

@@ -24,7 +24,7 @@ public final class IncomingSnapshot implements AutoCloseable {
         }
     }
 
-    /// Number of bytes received so far, from where an interrupted transfer resumes.
+    /// Number of bytes received so far. An interrupted transfer resumes at this offset.
     public long receivedBytes() {
         return receivedBytes;
     }

@@ -22,7 +22,7 @@ final class IndexRange implements SegmentReader.BatchVisitor {
         return highest;
     }
 
-    /// The first index that unreadable data after this point may affect: it may have replaced entries, but no committed ones.
+    /// The first index that may be affected if the rest of the segment is unreadable. The rest may have overwritten uncommitted entries.
     long firstAffected() {
         return Math.min(last, commit) + 1;
     }

@@ -11,21 +11,21 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the entries of a log that another process may be writing to. Apparent damage is read again: real damage persists, but a concurrent
-/// write or a released segment only looks like damage the first time. Confined to one thread.
+/// Reads the entries of a log that another process may be writing to. A concurrent write or a released segment can look like
+/// damage, so damage is reported only if a second read finds it again. Confined to one thread.
 final class LogDump {
     private final Disk wal;
     private final long to;
-    private final Consumer<EntryInfo> each;
+    private final Consumer<EntryInfo> consumer;
     /// The next index to return.
     private long next;
-    private @Nullable StorageException problem;
+    private @Nullable StorageException previousError;
 
-    LogDump(Disk wal, long from, long to, Consumer<EntryInfo> each) {
+    LogDump(Disk wal, long from, long to, Consumer<EntryInfo> consumer) {
         this.wal = wal;
         this.next = from;
         this.to = to;
-        this.each = each;
+        this.consumer = consumer;
     }
 
     /// Reads as far as possible.
@@ -36,14 +36,14 @@ final class LogDump {
         StableLog log = new StableLog(0);
         LogScan scan = new LogScan(wal, Disk.OpenMode.READ, log);
         try {
-            StorageException scanError = fill(log, scan);
-            if (scanError != null && !isSame(scanError, problem)) {
-                problem = scanError;
+            StorageException scanError = load(log, scan);
+            if (scanError != null && !isSame(scanError, previousError)) {
+                previousError = scanError;
                 return false;
             }
             StorageException readError = visit(log);
-            if (readError != null && !isSame(readError, problem)) {
-                problem = readError;
+            if (readError != null && !isSame(readError, previousError)) {
+                previousError = readError;
                 return false;
             }
             if (readError != null) {
@@ -58,7 +58,7 @@ final class LogDump {
         }
     }
 
-    /// The error that prevents reading the entries, null if there is none.
+    /// Passes the entries to the consumer. Returns the error that stopped it, null if there is none.
     private @Nullable StorageException visit(StableLog log) {
         long end = to < log.last() ? to + 1 : log.last() + 1;
         try {
@@ -71,7 +71,7 @@ final class LogDump {
 
     private boolean entry(Entry entry, Segment segment, long offset) {
         next = entry.index() + 1;
-        each.accept(new EntryInfo(entry, segment.path(), offset));
+        consumer.accept(new EntryInfo(entry, segment.path(), offset));
         return true;
     }
 
@@ -79,8 +79,8 @@ final class LogDump {
         return before != null && e.code() == before.code() && Objects.equals(e.getMessage(), before.getMessage());
     }
 
-    /// The error that prevents reading the rest of the log; null if it was read completely.
-    private @Nullable StorageException fill(StableLog log, LogScan scan) {
+    /// Scans the segments into `log`. Returns the error that stopped it, null if there is none.
+    private @Nullable StorageException load(StableLog log, LogScan scan) {
         try {
             List<SegmentFile> files = LogScan.segmentFiles(wal);
             if (files.isEmpty()) {

@@ -91,11 +91,11 @@ public final class LogInspection {
         List<SnapshotInspection.CheckedSnapshot> snapshots = checkSnapshots();
         List<CheckedSegment> segments = check();
         List<LogProblem> findings = new ArrayList<>();
-        missing().forEach(findings::add);
+        missingSegments().forEach(findings::add);
         segments.stream().map(CheckedSegment::finding).filter(Objects::nonNull).forEach(findings::add);
         snapshots.stream().map(SnapshotInspection.CheckedSnapshot::problem).filter(Objects::nonNull).forEach(findings::add);
         if (findings.isEmpty()) {
-            gap(snapshots).ifPresent(findings::add);
+            snapshotGap(snapshots).ifPresent(findings::add);
         }
         return findings;
     }
@@ -113,11 +113,11 @@ public final class LogInspection {
     }
 
     /// Missing segments in the sequence. Listing a directory is not atomic, so a gap counts only if two listings show it.
-    private List<LogProblem> missing() {
+    private List<LogProblem> missingSegments() {
         try {
-            List<LogProblem> first = missingOnce();
+            List<LogProblem> first = listMissingSegments();
             while (!first.isEmpty()) {
-                List<LogProblem> again = missingOnce();
+                List<LogProblem> again = listMissingSegments();
                 if (again.equals(first)) {
                     return again;
                 }
@@ -129,7 +129,7 @@ public final class LogInspection {
         }
     }
 
-    private List<LogProblem> missingOnce() throws IOException {
+    private List<LogProblem> listMissingSegments() throws IOException {
         List<LogProblem> findings = new ArrayList<>();
         SegmentFile before = null;
         for (SegmentFile file : LogScan.segmentFiles(wal)) {
@@ -149,7 +149,7 @@ public final class LogInspection {
 
     /// Checks that a snapshot covers the entries before the first one in the log. Snapshots are read first, because a running member takes
     /// a snapshot before it releases segments.
-    private Optional<LogProblem> gap(List<SnapshotInspection.CheckedSnapshot> snapshots) {
+    private Optional<LogProblem> snapshotGap(List<SnapshotInspection.CheckedSnapshot> snapshots) {
         try {
             List<SegmentFile> files = LogScan.segmentFiles(wal);
             SegmentHeader first = files.isEmpty() ? null : headerOf(files.getFirst());
@@ -197,7 +197,7 @@ public final class LogInspection {
         return first;
     }
 
-    /// The current next segment; null for the newest.
+    /// The segment after this one, according to a fresh listing; null for the newest.
     private @Nullable SegmentFile successor(SegmentFile file) throws IOException {
         return LogScan.segmentFiles(wal).stream().filter(f -> f.sequence() > file.sequence()).findFirst().orElse(null);
     }
@@ -206,7 +206,7 @@ public final class LogInspection {
         return next != null && next.sequence() == file.sequence() + 1;
     }
 
-    /// Returns null if the segment was released meanwhile.
+    /// A missing file is not an error, because the segment may have been released meanwhile.
     private static @Nullable SegmentHeader nullIfMissing(DiskException e) throws DiskException {
         if (e.kind() != DiskException.DiskFaultKind.MISSING) {
             throw e;
@@ -245,7 +245,7 @@ public final class LogInspection {
         }
     }
 
-    /// @param next  header of the next segment, null if there is none or it is invalid
+    /// @param next     header of the next segment, null if there is none or it is invalid
     /// @param isSealed whether a newer segment exists
     private CheckedSegment check(SegmentFile file, DiskFile opened, SegmentHeader header, @Nullable SegmentHeader next, boolean isSealed)
             throws IOException {
@@ -258,8 +258,8 @@ public final class LogInspection {
             newest[0] = Math.max(newest[0], batch.header().durable().sequence());
         });
         LaterBatches later = reader.after(end.offset());
-        boolean lostNext = !isSealed && newest[0] > file.sequence();
-        String problem = lostNext ? "the next segment is missing" : problem(header, next, isSealed, sizeBytes, end, later);
+        boolean nextIsMissing = !isSealed && newest[0] > file.sequence();
+        String problem = nextIsMissing ? "the next segment is missing" : problem(header, next, isSealed, sizeBytes, end, later);
         SegmentState state = isSealed ? SegmentState.SEALED : SegmentState.ACTIVE;
         LogProblem finding = problem == null
                 ? null

@@ -95,7 +95,7 @@ final class LogReads {
         private final FileWindow window;
         private final PositionChecksum checksum;
         private long next;
-        private boolean ended;
+        private boolean stopped;
 
         EntryCursor(Segment.EntrySpan span, EntryVisitor visitor) {
             this.span = span;
@@ -107,17 +107,17 @@ final class LogReads {
         }
 
         void run() {
-            for (int i = 0; i < span.indexes().length && !ended; i++) {
+            for (int i = 0; i < span.indexes().length && !stopped; i++) {
                 long end = i + 1 < span.indexes().length ? span.indexes()[i + 1] : span.to();
                 readRun(span.indexes()[i], end, span.offsets()[i]);
             }
         }
 
-        /// Reads the entries from an index sample on, which are contiguous in the file up to `end`.
+        /// Reads the entries `first <= index < end`, which are contiguous in the file, starting at `offset`.
         private void readRun(long first, long end, long offset) {
             try {
                 long at = offset;
-                for (long index = first; index < end && !ended;) {
+                for (long index = first; index < end && !stopped;) {
                     int payloadBytes = payloadBytes(at);
                     if (payloadBytes == 0 || payloadBytes == BatchHeader.MAGIC) {
                         at = payloadBytes == 0 ? SegmentFormat.alignToSector(at + 1) : at + BatchHeader.BYTES;
@@ -158,7 +158,7 @@ final class LogReads {
             if (!(record instanceof LogRecord.AppendedEntry appended) || appended.entry().index() != index) {
                 throw new BadBytesException(offset, "entry " + index + " is missing at its recorded position");
             }
-            ended = !visitor.entry(appended.entry(), span.segment(), offset);
+            stopped = !visitor.entry(appended.entry(), span.segment(), offset);
             next = index + 1;
             return next;
         }

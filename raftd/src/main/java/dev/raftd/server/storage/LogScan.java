@@ -141,10 +141,10 @@ final class LogScan {
             throw corrupt(segment.path(), Math.min(end.badOffset(), sizeBytes), later == null ? next.before().index() : later.beforeIndex(),
                     problem);
         }
-        requireSameEnd(segment, next);
+        requireContinuity(segment, next);
     }
 
-    private void requireSameEnd(Segment segment, SegmentHeader next) {
+    private void requireContinuity(Segment segment, SegmentHeader next) {
         if (log.last() != next.before().index() || log.lastTerm() != next.before().term()) {
             throw corrupt(segment.path(), next.previousEnd(), next.before().index(),
                     "the log ends at index " + log.last() + " here, but the next segment continues after index " + next.before().index());
@@ -161,19 +161,19 @@ final class LogScan {
                     "the file is truncated to " + sizeBytes + " of " + header.sizeBytes() + " bytes");
         }
         SegmentReader reader = new SegmentReader(segment.file(), header, sizeBytes);
-        Deque<Batch> held = new ArrayDeque<>();
+        Deque<Batch> unconfirmed = new ArrayDeque<>();
         long[] newest = {segment.sequence()};
         End end = reader.walk(sizeBytes, batch -> {
             newest[0] = Math.max(newest[0], batch.header().durable().sequence());
-            applyDurable(held, batch.header().durable(), segment.sequence());
-            held.add(batch);
-            applyDurable(held, new LogPosition(segment.sequence(), header.initialEnd()), segment.sequence());
+            applyDurable(unconfirmed, batch.header().durable(), segment.sequence());
+            unconfirmed.add(batch);
+            applyDurable(unconfirmed, new LogPosition(segment.sequence(), header.initialEnd()), segment.sequence());
         });
         LaterBatches later = reader.after(end.offset());
         requireNewest(segment, Math.max(newest[0], later == null ? 0 : later.durable().sequence()));
         requireNotDurable(segment, end, later);
-        long durableEnd = held.isEmpty() ? end.offset() : held.getFirst().offset();
-        return new SegmentEnd(segment, reader, durableEnd, List.copyOf(held), end, later);
+        long durableEnd = unconfirmed.isEmpty() ? end.offset() : unconfirmed.getFirst().offset();
+        return new SegmentEnd(segment, reader, durableEnd, List.copyOf(unconfirmed), end, later);
     }
 
     /// Fails if this segment states that another one follows it, because then the newest segment is missing.
@@ -184,9 +184,9 @@ final class LogScan {
         }
     }
 
-    private void applyDurable(Deque<Batch> held, LogPosition durable, long sequence) throws BadBytesException {
-        while (!held.isEmpty() && new LogPosition(sequence, held.getFirst().end()).compareTo(durable) <= 0) {
-            Batch batch = held.removeFirst();
+    private void applyDurable(Deque<Batch> unconfirmed, LogPosition durable, long sequence) throws BadBytesException {
+        while (!unconfirmed.isEmpty() && new LogPosition(sequence, unconfirmed.getFirst().end()).compareTo(durable) <= 0) {
+            Batch batch = unconfirmed.removeFirst();
             log.apply(batch.records(), batch.offsets());
         }
     }
@@ -199,7 +199,7 @@ final class LogScan {
         }
     }
 
-    /// The unreadable data may have replaced entries, but no committed ones.
+    /// The affected range starts after the commit index, because the unreadable data may have overwritten uncommitted entries.
     private StorageException corrupt(String path, long offset, long lastIndex, @Nullable String problem) {
         long from = Math.min(log.last(), log.hardState().commit()) + 1;
         long to = lastIndex == Damage.UNKNOWN ? lastIndex : Math.max(from, lastIndex);

@@ -40,8 +40,9 @@ final class LogTail {
     private Segment active;
     /// Position of the next batch; everything before it is durable.
     private volatile LogPosition durable;
+    /// Whether the data on disk proves that the last batch is durable.
     private boolean marked;
-    /// Whether a write after the end was incomplete, so that nothing more may be written there.
+    /// Whether a write to the active segment was incomplete, so that the next batch must start a new segment.
     private boolean hasPartialWrite;
     private volatile long syncs;
     private volatile long syncedBytes;
@@ -68,14 +69,14 @@ final class LogTail {
     /// Writes and syncs one batch. Starts a new segment if the batch and its marks do not fit into the current one.
     WrittenBatch write(PendingBatch batch) throws IOException {
         long batchBytes = BatchEncoder.sizeOf(batch.bodyBytes());
-        return fits(batchBytes) ? writeHere(batch) : roll(batch.records(), batch.bodyBytes(), files.sizeFor(batchBytes), Need.WRITE);
+        return fits(batchBytes) ? writeToActive(batch) : roll(batch.records(), batch.bodyBytes(), files.sizeFor(batchBytes), Need.WRITE);
     }
 
     /// Like [#write], but uses reserved space and a small segment.
     WrittenBatch writeAhead(PendingBatch batch) throws IOException {
         long batchBytes = BatchEncoder.sizeOf(batch.bodyBytes());
         return fits(batchBytes)
-                ? writeHere(batch)
+                ? writeToActive(batch)
                 : roll(batch.records(), batch.bodyBytes(), files.smallSizeFor(batchBytes), Need.FULL_DISK);
     }
 
@@ -83,11 +84,11 @@ final class LogTail {
         return !hasPartialWrite && durable.offset() + batchBytes + SegmentFormat.MARKS_BYTES <= active.header().sizeBytes();
     }
 
-    private WrittenBatch writeHere(PendingBatch batch) throws IOException {
-        LogPosition here = durable;
-        Encoded encoded = encoder.encode(batch.records(), batch.bodyBytes(), here, here, stable.last());
+    private WrittenBatch writeToActive(PendingBatch batch) throws IOException {
+        LogPosition end = durable;
+        Encoded encoded = encoder.encode(batch.records(), batch.bodyBytes(), end, end, stable.last());
         writeAndSync(encoded.bytes());
-        synced(BatchEncoder.sizeOf(batch.bodyBytes()));
+        recordSync(BatchEncoder.sizeOf(batch.bodyBytes()));
         return new WrittenBatch(active, false, encoded.offsets());
     }
 
@@ -95,14 +96,14 @@ final class LogTail {
     private void writeAndSync(ByteBuffer batch) throws IOException {
         int batchBytes = batch.limit() - SegmentFormat.SECTOR_BYTES;
         batch.limit((int) Math.min(batch.limit(), active.header().sizeBytes() - durable.offset()));
-        put(batch);
+        writeAtEnd(batch);
         active.file().sync();
         durable = new LogPosition(active.sequence(), durable.offset() + batchBytes);
     }
 
     /// A partially written batch must never be overwritten by another one: after a crash, a mix of both could be found in which each record
     /// is valid. If a sync fails for lack of space, the file can no longer be trusted, like after any failed sync.
-    private void put(ByteBuffer batch) throws IOException {
+    private void writeAtEnd(ByteBuffer batch) throws IOException {
         try {
             DiskIo.write(active.file(), batch, durable.offset());
         } catch (DiskException e) {
@@ -114,13 +115,13 @@ final class LogTail {
         }
     }
 
-    private void synced(long bytes) {
+    private void recordSync(long bytes) {
         syncs = syncs + 1;
         syncedBytes = syncedBytes + bytes;
         marked = false;
     }
 
-    /// Treats the tail as after a crash: ends the segment at its durable end, and writes the later records again at the start of a new
+    /// Repairs the tail after a crash: seals the segment at its durable end, and writes the later records again at the start of a new
     /// segment. If there is no space for a regular segment, creates a small one, using reserved space if necessary, so that a member can
     /// start on a full disk.
     WrittenBatch restart(List<LogRecord> records) throws IOException {
@@ -161,14 +162,14 @@ final class LogTail {
         active = next;
         hasPartialWrite = false;
         durable = new LogPosition(sequence, header.initialEnd());
-        synced(batchBytes);
+        recordSync(batchBytes);
         marked = true;
         return new WrittenBatch(active, true, encoded.offsets());
     }
 
     /// Marks the old segment as followed by another: an empty batch at its end, whose header states that the start of the new segment is
     /// durable. Without it, the loss of the new segment would go unnoticed. The mark is always the same, so it can be written again. A
-    /// truncated segment has no room for it and needs none. If a file system without space rejects the write, the mark is written at the
+    /// truncated segment has no room for it and needs none. If a full disk rejects the write, the mark is written at the
     /// next start.
     void markFollowed(Segment old, SegmentHeader next) throws IOException {
         LogPosition end = new LogPosition(old.sequence(), next.previousEnd());
@@ -208,8 +209,8 @@ final class LogTail {
 
     /// Writes an empty batch, whose header states that everything before it is durable.
     void writeMark(long lastIndex) throws IOException {
-        LogPosition here = durable;
-        writeAndSync(encoder.encode(List.of(), 0, here, here, lastIndex).bytes());
+        LogPosition end = durable;
+        writeAndSync(encoder.encode(List.of(), 0, end, end, lastIndex).bytes());
         marked = true;
     }
 

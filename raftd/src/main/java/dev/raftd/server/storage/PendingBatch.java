@@ -16,7 +16,7 @@ final class PendingBatch {
     private long bodyBytes;
     private HardState hardState;
     /// Term and vote that were made durable ahead of this batch, which must not revert them.
-    private HardState ahead;
+    private HardState writtenAhead;
     private long snapshotIndex;
     private boolean installs;
 
@@ -24,7 +24,7 @@ final class PendingBatch {
         this.stable = stable;
         terms = stable.copyTerms();
         hardState = stable.hardState();
-        ahead = hardState;
+        writtenAhead = hardState;
         snapshotIndex = stable.snapshot().index();
     }
 
@@ -34,7 +34,7 @@ final class PendingBatch {
         }
         // The state precedes the entries, so that the hard state's term is never lower than an entry's, wherever a reader stops.
         if (!newState.isEmpty()) {
-            set(newState);
+            setHardState(newState);
         }
         for (Entry entry : entries) {
             Invariant.check(entry.index() == terms.last() + 1, "entry %d was appended after entry %d", entry.index(), terms.last());
@@ -44,9 +44,9 @@ final class PendingBatch {
         Invariant.check(hardState.commit() <= terms.last(), "commit %d is beyond the last entry %d", hardState.commit(), terms.last());
     }
 
-    private void set(HardState newState) {
-        boolean isOlder = newState.term() < ahead.term() || newState.term() == ahead.term() && newState.vote() == 0;
-        HardState state = isOlder ? new HardState(ahead.term(), ahead.vote(), newState.commit()) : newState;
+    private void setHardState(HardState newState) {
+        boolean isOlder = newState.term() < writtenAhead.term() || newState.term() == writtenAhead.term() && newState.vote() == 0;
+        HardState state = isOlder ? new HardState(writtenAhead.term(), writtenAhead.vote(), newState.commit()) : newState;
         if (!state.equals(hardState)) {
             hardState = state;
             add(new LogRecord.HardStateSet(state));
@@ -54,10 +54,10 @@ final class PendingBatch {
     }
 
     /// Keeps this batch from reverting the vote and the snapshot that were written ahead of it.
-    void keepWrittenAhead(HardState ballot, long markedIndex) {
-        ahead = ballot;
-        snapshotIndex = Math.max(snapshotIndex, markedIndex);
-        set(hardState);
+    void keepWrittenAhead(HardState termAndVote, long writtenSnapshotIndex) {
+        writtenAhead = termAndVote;
+        snapshotIndex = Math.max(snapshotIndex, writtenSnapshotIndex);
+        setHardState(hardState);
     }
 
     /// Removes the entries from `index` on.

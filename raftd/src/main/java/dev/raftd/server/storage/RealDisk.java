@@ -58,11 +58,11 @@ public final class RealDisk implements Disk {
     }
 
     private static Disk open(Path directory, boolean syncs) {
-        // Errno needs this library, which cannot be loaded any more once the process has run out of file descriptors
+        // Load the C library now: Errno needs it, and loading fails once the process has run out of file descriptors
         Linker.nativeLinker().defaultLookup();
         Path path = directory.toAbsolutePath().normalize();
         try {
-            makeDurably(path);
+            createDurably(path);
             return new RealDisk(path, false, syncs);
         } catch (IOException e) {
             throw StorageException.of(translate(e), "cannot create the directory " + path);
@@ -106,7 +106,7 @@ public final class RealDisk implements Disk {
         }
     }
 
-    private static void makeDurably(Path path) throws IOException {
+    private static void createDurably(Path path) throws IOException {
         requireDirectoryIfExists(path);
         if (Files.isDirectory(path)) {
             return;
@@ -115,7 +115,7 @@ public final class RealDisk implements Disk {
         if (parent == null) {
             throw new NotDirectoryException(path.toString());
         }
-        makeDurably(parent);
+        createDurably(parent);
         Files.createDirectory(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         syncDirectory(parent);
     }
@@ -188,7 +188,7 @@ public final class RealDisk implements Disk {
         List<FileSize> files = new ArrayList<>();
         try (var stream = Files.newDirectoryStream(path)) {
             for (Path file : stream) {
-                addTo(files, file);
+                addIfRegular(files, file);
             }
         } catch (IOException e) {
             throw translate(e);
@@ -197,7 +197,7 @@ public final class RealDisk implements Disk {
         return files;
     }
 
-    private static void addTo(List<FileSize> files, Path file) throws IOException {
+    private static void addIfRegular(List<FileSize> files, Path file) throws IOException {
         try {
             if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
                 files.add(new FileSize(file.getFileName().toString(), Files.size(file)));
@@ -222,18 +222,18 @@ public final class RealDisk implements Disk {
 
     @Override
     public Disk directory(String name) throws IOException {
-        Path below = path.resolve(name);
-        if (!readOnly && !Files.isDirectory(below)) {
-            if (Files.exists(below, LinkOption.NOFOLLOW_LINKS)) {
-                throw new IOException(below + " is not a directory");
+        Path subdirectory = path.resolve(name);
+        if (!readOnly && !Files.isDirectory(subdirectory)) {
+            if (Files.exists(subdirectory, LinkOption.NOFOLLOW_LINKS)) {
+                throw new IOException(subdirectory + " is not a directory");
             }
             try {
-                Files.createDirectory(below, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                Files.createDirectory(subdirectory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             } catch (IOException e) {
                 throw translate(e);
             }
         }
-        return new RealDisk(below, readOnly, syncs);
+        return new RealDisk(subdirectory, readOnly, syncs);
     }
 
     @Override
@@ -271,7 +271,7 @@ public final class RealDisk implements Disk {
     static IOException translate(IOException e) {
         String reason = e instanceof FileSystemException f && f.getReason() != null ? f.getReason() : String.valueOf(e.getMessage());
         DiskException.DiskFaultKind kind = kind(e, reason);
-        return kind == null ? e : cause(new DiskException(kind, e.getMessage() == null ? reason : e.getMessage()), e);
+        return kind == null ? e : withCause(new DiskException(kind, e.getMessage() == null ? reason : e.getMessage()), e);
     }
 
     private static DiskException.@Nullable DiskFaultKind kind(IOException e, String reason) {
@@ -287,7 +287,7 @@ public final class RealDisk implements Disk {
         return Errno.ENOSPC.isReason(reason) || Errno.EDQUOT.isReason(reason) ? DiskException.DiskFaultKind.NO_SPACE : null;
     }
 
-    private static IOException cause(DiskException translated, IOException original) {
+    private static IOException withCause(DiskException translated, IOException original) {
         translated.initCause(original);
         return translated;
     }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 ///                └──────────────────┴── damage ──> StorageException, nothing was changed
 ///
 /// Repairing never overwrites data in an old segment. Unconfirmed batches are written again at the start of a new segment, which gets its
-/// name when it is durable; only then is the old one truncated. After a crash at any point, this class can continue the repair.
+/// name when it is durable; only then is the old one truncated. If the repair itself is interrupted, the next start continues it.
 public final class Recovery {
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
     private static final int TORN_COPY_BYTES_MAX = 4 << 20;
@@ -65,7 +65,7 @@ public final class Recovery {
 
     private Recovered run() throws IOException {
         if (dir.isNew()) {
-            return begin();
+            return createLog();
         }
         List<SegmentFile> segments = LogScan.segmentFiles(wal);
         if (segments.isEmpty()) {
@@ -82,11 +82,11 @@ public final class Recovery {
     }
 
     /// Creates the log of a new directory. If an earlier attempt was interrupted, there is at most one segment without records.
-    private Recovered begin() throws IOException {
+    private Recovered createLog() throws IOException {
         SnapshotStore snapshots = SnapshotStore.open(dir.snapshots(), dir.identity().clusterId(), reserve);
         dir.sync();
         removeUnusedSegments();
-        removeUnnamed();
+        removeLeftovers();
         Segment first = LogTail.first(dir.identity(), files);
         stable.start(first);
         dir.writeIdentity();
@@ -134,10 +134,10 @@ public final class Recovery {
 
     private Recovered repair(SegmentEnd tail) throws IOException {
         SnapshotStore snapshots = SnapshotStore.open(dir.snapshots(), dir.identity().clusterId(), reserve);
-        SnapshotMetadata snapshot = new SnapshotChoice(snapshots, finalTerms(tail), notes).choose(wal.path(""));
+        SnapshotMetadata snapshot = new SnapshotChoice(snapshots, termsWithUnconfirmed(tail), notes).choose(wal.path(""));
         // The current directory entries may not be durable yet; make sure that what was read also exists after the next crash.
         wal.sync();
-        removeUnnamed();
+        removeLeftovers();
         LogTail end = repairTail(tail);
         stable.snapshot(snapshot);
         raiseCommit(snapshot);
@@ -153,8 +153,8 @@ public final class Recovery {
         return new Recovered(log, snapshots, snapshot, List.copyOf(notes), scrub);
     }
 
-    /// The log's range including the unconfirmed records.
-    private TermIndex finalTerms(SegmentEnd tail) {
+    /// The log's indexes and terms after applying the unconfirmed records.
+    private TermIndex termsWithUnconfirmed(SegmentEnd tail) {
         TermIndex terms = stable.copyTerms();
         HardState state = stable.hardState();
         for (LogRecord record : tail.unconfirmedRecords()) {
@@ -175,8 +175,8 @@ public final class Recovery {
         return StorageException.corrupt(new Damage(tail.segment().path(), tail.end().offset(), terms.last() + 1, Damage.UNKNOWN), problem);
     }
 
-    /// Deletes files that never got their name, and spare segments that are surplus or have another size.
-    private void removeUnnamed() throws IOException {
+    /// Deletes temporary files, and spare segments that are surplus or have the wrong size. Adopts the other spares.
+    private void removeLeftovers() throws IOException {
         for (Disk.FileSize file : wal.list()) {
             boolean isSpare = file.name().endsWith(SegmentFormat.SPARE_SUFFIX);
             if (isSpare && file.sizeBytes() == config.segmentBytes() && files.spareCount() < config.sparesMax()) {

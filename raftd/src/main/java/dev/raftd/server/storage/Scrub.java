@@ -31,7 +31,7 @@ public final class Scrub {
     private volatile long passBytes;
     private volatile long readBytes;
     private volatile long passes;
-    private boolean begun;
+    private boolean inPass;
 
     /// @param durable returns the end of the log's durable part
     /// @param closed  returns whether the log's files are closed
@@ -45,7 +45,7 @@ public final class Scrub {
         snapshots = new SnapshotScrub(store);
     }
 
-    /// A second scrub, which starts with its own pass.
+    /// An independent scrub of the same data, which starts a new pass. For tests.
     Scrub another() {
         return new Scrub(log, durable, store, closed, bytesPerSecond);
     }
@@ -56,7 +56,7 @@ public final class Scrub {
     /// @throws StorageException CORRUPT if durable data has changed; IO
     public boolean step(long bytesMin) {
         try {
-            return stepOpen(bytesMin);
+            return verify(bytesMin);
         } catch (IOException e) {
             if (closed.getAsBoolean()) {
                 return false;
@@ -65,15 +65,15 @@ public final class Scrub {
         }
     }
 
-    private boolean stepOpen(long bytesMin) throws IOException {
-        if (!begun) {
-            begin();
+    private boolean verify(long bytesMin) throws IOException {
+        if (!inPass) {
+            beginPass();
         }
         for (long left = bytesMin; left > 0;) {
             long bytes = segments.step(left);
             bytes = bytes > 0 ? bytes : snapshots.step(left);
             if (bytes == 0) {
-                begun = false;
+                inPass = false;
                 passes = passes + 1;
                 return true;
             }
@@ -84,11 +84,11 @@ public final class Scrub {
         return false;
     }
 
-    private void begin() {
+    private void beginPass() {
         segments.rewind();
         snapshots.rewind();
         passBytes = 0;
-        begun = true;
+        inPass = true;
     }
 
     public ScrubProgress progress() {

@@ -18,8 +18,8 @@ final class Segment {
     private int[] offsets = new int[8];
     private int samples;
     private long last;
-    /// Overwritten entries follow the last valid one.
-    private boolean interrupted;
+    /// Whether overwritten entries follow the last valid one in the file, so that the next entry needs its own sample.
+    private boolean truncated;
     private int readers;
     private boolean released;
 
@@ -63,9 +63,9 @@ final class Segment {
 
     /// Records that the log's next entry is at `offset`.
     void append(long index, int offset) {
-        if (samples == 0 || interrupted || offset - offsets[samples - 1] >= SAMPLE_BYTES) {
+        if (samples == 0 || truncated || offset - offsets[samples - 1] >= SAMPLE_BYTES) {
             addSample(index, offset);
-            interrupted = false;
+            truncated = false;
         }
         last = index;
     }
@@ -85,10 +85,10 @@ final class Segment {
             samples--;
         }
         last = Math.min(last, index);
-        interrupted = true;
+        truncated = true;
     }
 
-    /// The position of the entries `lo <= index < hi`, of which the first must be valid here. The span may end earlier, with the segment.
+    /// The position of the entries `lo <= index < hi`, where `lo` must be valid in this segment. The span stops at the segment's end.
     EntrySpan span(long lo, long hi) {
         int from = sampleAtOrBefore(lo);
         int to = sampleAtOrBefore(Math.min(hi - 1, last)) + 1;

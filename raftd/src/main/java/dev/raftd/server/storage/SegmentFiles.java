@@ -30,7 +30,7 @@ final class SegmentFiles {
 
     /// Why a segment is needed, which determines the space it may use.
     enum Need {
-        /// Normal operation. Leaves the last spare and the reserved space untouched, so that the log becomes full before the disk does.
+        /// Normal operation. Leaves the last spare and the reserved space untouched, so that they remain available on a full disk.
         WRITE,
         /// Opening the log. May use the last spare, so that a member can start on a full disk.
         START,
@@ -52,7 +52,7 @@ final class SegmentFiles {
     private final LogConfig config;
     private final SpaceReserve reserve;
     private final Deque<String> spares = new ArrayDeque<>();
-    private long nextNew;
+    private long nextSpareNumber;
 
     SegmentFiles(Disk disk, LogConfig config, SpaceReserve reserve) {
         this.disk = disk;
@@ -96,7 +96,7 @@ final class SegmentFiles {
             spares.add(name);
             Matcher createdName = NEW_SPARE.matcher(name);
             if (createdName.matches()) {
-                nextNew = Math.max(nextNew, Long.parseLong(createdName.group(1)) + 1);
+                nextSpareNumber = Math.max(nextSpareNumber, Long.parseLong(createdName.group(1)) + 1);
             }
         }
     }
@@ -133,17 +133,17 @@ final class SegmentFiles {
         if (spare == null && !need.takesReserve()) {
             requireRoom(header.sizeBytes());
         }
-        String unnamed = spare != null ? spare : SegmentFormat.digits(header.sequence()) + SegmentFormat.TEMPORARY_SUFFIX;
-        DiskFile file = disk.open(unnamed, spare != null ? Disk.OpenMode.WRITE : Disk.OpenMode.CREATE);
+        String temporary = spare != null ? spare : SegmentFormat.digits(header.sequence()) + SegmentFormat.TEMPORARY_SUFFIX;
+        DiskFile file = disk.open(temporary, spare != null ? Disk.OpenMode.WRITE : Disk.OpenMode.CREATE);
         try {
             if (spare == null) {
                 DiskIo.writeZeros(file, 0, header.sizeBytes());
             }
             writeHead(file, header, firstBatch);
             file.sync();
-            disk.rename(unnamed, name);
+            disk.rename(temporary, name);
         } catch (IOException e) {
-            abandon(file, unnamed);
+            abandon(file, temporary);
             throw e;
         }
         DiskIo.syncNames(disk);
@@ -219,16 +219,16 @@ final class SegmentFiles {
         requireRoom(config.segmentBytes());
         String number;
         synchronized (spares) {
-            number = NEW_PREFIX + nextNew++;
+            number = NEW_PREFIX + nextSpareNumber++;
         }
-        String unnamed = number + SegmentFormat.TEMPORARY_SUFFIX;
+        String temporary = number + SegmentFormat.TEMPORARY_SUFFIX;
         String name = number + SegmentFormat.SPARE_SUFFIX;
-        DiskFile file = disk.open(unnamed, Disk.OpenMode.CREATE);
+        DiskFile file = disk.open(temporary, Disk.OpenMode.CREATE);
         try {
             DiskIo.preallocate(file, config.segmentBytes());
-            disk.rename(unnamed, name);
+            disk.rename(temporary, name);
         } catch (IOException e) {
-            abandon(file, unnamed);
+            abandon(file, temporary);
             throw e;
         }
         file.close();

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 /// @param initialEnd  the position up to which this segment was durable before it got its name
 /// @param before      the state before this segment
 record SegmentHeader(Identity identity, long sequence, long sizeBytes, long previousEnd, long initialEnd, StateBefore before) {
-    /// @param index the last entry before a segment, 0 if there is none
+    /// @param index index of the last entry before the segment, 0 if there is none
     record StateBefore(long index, long term, HardState hardState) {}
 
     private static final long MAGIC = 0x7261667464_77616cL; // "raftdwal"

@@ -59,7 +59,7 @@ final class SegmentReader {
 
     /// Valid batch headers after an invalid batch.
     ///
-    /// @param durable     the highest position that any of them states as durable
+    /// @param durable     the highest durable position that any of them records
     /// @param beforeIndex the last log index before the first of them
     /// @param end         the end of the last of them, including its body
     record LaterBatches(LogPosition durable, long beforeIndex, long end) {}

@@ -35,50 +35,50 @@ final class SegmentScrub {
     ///
     /// @throws StorageException CORRUPT
     long step(long bytesMax) throws IOException {
-        for (RetainedSegment held = log.retainSegment(sequence); held != null; held = log.retainSegment(sequence)) {
+        for (RetainedSegment retained = log.retainSegment(sequence); retained != null; retained = log.retainSegment(sequence)) {
             try {
-                begin(held.segment());
-                long end = end(held);
+                moveTo(retained.segment());
+                long end = end(retained);
                 if (offset < end) {
-                    return read(held, end, bytesMax);
+                    return read(retained, end, bytesMax);
                 }
-                if (held.next() == null) {
+                if (retained.next() == null) {
                     return 0;
                 }
                 sequence++;
                 offset = 0;
             } finally {
-                if (log.dropReference(held.segment())) {
-                    LogReads.close(held.segment());
+                if (log.dropReference(retained.segment())) {
+                    LogReads.close(retained.segment());
                 }
             }
         }
         return 0;
     }
 
-    /// Starts with another segment if the previous one was released.
-    private void begin(Segment segment) {
+    /// Moves to the start of this segment if the one being verified was released.
+    private void moveTo(Segment segment) {
         if (segment.sequence() != sequence) {
             sequence = segment.sequence();
             offset = 0;
         }
     }
 
-    private long end(RetainedSegment held) {
-        return end(held, durable.get());
+    private long end(RetainedSegment retained) {
+        return end(retained, durable.get());
     }
 
     /// The durable end of a segment. If a segment was just started, its start may not be published as durable yet; then only its header is
     /// checked.
-    static long end(RetainedSegment held, LogPosition durable) {
-        if (held.next() != null) {
-            return held.next().previousEnd();
+    static long end(RetainedSegment retained, LogPosition durable) {
+        if (retained.next() != null) {
+            return retained.next().previousEnd();
         }
-        return held.segment().sequence() == durable.sequence() ? durable.offset() : SegmentFormat.HEADER_BYTES;
+        return retained.segment().sequence() == durable.sequence() ? durable.offset() : SegmentFormat.HEADER_BYTES;
     }
 
-    private long read(RetainedSegment held, long end, long bytesMax) throws IOException {
-        Segment segment = held.segment();
+    private long read(RetainedSegment retained, long end, long bytesMax) throws IOException {
+        Segment segment = retained.segment();
         long from = offset;
         SegmentReader reader = new SegmentReader(segment.file(), segment.header(), end);
         IndexRange found = offset == 0 || range == null ? new IndexRange(segment.header()) : range;
@@ -97,7 +97,7 @@ final class SegmentScrub {
             }
             return offset - from;
         } catch (BadBytesException e) {
-            throw damage(held, reader, found, e);
+            throw damage(retained, reader, found, e);
         }
     }
 
@@ -108,11 +108,12 @@ final class SegmentScrub {
         offset = SegmentFormat.HEADER_BYTES;
     }
 
-    private StorageException damage(RetainedSegment held, SegmentReader reader, IndexRange found, BadBytesException e) throws IOException {
+    private StorageException damage(RetainedSegment retained, SegmentReader reader, IndexRange found, BadBytesException e)
+            throws IOException {
         LaterBatches later = reader.after(offset);
         long first = found.firstAffected();
-        long last = later != null ? later.beforeIndex() : held.next() != null ? held.next().before().index() : log.last();
-        return StorageException.corrupt(new Damage(held.segment().path(), e.offset(), first, Math.max(first, last)),
+        long last = later != null ? later.beforeIndex() : retained.next() != null ? retained.next().before().index() : log.last();
+        return StorageException.corrupt(new Damage(retained.segment().path(), e.offset(), first, Math.max(first, last)),
                 String.valueOf(e.getMessage()));
     }
 }

@@ -93,12 +93,12 @@ public final class SegmentedLog implements Storage, AutoCloseable {
     public void syncAhead(long term, long vote, SnapshotMetadata mark) {
         requireUsable();
         HardState durable = stable.hardState();
-        HardState ballot = new HardState(term, vote, durable.commit());
-        PendingBatch first = new PendingBatch(stable);
-        first.append(ballot, List.of());
-        first.markSnapshot(mark);
-        if (!first.isEmpty()) {
-            write("cannot write the log", () -> publish(first, tail.writeAhead(first)));
+        HardState termAndVote = new HardState(term, vote, durable.commit());
+        PendingBatch ahead = new PendingBatch(stable);
+        ahead.append(termAndVote, List.of());
+        ahead.markSnapshot(mark);
+        if (!ahead.isEmpty()) {
+            write("cannot write the log", () -> publish(ahead, tail.writeAhead(ahead)));
         }
         pending.keepWrittenAhead(stable.hardState(), mark.index());
     }

@@ -44,7 +44,7 @@ public final class SmallFile implements AutoCloseable {
     static SmallFile open(Disk disk, String name, long clusterId, int bytesMax, byte[] initial) throws IOException {
         int slotBytes = Math.ceilDiv(HEADER_BYTES + bytesMax, SECTOR_BYTES_MAX) * SECTOR_BYTES_MAX;
         if (disk.list().stream().noneMatch(f -> f.name().equals(name))) {
-            make(disk, name, clusterId, slotBytes, new NumberedContent(0, initial));
+            create(disk, name, clusterId, slotBytes, new NumberedContent(0, initial));
         }
         boolean rewritten;
         try (SmallFile found = openExisting(disk, name, slotBytes, clusterId)) {
@@ -61,7 +61,7 @@ public final class SmallFile implements AutoCloseable {
     /// @return false if there is no space
     private static boolean rewrite(Disk disk, String name, long clusterId, int slotBytes, NumberedContent content) throws IOException {
         try {
-            make(disk, name, clusterId, slotBytes, content);
+            create(disk, name, clusterId, slotBytes, content);
             return true;
         } catch (DiskException e) {
             if (!DiskException.isNoSpace(e)) {
@@ -82,16 +82,16 @@ public final class SmallFile implements AutoCloseable {
         }
     }
 
-    private static void make(Disk disk, String name, long clusterId, int slotBytes, NumberedContent content) throws IOException {
-        String unnamed = name + SegmentFormat.TEMPORARY_SUFFIX;
-        try (DiskFile file = disk.open(unnamed, Disk.OpenMode.CREATE)) {
+    private static void create(Disk disk, String name, long clusterId, int slotBytes, NumberedContent content) throws IOException {
+        String temporary = name + SegmentFormat.TEMPORARY_SUFFIX;
+        try (DiskFile file = disk.open(temporary, Disk.OpenMode.CREATE)) {
             ByteBuffer slots = ByteBuffer.allocate(2 * slotBytes);
             int slot = (int) (content.sequence & 1);
             slots.put(slot * slotBytes, encode(new PositionChecksum(clusterId), slot, content), 0, HEADER_BYTES + content.bytes.length);
             DiskIo.write(file, slots, 0);
             file.sync();
         }
-        disk.rename(unnamed, name);
+        disk.rename(temporary, name);
         DiskIo.syncNames(disk);
     }
 
@@ -112,8 +112,8 @@ public final class SmallFile implements AutoCloseable {
         }
         int length = in.getInt(4);
         long sequence = in.getLong(8);
-        boolean possible = length >= 0 && length <= slotBytes - HEADER_BYTES && (sequence & 1) == slot;
-        if (!possible || in.getInt(0) != checksum.at(slot, sequence).add(in, CHECKED_FROM, HEADER_BYTES + length).value()) {
+        boolean plausible = length >= 0 && length <= slotBytes - HEADER_BYTES && (sequence & 1) == slot;
+        if (!plausible || in.getInt(0) != checksum.at(slot, sequence).add(in, CHECKED_FROM, HEADER_BYTES + length).value()) {
             return null;
         }
         byte[] bytes = new byte[length];

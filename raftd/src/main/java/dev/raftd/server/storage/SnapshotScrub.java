@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 /// Verifies the store's snapshot files in small steps. Skips files that are deleted meanwhile. Confined to one thread.
 final class SnapshotScrub {
     /// A partially read file.
-    private record Open(Info info, DiskFile file, SnapshotCursor cursor) {}
+    private record OpenFile(Info info, DiskFile file, SnapshotCursor cursor) {}
 
     private final SnapshotStore store;
     private final ArrayDeque<Info> waiting = new ArrayDeque<>();
-    private @Nullable Open open;
+    private @Nullable OpenFile open;
 
     SnapshotScrub(SnapshotStore store) {
         this.store = store;
@@ -25,7 +25,7 @@ final class SnapshotScrub {
         waiting.addAll(store.list());
     }
 
-    /// Reads approximately the given number of bytes; returns the number, 0 if all files are read.
+    /// Reads approximately the given number of bytes; returns the number of bytes read, 0 once all files are verified.
     ///
     /// @throws StorageException CORRUPT
     long step(long bytesMax) throws IOException {
@@ -40,13 +40,13 @@ final class SnapshotScrub {
                     throw store.corrupt(info, e);
                 }
             } catch (DiskException e) {
-                requireMissing(e, info);
+                ignoreIfDeleted(e, info);
             }
         }
         return bytes;
     }
 
-    private void requireMissing(DiskException e, Info info) throws DiskException {
+    private void ignoreIfDeleted(DiskException e, Info info) throws DiskException {
         if (e.kind() != DiskException.DiskFaultKind.MISSING) {
             throw e;
         }
@@ -56,11 +56,11 @@ final class SnapshotScrub {
     }
 
     private long read(Info info, long bytesMax) throws IOException, BadBytesException {
-        Open now = open != null ? open : open(info);
-        open = now;
+        OpenFile current = open != null ? open : open(info);
+        open = current;
         long bytes = 0;
         while (bytes < bytesMax) {
-            ByteBuffer chunk = now.cursor.next();
+            ByteBuffer chunk = current.cursor.next();
             if (chunk == null) {
                 close();
                 return bytes + SnapshotFormat.TRAILER_BYTES;
@@ -70,10 +70,10 @@ final class SnapshotScrub {
         return bytes;
     }
 
-    private Open open(Info info) throws IOException, BadBytesException {
+    private OpenFile open(Info info) throws IOException, BadBytesException {
         DiskFile file = store.openRead(info);
         try {
-            return new Open(info, file, store.cursor(file));
+            return new OpenFile(info, file, store.cursor(file));
         } catch (IOException | BadBytesException e) {
             file.close();
             throw e;
@@ -81,10 +81,10 @@ final class SnapshotScrub {
     }
 
     private void close() throws IOException {
-        Open ended = open;
+        OpenFile closing = open;
         open = null;
-        if (ended != null) {
-            ended.file.close();
+        if (closing != null) {
+            closing.file.close();
         }
     }
 }

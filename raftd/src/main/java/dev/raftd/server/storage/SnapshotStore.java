@@ -210,7 +210,7 @@ public final class SnapshotStore {
         return disk.path(file);
     }
 
-    /// The newest snapshot, null if there is none. It may be received but not installed yet.
+    /// The newest snapshot, null if there is none. It may be a received snapshot that is not installed yet.
     public @Nullable SnapshotMetadata newest() {
         List<Info> current = infos;
         return current.isEmpty() ? null : current.getFirst().metadata();
@@ -227,7 +227,7 @@ public final class SnapshotStore {
         return infos.stream().filter(i -> !i.file().equals(file));
     }
 
-    /// Excludes a snapshot from use. The file is kept for analysis until [#retain] deletes it because of its age.
+    /// Excludes a snapshot from use. The file is kept for analysis until it is old enough for [#retain] to delete it.
     synchronized void exclude(Info info) {
         infos = without(info.file()).toList();
         unreadable.add(info.file());

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 final class SpaceReserve {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceReserve.class);
     private static final String NAME = "reserve";
-    private static final String UNNAMED = NAME + SegmentFormat.TEMPORARY_SUFFIX;
+    private static final String TEMPORARY_NAME = NAME + SegmentFormat.TEMPORARY_SUFFIX;
 
     private final Disk root;
     private final long sizeBytes;
@@ -37,7 +37,7 @@ final class SpaceReserve {
         for (Disk.FileSize file : root.list()) {
             if (file.name().equals(NAME) && sizeBytes > 0 && file.sizeBytes() == sizeBytes) {
                 reserve.held = true;
-            } else if (file.name().equals(NAME) || file.name().equals(UNNAMED)) {
+            } else if (file.name().equals(NAME) || file.name().equals(TEMPORARY_NAME)) {
                 root.delete(file.name());
             }
         }
@@ -83,13 +83,13 @@ final class SpaceReserve {
         if (held) {
             return true;
         }
-        try (DiskFile file = root.open(UNNAMED, Disk.OpenMode.CREATE)) {
+        try (DiskFile file = root.open(TEMPORARY_NAME, Disk.OpenMode.CREATE)) {
             DiskIo.writeZeros(file, 0, sizeBytes);
             file.sync();
-            root.rename(UNNAMED, NAME);
+            root.rename(TEMPORARY_NAME, NAME);
             root.sync();
         } catch (DiskException e) {
-            DiskIo.discard(root, UNNAMED);
+            DiskIo.discard(root, TEMPORARY_NAME);
             if (DiskException.isNoSpace(e)) {
                 return false;
             }

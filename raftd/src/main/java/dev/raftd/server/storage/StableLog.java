@@ -43,7 +43,7 @@ final class StableLog {
         segments.add(next);
     }
 
-    /// Applies records in order, which are in the newest segment at `offsets`.
+    /// Applies records in order. `offsets` holds their positions in the newest segment.
     ///
     /// @throws BadBytesException if a record is inconsistent with the previous ones
     synchronized void apply(List<LogRecord> records, int[] offsets) throws BadBytesException {

@@ -122,7 +122,7 @@ public final class StoppedMember implements AutoCloseable {
                 .map(f -> new SnapshotFile(f.name(), f.sizeBytes())).sorted(Comparator.comparingLong(SnapshotFile::index).reversed())
                 .toList();
         for (SnapshotFile file : newestFirst) {
-            SnapshotMetadata metadata = usable(file);
+            SnapshotMetadata metadata = metadataIfUsable(file);
             if (metadata != null) {
                 snapshot = metadata;
                 snapshotFile = file.name();
@@ -136,7 +136,7 @@ public final class StoppedMember implements AutoCloseable {
     }
 
     /// Returns null if the snapshot must not be used.
-    private @Nullable SnapshotMetadata usable(SnapshotFile file) throws IOException {
+    private @Nullable SnapshotMetadata metadataIfUsable(SnapshotFile file) throws IOException {
         try (DiskFile opened = snapshots.open(file.name(), Disk.OpenMode.READ)) {
             SnapshotCursor cursor = new SnapshotCursor(opened, identity.clusterId());
             SnapshotMetadata metadata = cursor.metadata();
@@ -204,9 +204,9 @@ public final class StoppedMember implements AutoCloseable {
     /// Passes the existing entries `from <= index <= to` in order to a consumer.
     ///
     /// @throws StorageException IO
-    public void entries(long from, long to, Consumer<Entry> each) {
+    public void entries(long from, long to, Consumer<Entry> consumer) {
         new LogReads(log).visit(Math.max(from, firstIndex()), Math.min(to, lastIndex()) + 1, (entry, segment, offset) -> {
-            each.accept(entry);
+            consumer.accept(entry);
             return true;
         });
     }

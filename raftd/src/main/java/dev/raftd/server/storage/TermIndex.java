@@ -83,7 +83,7 @@ final class TermIndex {
         }
     }
 
-    /// Why the record is inconsistent with the log, null if it is not.
+    /// Why the record is inconsistent with the log; null if it is consistent.
     @Nullable
     String problem(LogRecord record) {
         return switch (record) {
@@ -121,17 +121,17 @@ final class TermIndex {
         if (index >= starts[0]) {
             truncate(index);
         } else {
-            // The entries between were in released segments; their replacements start here.
+            // The truncation point is in a released segment, so the log restarts after it.
             reset(index, term);
         }
     }
 
     /// Raises the base to `index`, which must not exceed the last index.
     void drop(long index) {
-        int gone = run(index);
-        runs -= gone;
-        System.arraycopy(starts, gone, starts, 0, runs);
-        System.arraycopy(terms, gone, terms, 0, runs);
+        int droppedRuns = run(index);
+        runs -= droppedRuns;
+        System.arraycopy(starts, droppedRuns, starts, 0, runs);
+        System.arraycopy(terms, droppedRuns, terms, 0, runs);
         starts[0] = index;
     }
 }

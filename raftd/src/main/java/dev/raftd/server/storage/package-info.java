@@ -46,8 +46,8 @@
 /// - *A released segment that still has its name*: kept; the log is merely longer than necessary.
 /// - *A received snapshot that is not recorded in the log*: deleted; the leader sends it again.
 /// - *A directory without an identity*: initialized again if it contains no records, otherwise rejected.
-/// - *An invalid record before a position that a later batch header, a segment header or an own snapshot states as durable*: a crash cannot
-///   cause this. Recovery fails with file, offset and index range, and changes nothing.
+/// - *An invalid record before a position that a later batch header, a segment header or a snapshot taken by this member shows to be
+///   durable*: a crash cannot cause this. Recovery fails with file, offset and index range, and changes nothing.
 ///
 /// Two kinds of damage cannot be detected. Damage to the last batch looks like an unfinished write while no later header exists; the sync
 /// mark, written when the log is idle, closes this window. And if the end of the log is lost exactly at a batch boundary, including the
@@ -65,7 +65,7 @@
 /// This package never truncates durable data, never retries a sync, never holds a whole snapshot in memory, starts no threads and reads no
 /// clock.
 ///
-/// Threads: one thread writes (see `SegmentedLog`), any thread reads. No lock is held during IO.
+/// Threads: one thread writes (see `SegmentedLog`), any thread reads. The log's lock is never held during IO.
 @NullMarked
 package dev.raftd.server.storage;
 
