@@ -35,7 +35,7 @@ public final class CommandCodec {
         /// Written by a newer version. Its effect is unknown, so this member must not continue after it.
         record UnknownFormat(int format) implements DecodedEntry {}
 
-        /// No valid command. All members skip it.
+        /// Not a valid command. All members skip it.
         record Malformed(String reason) implements DecodedEntry {}
     }
 
@@ -207,7 +207,7 @@ public final class CommandCodec {
         return text;
     }
 
-    // the key of a command, without decoding it
+    // finding a command's key without decoding the command
 
     /// A hash of the first key that a write puts or deletes; 0 for other commands.
     public static long keyHash(byte[] data) {

@@ -4,7 +4,7 @@ import dev.raftd.api.Bytes;
 
 /// A condition of a [Write] that must hold for every key of a range.
 ///
-/// A range without keys is treated as one key whose numbers are all 0. No comparison of its value holds.
+/// A range without keys is treated as one key whose numbers are all 0. A comparison of its value is always false.
 public record Compare(KeyRange keys, Relation relation, Operand operand) {
     /// How the key's field must relate to the operand.
     public enum Relation {

@@ -9,7 +9,8 @@ import dev.raftd.server.mvcc.View;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Writes keys and rows to the storage engine, and keeps the sum of their hashes: see [StateHash]. [ProposalTable] maintains its own rows.
+/// Writes keys and system table rows to the storage engine, and keeps the sum of their hashes: see [StateHash]. [ProposalTable] maintains
+/// its own rows.
 final class Contents {
     private final Versions versions;
     private long hash;

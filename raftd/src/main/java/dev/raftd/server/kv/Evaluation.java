@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Computes the result and the changes of a [Write] without changing the store.
 ///
-/// Compares and checks see the state before the write; each operation also sees the changes of the previous ones. Used once.
+/// Compares and checks see the state before the write; each operation also sees the changes of the previous ones. Use one instance per
+/// write.
 final class Evaluation implements RangeReader {
     /// Maximum number of keys that the compares of one write examine. This takes about 10 ms, during which no other entry is applied.
     static final int KEYS_COMPARED_MAX = 100_000;
@@ -45,8 +46,8 @@ final class Evaluation implements RangeReader {
         before = new ViewReader(view, revision);
     }
 
-    /// Limits the number of keys that ranges and the previous values of deletes read. Further ones are skipped and return nothing.
-    /// The changes do not depend on them.
+    /// Limits the number of keys read for ranges and for the previous values of deletes. Reads beyond the limit return nothing.
+    /// The limit does not affect the write's changes.
     Evaluation limitReads(long keys) {
         keysLeft = keys;
         return this;
@@ -68,7 +69,7 @@ final class Evaluation implements RangeReader {
     /// precedence over those of ranges.
     @Nullable
     StoreRefusal check(Write write) {
-        StoreRefusal ofRange = null;
+        StoreRefusal rangeRefusal = null;
         boolean succeeds = succeeds(write);
         if (keysCompared > KEYS_COMPARED_MAX) {
             return StoreRefusal.TOO_MANY_COMPARED;
@@ -83,9 +84,9 @@ final class Evaluation implements RangeReader {
             if (refusal == StoreRefusal.KEY_NOT_FOUND || refusal == StoreRefusal.LEASE_NOT_FOUND) {
                 return refusal;
             }
-            ofRange = ofRange == null ? refusal : ofRange;
+            rangeRefusal = rangeRefusal == null ? refusal : rangeRefusal;
         }
-        return ofRange;
+        return rangeRefusal;
     }
 
     private @Nullable StoreRefusal check(Operation.Put put) {
@@ -193,38 +194,38 @@ final class Evaluation implements RangeReader {
     }
 
     private OperationResult put(Operation.Put put) {
-        KeyVersion present = get(put.key());
-        Bytes value = put.value() != null ? put.value() : present == null ? Bytes.EMPTY : present.value();
-        long lease = put.lease() != null ? put.lease() : present == null ? 0 : present.lease();
+        KeyVersion existing = get(put.key());
+        Bytes value = put.value() != null ? put.value() : existing == null ? Bytes.EMPTY : existing.value();
+        long lease = put.lease() != null ? put.lease() : existing == null ? 0 : existing.lease();
         long next = revision + 1;
-        long created = present == null ? next : present.createRevision();
-        long version = present == null ? 1 : present.version() + 1;
+        long created = existing == null ? next : existing.createRevision();
+        long version = existing == null ? 1 : existing.version() + 1;
         KeyValue after = new KeyValue(put.key(), value, created, next, version, lease);
-        VersionMetadata head = new VersionMetadata(next, changes.size(), created, version, lease, StateHash.of(after));
-        change(put.key(), present, KeyVersion.put(put.key(), value, head));
+        VersionMetadata metadata = new VersionMetadata(next, changes.size(), created, version, lease, StateHash.of(after));
+        change(put.key(), existing, KeyVersion.put(put.key(), value, metadata));
         return new OperationResult.PutResult(next, created, version,
-                put.previous() && present != null ? RangeReader.keyValue(present) : null);
+                put.previous() && existing != null ? RangeReader.keyValue(existing) : null);
     }
 
     private OperationResult delete(Operation.Delete delete) {
         List<KeyVersion> deleted = new ArrayList<>();
         visit(delete.keys(), deleted::add);
-        for (KeyVersion present : deleted) {
-            Bytes key = present.key();
-            change(key, present, KeyVersion.tombstone(key, revision + 1, changes.size()));
+        for (KeyVersion existing : deleted) {
+            Bytes key = existing.key();
+            change(key, existing, KeyVersion.tombstone(key, revision + 1, changes.size()));
         }
-        boolean returns = delete.previous() && (delete.keys().isSingle() || reads(deleted.size()));
-        List<KeyValue> previous = returns ? deleted.stream().map(RangeReader::keyValue).toList() : List.of();
+        boolean returnsPrevious = delete.previous() && (delete.keys().isSingle() || chargeReads(deleted.size()));
+        List<KeyValue> previous = returnsPrevious ? deleted.stream().map(RangeReader::keyValue).toList() : List.of();
         return new OperationResult.Deleted(revisionNow(), deleted.size(), previous);
     }
 
-    private void change(Bytes key, @Nullable KeyVersion present, KeyVersion after) {
-        changes.add(new StoreChange(present, after));
+    private void change(Bytes key, @Nullable KeyVersion existing, KeyVersion after) {
+        changes.add(new StoreChange(existing, after));
         changed.put(key, after);
     }
 
     private OperationResult range(RangeQuery query) {
-        if (!query.keys().isSingle() && keysLeft != Long.MAX_VALUE && !reads(cost(query))) {
+        if (!query.keys().isSingle() && keysLeft != Long.MAX_VALUE && !chargeReads(cost(query))) {
             return new RangeResult(revisionNow(), List.of(), false, 0);
         }
         return query.revision() == 0
@@ -232,8 +233,8 @@ final class Evaluation implements RangeReader {
                 : new ViewReader(view, query.revision()).range(query, revisionNow());
     }
 
-    /// Counts keys that a result contains. Returns false if this exceeds the limit; then the result must leave them out.
-    private boolean reads(long keys) {
+    /// Counts keys against the read limit. Returns false if they exceed it; the result must then leave them out.
+    private boolean chargeReads(long keys) {
         if (keysLeft != Long.MAX_VALUE) {
             keysLeft = keysLeft > 0 ? keysLeft - keys : -1;
         }
@@ -246,10 +247,10 @@ final class Evaluation implements RangeReader {
             return Long.MAX_VALUE;
         }
         long all = before.count(query.keys());
-        boolean stops = query.limit() > 0 && query.order().equals(RangeQuery.RangeOrder.BY_KEY)
+        boolean stopsAtLimit = query.limit() > 0 && query.order().equals(RangeQuery.RangeOrder.BY_KEY)
                 && query.filter().equals(RangeQuery.Filter.NONE)
                 && changed(query.keys()).isEmpty();
-        return stops ? Math.min(query.limit(), all) : all;
+        return stopsAtLimit ? Math.min(query.limit(), all) : all;
     }
 
     private long revisionNow() {

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers commands by their idempotency keys until [#ENTRIES_KEPT] later entries have been applied, in about 30 bytes each.
+/// Remembers commands by their idempotency keys until [#ENTRIES_KEPT] later entries have been applied. Each takes about 30 bytes.
 ///
 ///     IDEMPOTENCY_KEYS   bucket(4)   result*, from new to old
 ///     result                         key's hash(8) fingerprint(8) index term before outcome, the last four as varints

@@ -21,7 +21,7 @@ public record KeyWrite(Bytes key, @Nullable Bytes value, long ifRevision, long l
         }
     }
 
-    /// Without a lease.
+    /// A put without a lease.
     public static KeyWrite put(Bytes key, Bytes value, long ifRevision) {
         return put(key, value, ifRevision, 0);
     }
@@ -34,18 +34,17 @@ public record KeyWrite(Bytes key, @Nullable Bytes value, long ifRevision, long l
         return new KeyWrite(key, null, ifRevision, 0);
     }
 
-    /// Whether this is a put.
     public boolean isPut() {
         return value != null;
     }
 
-    /// The command. If the condition does not hold, its result shows the key without its value.
+    /// The equivalent transaction. If the condition does not hold, its result shows the key without its value.
     public Write command() {
         Write write = value == null ? Write.delete(key) : Write.of(new Operation.Put(key, value, lease, false));
         return ifRevision == UNCONDITIONAL ? write : write.ifRevision(key, ifRevision);
     }
 
-    /// Converts a command back; null if it is not a write of this form.
+    /// The inverse of [#command]; null if it is not a write of this form.
     public static @Nullable KeyWrite of(Command command) {
         if (!(command instanceof Write write) || write.operations().size() != 1) {
             return null;

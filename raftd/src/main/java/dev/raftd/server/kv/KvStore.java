@@ -128,7 +128,7 @@ public final class KvStore {
     /// Applies a normal entry.
     public ApplyResult apply(Entry e) {
         requireNext(e);
-        ApplyResult applied = e.data().length == 0 ? ApplyResult.NOTHING : decoded(e);
+        ApplyResult applied = e.data().length == 0 ? ApplyResult.NOTHING : decodeAndApply(e);
         if (!(applied instanceof ApplyResult.NewerFormat)) {
             advance(e, 0);
         }
@@ -147,7 +147,7 @@ public final class KvStore {
         hash = StateHash.roll(hash, appliedIndex, revision, content(), change);
     }
 
-    private ApplyResult decoded(Entry e) {
+    private ApplyResult decodeAndApply(Entry e) {
         return switch (CommandCodec.decode(e.data())) {
             case DecodedEntry.UnknownFormat d -> new ApplyResult.NewerFormat(d.format());
             case DecodedEntry.Malformed d -> new ApplyResult.Skipped(d.reason());
@@ -169,17 +169,17 @@ public final class KvStore {
             case RequestId.IdempotencyKey id -> {
                 RememberedResult before = IdempotencyTable.find(contents, id.key(), e.index());
                 yield before != null
-                        ? repeated(e, p, fingerprint, before)
-                        : runFirst(e, p, fingerprint, result -> IdempotencyTable.add(contents, id.key(), result));
+                        ? answerRepeat(e, p, fingerprint, before)
+                        : runAndRemember(e, p, fingerprint, result -> IdempotencyTable.add(contents, id.key(), result));
             }
             case RequestId.SessionRequestId id -> {
                 RememberedResult before = sessions.find(id);
                 StoreRefusal refusal = before != null ? null : sessions.refusal(id);
                 yield before != null
-                        ? repeated(e, p, fingerprint, before)
+                        ? answerRepeat(e, p, fingerprint, before)
                         : refusal != null
                                 ? refused(e, p, refusal)
-                                : runFirst(e, p, fingerprint, result -> sessions.add(id, result));
+                                : runAndRemember(e, p, fingerprint, result -> sessions.add(id, result));
             }
         };
     }
@@ -188,7 +188,7 @@ public final class KvStore {
         void add(RememberedResult result);
     }
 
-    private ApplyResult runFirst(Entry e, Proposal p, long fingerprint, ResultSink results) {
+    private ApplyResult runAndRemember(Entry e, Proposal p, long fingerprint, ResultSink results) {
         long before = revision;
         WriteResult result = run(e, p.command());
         StoreRefusal refusal = result instanceof WriteResult.WriteRefused refused ? refused.refusal() : null;
@@ -201,7 +201,7 @@ public final class KvStore {
     }
 
     /// Returns the result of the first time that the command was applied.
-    private ApplyResult repeated(Entry e, Proposal p, long fingerprint, RememberedResult before) {
+    private ApplyResult answerRepeat(Entry e, Proposal p, long fingerprint, RememberedResult before) {
         return before.fingerprint() == fingerprint
                 ? new ApplyResult.AppliedWrite(p.origin(), before.index(), before.term(), repeatedResult(p.command(), before))
                 : refused(e, p, StoreRefusal.REQUEST_ID_REUSED);
@@ -244,7 +244,7 @@ public final class KvStore {
                 sessions.open(e.index());
                 yield new WriteResult.Applied(revision);
             }
-            case Command.SetAlarm alarm -> set(alarm);
+            case Command.SetAlarm alarm -> setAlarm(alarm);
             case Command.Announce a -> throw new InvariantError("an announcement cannot have a request id");
         };
     }
@@ -256,7 +256,7 @@ public final class KvStore {
         refusesChanges = causes.contains(StoreAlarm.AlarmCause.CORRUPT);
     }
 
-    private WriteResult set(Command.SetAlarm change) {
+    private WriteResult setAlarm(Command.SetAlarm change) {
         AlarmTable.set(contents, change.alarm(), change.active());
         try (View view = versions.writerView()) {
             readAlarms(view);
@@ -423,7 +423,7 @@ public final class KvStore {
         switch (single.type()) {
             case ADD_NODE -> putMember(id, context.peerUrl(), PlannedRole.STAYS);
             case ADD_LEARNER_NODE -> putMember(id, context.peerUrl(), context.plannedRole());
-            case UPDATE_NODE -> update(id, context.peerUrl());
+            case UPDATE_NODE -> updatePeerUrl(id, context.peerUrl());
             case REMOVE_NODE -> {
                 if (joint) {
                     markLeaving(id);
@@ -449,7 +449,7 @@ public final class KvStore {
                         known.name()));
     }
 
-    private void update(long id, String url) {
+    private void updatePeerUrl(long id, String url) {
         MemberInfo known = membership.get(id);
         putMember(id, url, known == null ? PlannedRole.STAYS : known.plannedRole());
     }
@@ -470,13 +470,13 @@ public final class KvStore {
     /// Turns the store into the initial state of another cluster with one member. All other members are removed, so that their ids are
     /// never reused.
     ///
-    /// @param sole      the member; its id must not be that of a removed member
+    /// @param founder   the only member; its id must not be that of a removed member
     /// @param revisions how far to advance the store's revision; the keys keep theirs
-    public void startNewCluster(MemberInfo sole, long revisions) {
-        Invariant.check(!membership.removed().containsKey(sole.id()), "removed member %d cannot found a cluster", sole.id());
+    public void startNewCluster(MemberInfo founder, long revisions) {
+        Invariant.check(!membership.removed().containsKey(founder.id()), "removed member %d cannot found a cluster", founder.id());
         Invariant.check(revisions >= 0, "the revision must not be advanced by %d", revisions);
-        membership.members().keySet().stream().filter(id -> id != sole.id()).toList().forEach(id -> remove(id, appliedIndex));
-        put(sole);
+        membership.members().keySet().stream().filter(id -> id != founder.id()).toList().forEach(id -> remove(id, appliedIndex));
+        put(founder);
         revision = Math.addExact(revision, revisions);
         hash = StateHash.roll(hash, appliedIndex, revision, content(), 0);
     }

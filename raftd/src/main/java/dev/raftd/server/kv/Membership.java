@@ -11,8 +11,8 @@ import org.pcollections.TreePMap;
 
 /// The members of the cluster with their URLs, and the ids of removed ones, which are never reused. Immutable.
 ///
-///     MEMBERS   id(8)   role(1) roleMember(8) quotaBytes(8) clientUrlSize(4; -1: not announced) clientUrl nameSize(4) name
-///                     peerUrl
+///     MEMBERS   id(8)   role(1) roleMember(8) quotaBytes(8) clientUrlSize(4; -1: not announced) clientUrl
+///                       nameSize(4) name peerUrl
 ///     REMOVED   id(8)   index(8)
 public final class Membership {
     private static final PlannedRole.PlanKind[] ROLES = PlannedRole.PlanKind.values();

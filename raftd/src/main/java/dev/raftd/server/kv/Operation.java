@@ -16,7 +16,7 @@ public sealed interface Operation permits Operation.Put, Operation.Delete, Range
             requireKey(key);
         }
 
-        /// Without a lease.
+        /// A put without a lease.
         public Put(Bytes key, Bytes value) {
             this(key, value, 0L, false);
         }

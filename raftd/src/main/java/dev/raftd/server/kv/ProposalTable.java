@@ -10,9 +10,9 @@ import java.util.TreeSet;
 
 /// The last proposals of each member, to recognise a proposal that arrives twice.
 ///
-///     PROPOSALS   member(8)   [incarnation(8) sequence(8)]*, the oldest run first
+///     PROPOSALS   member(8)   [incarnation(8) sequence(8)]*, oldest incarnation first
 ///
-/// They change with every entry, so the rows are written only once per batch, and their hash is maintained here.
+/// The table changes with every entry, so its rows are written only once per batch, and this class maintains their hash.
 final class ProposalTable {
     private final TreeMap<Long, ProposalHistory> members = new TreeMap<>(Long::compareUnsigned);
     private final TreeSet<Long> changed = new TreeSet<>(Long::compareUnsigned);

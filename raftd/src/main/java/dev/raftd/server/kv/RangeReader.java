@@ -28,21 +28,21 @@ interface RangeReader {
         if (query.keys().isSingle()) {
             KeyVersion found = get(query.keys().from());
             List<KeyVersion> all = found == null ? List.of() : List.of(found);
-            return result(query, revision, all.stream().filter(v -> admits(query.filter(), v)).toList(), all.size());
+            return result(query, revision, all.stream().filter(v -> matches(query.filter(), v)).toList(), all.size());
         }
         long count = count(query.keys());
         if (query.detail() == RangeQuery.Detail.COUNT_ONLY) {
             return new RangeResult(revision, List.of(), false, count);
         }
-        boolean sorted = query.order().equals(RangeQuery.RangeOrder.BY_KEY);
+        boolean inKeyOrder = query.order().equals(RangeQuery.RangeOrder.BY_KEY);
         List<KeyVersion> found = new ArrayList<>();
         visit(query.keys(), version -> {
-            if (admits(query.filter(), version)) {
+            if (matches(query.filter(), version)) {
                 found.add(version);
             }
-            return !sorted || query.limit() == 0 || found.size() <= query.limit();
+            return !inKeyOrder || query.limit() == 0 || found.size() <= query.limit();
         });
-        if (!sorted) {
+        if (!inKeyOrder) {
             sort(found, query.order());
         }
         return result(query, revision, found, count);
@@ -69,7 +69,7 @@ interface RangeReader {
         return new KeyValue(v.key(), withValue ? v.value() : Bytes.EMPTY, v.createRevision(), v.modRevision(), v.version(), v.lease());
     }
 
-    private static boolean admits(RangeQuery.Filter filter, KeyVersion v) {
+    private static boolean matches(RangeQuery.Filter filter, KeyVersion v) {
         return isWithin(v.modRevision(), filter.minModRevision(), filter.maxModRevision())
                 && isWithin(v.createRevision(), filter.minCreateRevision(), filter.maxCreateRevision());
     }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What the store remembers of a command with a [RequestId]: enough to recognise a repeat and to return the same result.
 ///
-/// Results are not stored. A repeated write runs again on the revision that the first one saw, and its changes are discarded.
+/// The full result is not stored. A repeated write runs again on the revision that the first one saw, and its changes are discarded.
 ///
 /// @param fingerprint hash of the command, to reject another command with the same id
 /// @param index       index of the entry that ran it
@@ -17,7 +17,7 @@ record RememberedResult(long fingerprint, long index, long term, long before, bo
 
     private static final StoreRefusal[] REFUSALS = StoreRefusal.values();
 
-    /// The store's revision after it.
+    /// The store's revision after the command.
     long after() {
         return changed ? before + 1 : before;
     }

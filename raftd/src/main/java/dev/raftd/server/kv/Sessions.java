@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///     SESSIONS   session(8)   lastUse(8) [sequence(8) result]*, in the order of the sequence numbers
 ///
 /// A full session forgets its lowest sequence number, and rejects new commands below the remaining ones. If there are too many sessions,
-/// the least recently used one ends.
+/// the least recently used one is evicted.
 public final class Sessions {
     /// Maximum number of concurrent commands in one session.
     public static final int COMMANDS_KEPT = 32;
@@ -47,7 +47,7 @@ public final class Sessions {
         contents.set(SystemTable.SESSIONS, Contents.id(session), Bytes.of(row.array()));
     }
 
-    /// Why a command that [#find] does not know must not be applied, null if it may.
+    /// Why the session rejects a command that [#find] did not find; null if the command may be applied.
     @Nullable
     StoreRefusal refusal(RequestId.SessionRequestId request) {
         Bytes row = contents.row(SystemTable.SESSIONS, Contents.id(request.session()));

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 ///
 ///     record*                       record = length kind(1 byte) fields
 ///       kind 1 head      format(1 byte) revision appliedIndex term compacted hash(8 bytes)                    first, once
-///       kind 2 row       table(1 byte) id row                                          by table and id
+///       kind 2 row       table(1 byte) id row                                           sorted by table and id
 ///       kind 3 key       key value modRevision sub createRevision version lease        the newest version of a key that exists
-///       kind 4 old       as kind 3 an older version, or a tombstone with version 0
+///       kind 4 old       same fields as kind 3                                          an older version, or a tombstone (version 0)
 ///       kind 5 end       number of records before it                                   last, once
 ///
 /// Keys are sorted; the versions of a key are ordered from old to new. Equal states have equal encodings on all members, regardless of the
@@ -41,7 +41,8 @@ public final class SnapshotEncoder {
     // reused, because allocating new ones for each record would be expensive
     private final CodedOutputStream length = CodedOutputStream.newInstance(chunk);
     private final CodedOutputStream body = CodedOutputStream.newInstance(scratch);
-    private @Nullable KeyVersion last;
+    /// The version visited last. It is written once the next one shows whether it is the newest of its key.
+    private @Nullable KeyVersion pending;
     private long records;
 
     private SnapshotEncoder(Consumer<byte[]> chunks) {
@@ -62,18 +63,18 @@ public final class SnapshotEncoder {
             });
         }
         view.versions(Bytes.EMPTY, Bytes.EMPTY, version -> {
-            lastWasNewest(last != null && !sameKey(last, version));
-            last = version;
+            writePending(pending != null && !sameKey(pending, version));
+            pending = version;
             return true;
         });
-        lastWasNewest(true);
+        writePending(true);
         long before = records;
         record(END, out -> out.writeUInt64NoTag(before));
         chunks.accept(chunk.toByteArray());
     }
 
-    private void lastWasNewest(boolean newest) {
-        KeyVersion version = last;
+    private void writePending(boolean newest) {
+        KeyVersion version = pending;
         if (version != null) {
             record(newest && !version.isTombstone() ? KEY : OLD, out -> version(out, version));
         }

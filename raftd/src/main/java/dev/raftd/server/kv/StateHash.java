@@ -29,7 +29,7 @@ final class StateHash {
     private static final long KEY = 1;
     private static final long ROW = 2;
     private static final long COMPACTED = 3;
-    private static final long RUNS = 5;
+    private static final long PROPOSALS = 5;
     private static final long CHANGE = 6;
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -37,7 +37,7 @@ final class StateHash {
 
     /// @param change hash of the configuration change, see [#of(ConfChangeV2)]; 0 for none
     static long roll(long before, long index, long revision, long content, long change) {
-        return spread(step(step(step(step(before, index), revision), content), change));
+        return avalanche(step(step(step(step(before, index), revision), content), change));
     }
 
     /// The hash of a configuration change for [#roll]. The voters are not part of the content.
@@ -51,33 +51,33 @@ final class StateHash {
 
     static long of(KeyValue kv) {
         long h = step(bytes(bytes(KEY, kv.key()), kv.value()), kv.createRevision());
-        return spread(step(step(step(h, kv.modRevision()), kv.version()), kv.lease()));
+        return avalanche(step(step(step(h, kv.modRevision()), kv.version()), kv.lease()));
     }
 
     static long of(SystemTable table, Bytes id, Bytes row) {
-        return spread(bytes(bytes(step(ROW, table.ordinal()), id), row));
+        return avalanche(bytes(bytes(step(ROW, table.ordinal()), id), row));
     }
 
     /// The hash of a key.
     static long of(Bytes key) {
-        return spread(bytes(KEY, key));
+        return avalanche(bytes(KEY, key));
     }
 
     /// The hash of the oldest readable revision.
     static long compacted(long revision) {
-        return revision == 0 ? 0 : spread(step(COMPACTED, revision));
+        return revision == 0 ? 0 : avalanche(step(COMPACTED, revision));
     }
 
     /// Returns 0 for an empty history, so that a member's first proposal is added like any other.
-    static long of(long member, ProposalHistory runs) {
-        if (runs.last().isEmpty()) {
+    static long of(long member, ProposalHistory history) {
+        if (history.last().isEmpty()) {
             return 0;
         }
-        long h = step(RUNS, member);
-        for (ProposalOrigin last : runs.last()) {
+        long h = step(PROPOSALS, member);
+        for (ProposalOrigin last : history.last()) {
             h = step(step(h, last.incarnation()), last.sequence());
         }
-        return spread(h);
+        return avalanche(h);
     }
 
     private static long bytes(long before, Bytes text) {
@@ -117,7 +117,7 @@ final class StateHash {
     }
 
     /// Mixes all bits, so that sums of hashes show no patterns.
-    private static long spread(long h) {
+    private static long avalanche(long h) {
         long x = (h ^ h >>> 32) * 0xD6E8FEB86659FD93L;
         x = (x ^ x >>> 32) * 0xD6E8FEB86659FD93L;
         return x ^ x >>> 32;

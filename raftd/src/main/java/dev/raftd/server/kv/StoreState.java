@@ -12,7 +12,7 @@ public record StoreState(Position position, Usage usage, Membership membership, 
     /// Version of the computation of [#hash]. Hashes with different versions cannot be compared.
     public static final int HASH_FORMAT = StateHash.FORMAT;
 
-    /// The store counts as full if at most 1/FULL_DIVISOR of its quota is free, or so little that the largest request may not fit.
+    /// The store counts as full if at most 1/FULL_DIVISOR of its quota is free, or if the largest request may not fit.
     private static final long FULL_DIVISOR = 50;
     private static final long REQUEST_BYTES = 2 << 20;
     /// With a small quota, at most 1/REQUEST_DIVISOR of it is kept free for the largest request.
@@ -37,8 +37,8 @@ public record StoreState(Position position, Usage usage, Membership membership, 
         return membership.quotaBytes();
     }
 
-    /// Whether the store is so close to its quota that new data is rejected before it is proposed. A command with a [RequestId], or one that
-    /// is already in the log, is rejected only if it actually exceeds the quota.
+    /// Whether the store is so close to its quota that new data is rejected before it is proposed. A command with a [RequestId], or one
+    /// that is already in the log, is rejected only if it actually exceeds the quota.
     public boolean isFull() {
         long quota = quotaBytes();
         return quota > 0 && usage.bytes() >= quota - Math.max(quota / FULL_DIVISOR, Math.min(REQUEST_BYTES, quota / REQUEST_DIVISOR));

@@ -101,8 +101,8 @@ public final class StoreView implements AutoCloseable {
 
     private void visit(Bytes prefix, @Nullable Bytes after, Visitor<KeyVersion> visitor) {
         KeyRange all = KeyRange.prefix(prefix);
-        boolean skips = after != null && after.compareTo(all.from()) >= 0;
-        KeyRange rest = skips ? new KeyRange(KeyRange.after(after), all.to()) : all;
+        boolean startsLater = after != null && after.compareTo(all.from()) >= 0;
+        KeyRange rest = startsLater ? new KeyRange(KeyRange.after(after), all.to()) : all;
         view.range(rest.from(), rest.to(), View.NEWEST, visitor);
     }
 
@@ -129,11 +129,11 @@ public final class StoreView implements AutoCloseable {
     }
 
     /// Reads the result of a write whose ranges were not read when it was applied.
-    public WriteResult read(WriteResult.DeferredRead unread) {
-        Evaluation evaluation = new Evaluation(view, unread.before(), compactedRevision());
-        return unread.before() < compactedRevision() || evaluation.readsCompacted(unread.write())
-                ? new WriteResult.AppliedBefore(unread.revision())
-                : evaluation.run(unread.write());
+    public WriteResult read(WriteResult.DeferredRead deferred) {
+        Evaluation evaluation = new Evaluation(view, deferred.before(), compactedRevision());
+        return deferred.before() < compactedRevision() || evaluation.readsCompacted(deferred.write())
+                ? new WriteResult.AppliedBefore(deferred.revision())
+                : evaluation.run(deferred.write());
     }
 
     /// Visits puts and tombstones of all keys in the order of their revisions, starting at a revision that passes [#check].
@@ -141,7 +141,7 @@ public final class StoreView implements AutoCloseable {
         view.events(fromRevision, visitor);
     }
 
-    /// An upper bound for the size of a query's key-values: ignores its filter and, if it sorts, its limit. Stops counting above
+    /// Estimates the size of a query's key-values: ignores its filter and, if it sorts, its limit. Stops counting above
     /// `bytesMax`.
     public long sizeBytes(RangeQuery query, long bytesMax) {
         if (query.detail() == RangeQuery.Detail.COUNT_ONLY) {
@@ -149,12 +149,13 @@ public final class StoreView implements AutoCloseable {
         }
         boolean values = query.detail() == RangeQuery.Detail.KEYS_AND_VALUES;
         long keys = query.limit() > 0 && query.order().equals(RangeQuery.RangeOrder.BY_KEY) ? query.limit() : Long.MAX_VALUE;
-        long[] seen = new long[2];
+        long[] visited = {0};
+        long[] bytes = {0};
         view.range(query.keys().from(), query.keys().to(), query.revision() == 0 ? View.NEWEST : query.revision(), version -> {
-            seen[1] += version.size() - (values ? 0 : version.valueSize());
-            return ++seen[0] < keys && seen[1] <= bytesMax;
+            bytes[0] += version.size() - (values ? 0 : version.valueSize());
+            return ++visited[0] < keys && bytes[0] <= bytesMax;
         });
-        return seen[1];
+        return bytes[0];
     }
 
     /// Maximum size of the key-values that the ranges of a transaction return, for any combination of branches. Stops counting above

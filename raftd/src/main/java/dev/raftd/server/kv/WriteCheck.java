@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks of a transaction that do not need the store. Only writes that pass are proposed. The rules are etcd's.
 ///
-/// 1. No key is put twice, or both put and deleted. Mutually exclusive branches may put the same key. Nested writes count with their
-///    parents.
+/// 1. No key is put twice, or both put and deleted. Mutually exclusive branches may put the same key. Nested writes are checked together
+///    with their parents.
 /// 2. As in etcd, a delete without an upper bound is exempt from the first rule: a key that it deletes may be put.
 /// 3. However, such a put must not keep the key's value or lease, because the delete has removed them.
 public final class WriteCheck {
@@ -106,7 +106,7 @@ public final class WriteCheck {
         }
     }
 
-    /// @param deleted ranges that earlier operations may have deleted; those of this list are added
+    /// @param deleted ranges that earlier operations may have deleted; this method adds the ranges that `operations` delete
     private static void rejectKeepAfterDelete(List<Operation> operations, List<KeyRange> deleted) throws DuplicateKeyException {
         for (Operation operation : operations) {
             switch (operation) {

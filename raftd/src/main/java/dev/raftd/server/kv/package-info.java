@@ -11,7 +11,7 @@
 ///                                                                         │
 ///                                          StoreView <── publish, view ───┘ ── SnapshotEncoder ──> chunks ── SnapshotDecoder ──> KvStore
 ///
-/// 1. The same entries in the same order yield the same store, byte for byte in its snapshot, on every member and in every run.
+/// 1. The same entries in the same order yield the same store, byte for byte in its snapshot, on every member and after every restart.
 /// 2. Entries are applied once, in order and without gaps: only entry `appliedIndex + 1` is accepted.
 /// 3. An empty store is at revision 1. A command that changes keys takes one revision, regardless of their number; other commands take
 ///    none.
