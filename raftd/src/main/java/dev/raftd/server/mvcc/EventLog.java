@@ -52,7 +52,7 @@ final class EventLog {
             all[chunks.length] = new Chunk();
         }
         Chunk chunk = all[end / CHUNK];
-        Invariant.check(chunk.versions[end % CHUNK] == null, "a second event %d after the same list", end);
+        Invariant.check(chunk.versions[end % CHUNK] == null, "the event log was extended twice at position %d", end);
         chunk.versions[end % CHUNK] = version;
         chunk.released[end % CHUNK] = released;
         return new EventLog(all, begin, end + 1);

@@ -13,19 +13,19 @@ public record Usage(long keys, long versions, long liveBytes, long oldBytes) {
         return liveBytes + oldBytes;
     }
 
-    /// After a put.
+    /// The usage after a put.
     ///
     /// @param replaced size of the version that existed before, 0 if there was none
     Usage put(int size, int replaced) {
         return new Usage(keys + (replaced == 0 ? 1 : 0), versions + 1, liveBytes + size - replaced, oldBytes + replaced);
     }
 
-    /// After a change of a row.
+    /// The usage after a row grew by `change` bytes, which may be negative.
     Usage changeRow(int change) {
         return new Usage(keys, versions, liveBytes + change, oldBytes);
     }
 
-    /// After a delete.
+    /// The usage after a delete.
     Usage delete(int tombstone, int replaced) {
         return new Usage(keys - 1, versions + 1, liveBytes - replaced, oldBytes + replaced + tombstone);
     }

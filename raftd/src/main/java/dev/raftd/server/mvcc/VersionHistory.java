@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// The versions of a key that was changed: an immutable list, from old to new.
 ///
 /// A list shares its array with the shorter lists that it was made from, so adding a version copies nothing. Most keys have a single
-/// version; their slot in the tree holds its array and no list. The static methods take either.
+/// version; their slot in the tree holds its array and no list. The static methods accept both kinds of slot.
 final class VersionHistory {
     /// The first `size` elements never change.
     private final byte[][] versions;
@@ -31,7 +31,7 @@ final class VersionHistory {
 
     private VersionHistory plus(byte[] version) {
         byte[][] array = size < versions.length ? versions : Arrays.copyOf(versions, 2 * size);
-        Invariant.check(array[size] == null, "a second version %d of the same history", size);
+        Invariant.check(array[size] == null, "the version history was extended twice at position %d", size);
         array[size] = version;
         return new VersionHistory(array, size + 1);
     }
@@ -47,8 +47,8 @@ final class VersionHistory {
             return newest;
         }
         if (slot instanceof VersionHistory history) {
-            int after = history.after(revision);
-            return after == 0 ? null : history.versions[after - 1];
+            int count = history.countUpTo(revision);
+            return count == 0 ? null : history.versions[count - 1];
         }
         return null;
     }
@@ -65,7 +65,7 @@ final class VersionHistory {
     }
 
     /// The number of versions up to a revision.
-    private int after(long revision) {
+    private int countUpTo(long revision) {
         int from = 0;
         int to = size;
         while (from < to) {
@@ -99,7 +99,7 @@ final class VersionHistory {
     /// The number of versions that a compaction drops. Of the versions below its revision, the newest one is kept, unless it is a tombstone
     /// or was replaced in that revision.
     private int dropped(long revision) {
-        int below = after(revision - 1);
+        int below = countUpTo(revision - 1);
         boolean isReplaced = below < size && KeyVersion.modRevision(versions[below]) == revision;
         return below == 0 || isReplaced || KeyVersion.isTombstone(versions[below - 1]) ? below : below - 1;
     }

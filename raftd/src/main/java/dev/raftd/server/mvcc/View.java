@@ -42,7 +42,7 @@ public interface View extends AutoCloseable {
 
     /// A row of a table.
     record TableRow(Bytes id, Bytes row) {
-        /// Bytes that this row counts for in [Usage], if its table is counted.
+        /// The size of this row in [Usage], if its table counts towards the quota.
         public int size() {
             return KeyVersion.HEADER_BYTES + KeyVersion.OVERHEAD_BYTES + 1 + id.size() + row.size();
         }

@@ -1,6 +1,6 @@
 package dev.raftd.server.mvcc;
 
-/// Receives one item after the other.
+/// Receives items one at a time.
 @FunctionalInterface
 public interface Visitor<T> {
     /// @return whether to continue
