@@ -120,11 +120,11 @@ final class Applier implements StoreObserver {
         return store.openViews();
     }
 
-    /// The result of each entry.
+    /// Applies entries and returns the result of each.
     List<ApplyResult> apply(List<Entry> entries) {
         List<ApplyResult> results = new ArrayList<>(entries.size());
         for (Entry e : entries) {
-            results.add(e.type() == EntryType.NORMAL ? command(e) : change(e));
+            results.add(e.type() == EntryType.NORMAL ? applyCommand(e) : applyConfChange(e));
             hashes.add(store.hash());
         }
         store.compactAfterWrites();
@@ -134,7 +134,7 @@ final class Applier implements StoreObserver {
         return results;
     }
 
-    private ApplyResult command(Entry e) {
+    private ApplyResult applyCommand(Entry e) {
         ApplyResult applied = store.apply(e);
         if (applied instanceof ApplyResult.NewerFormat newer) {
             throw new NewerFormatException(e.index(), newer.format());
@@ -147,8 +147,8 @@ final class Applier implements StoreObserver {
 
     /// An invalid change is skipped on every member. No correct leader appends one, and a member must not halt because of what another one
     /// sent.
-    private ApplyResult change(Entry e) {
-        ConfChangeI change = applicable(e);
+    private ApplyResult applyConfChange(Entry e) {
+        ConfChangeI change = decodeIfApplicable(e);
         if (change == null) {
             counters.skipped.increment();
             logger.log(Logger.Level.WARN, "skipped the configuration change at index " + e.index() + ", which cannot be applied");
@@ -161,11 +161,11 @@ final class Applier implements StoreObserver {
         return ApplyResult.NOTHING;
     }
 
-    private @Nullable ConfChangeI applicable(Entry e) {
+    private @Nullable ConfChangeI decodeIfApplicable(Entry e) {
         try {
             ConfChangeI change = Codec.decodeConfChange(e);
             return raft.isApplicable(change) ? change : null;
-        } catch (CodecException broken) {
+        } catch (CodecException malformed) {
             return null;
         }
     }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// Requests for a copy of the store. Each waits for a snapshot that contains everything applied when the request arrived. Confined to the
 /// raft loop, except for opening files.
 final class Backups {
-    /// Multiple of the normal request timeout, because the store may be large.
-    private static final int TIMEOUTS = 12;
+    /// A backup may take this many request timeouts, because the store may be large.
+    private static final int TIMEOUT_FACTOR = 12;
 
     /// @param index the applied index when the request arrived
     private record PendingBackup(long index, Reply<Backup> reply, long deadlineTick) {}
@@ -31,7 +31,7 @@ final class Backups {
         this.files = files;
         this.compactor = compactor;
         this.background = background;
-        timeoutTicks = TIMEOUTS * requestTimeoutTicks;
+        timeoutTicks = TIMEOUT_FACTOR * requestTimeoutTicks;
     }
 
     /// @param term term of the entry at the store's applied index

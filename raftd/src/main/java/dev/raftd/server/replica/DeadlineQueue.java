@@ -21,8 +21,8 @@ final class DeadlineQueue<T extends DeadlineQueue.Item> {
             return answered;
         }
 
-        /// Returns true for the first caller only, which may then answer the request. The request leaves the queue, so that its memory does
-        /// not depend on the requests before it.
+        /// Returns true for the first caller only, which may then answer the request. Removes the request from the queue, so that it
+        /// can be garbage-collected while earlier requests are still pending.
         boolean claim() {
             boolean first = !answered;
             answered = true;

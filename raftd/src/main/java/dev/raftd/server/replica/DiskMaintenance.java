@@ -17,7 +17,7 @@ final class DiskMaintenance {
     private static final long PERIOD_MILLIS = 1_000;
     /// Limits how much the scrub catches up after the disk was slow.
     private static final long PERIOD_MILLIS_MAX = 5_000;
-    /// Maximum duration of a pass, even if the configured rate is lower.
+    /// Maximum duration of a scrub pass. The scrub exceeds its configured rate if necessary.
     private static final long PASS_SECONDS_MAX = 20 * 3_600;
 
     private final SegmentedLog log;
@@ -26,7 +26,7 @@ final class DiskMaintenance {
     private final FatalHandler fatal;
     private final InstantSource clock;
     private final AtomicBoolean running = new AtomicBoolean();
-    private long millisSince;
+    private long millisSinceLastRun;
     private volatile long freeBytes;
     private volatile long lastPassMillis;
 
@@ -40,10 +40,10 @@ final class DiskMaintenance {
     }
 
     void ticked(long tickMillis) {
-        millisSince += tickMillis;
-        if (millisSince >= PERIOD_MILLIS && running.compareAndSet(false, true)) {
-            long millis = Math.min(millisSince, PERIOD_MILLIS_MAX);
-            millisSince = 0;
+        millisSinceLastRun += tickMillis;
+        if (millisSinceLastRun >= PERIOD_MILLIS && running.compareAndSet(false, true)) {
+            long millis = Math.min(millisSinceLastRun, PERIOD_MILLIS_MAX);
+            millisSinceLastRun = 0;
             background.execute(() -> run(millis));
         }
     }

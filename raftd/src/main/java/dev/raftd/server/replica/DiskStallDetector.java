@@ -3,20 +3,20 @@ package dev.raftd.server.replica;
 /// Detects whether the log writer is stuck in a write. Confined to the raft loop, except for [#ticks].
 final class DiskStallDetector {
     private final LogWriter writer;
-    private long turn = -1;
+    private long previousWrite = -1;
     private volatile long ticks;
 
     DiskStallDetector(LogWriter writer) {
         this.writer = writer;
     }
 
-    /// Duration of the current write in ticks.
+    /// Call it once per tick. Returns the duration of the current write in ticks, 0 if there is none.
     long ticked() {
-        long now = writer.turnsBegun();
-        long lasting = writer.busy() && now == turn ? ticks + 1 : 0;
-        ticks = lasting;
-        turn = now;
-        return lasting;
+        long currentWrite = writer.writesBegun();
+        long duration = writer.busy() && currentWrite == previousWrite ? ticks + 1 : 0;
+        ticks = duration;
+        previousWrite = currentWrite;
+        return duration;
     }
 
     /// The last result of [#ticked]. Any thread.

@@ -77,7 +77,7 @@ final class Inbox {
         return new TreeMap<>(heardTicks).entrySet().stream().map(e -> new Heard(e.getKey(), (tick - e.getValue()) * tickMillis)).toList();
     }
 
-    /// Whether a member was heard from within the last election timeout; always true for this one.
+    /// Whether a member was heard from within the last election timeout; always true for this member.
     boolean isActive(long id, long tick) {
         Long heard = heardTicks.get(id);
         return id == self || heard != null && tick - heard <= electionTicks;

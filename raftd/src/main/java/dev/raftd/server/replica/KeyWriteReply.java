@@ -19,7 +19,8 @@ public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<Command
             case Result.Ok<CommandResult>(CommandResult done) -> switch (done.result()) {
                 case WriteResult.Applied applied -> applied(done, applied);
                 case WriteResult.AppliedBefore before -> new Result.Failed<>(compacted(done, before));
-                case WriteResult.DeferredRead unread -> throw new IllegalStateException("not the result of a write to one key: " + unread);
+                case WriteResult.DeferredRead deferred ->
+                    throw new IllegalStateException("not the result of a write to one key: " + deferred);
                 case WriteResult.WriteRefused refused -> new Result.Failed<>(failure(refused));
             };
         });

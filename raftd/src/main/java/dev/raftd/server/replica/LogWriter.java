@@ -54,7 +54,7 @@ final class LogWriter {
         void full(boolean full);
     }
 
-    /// The result of a turn.
+    /// The result of a turn, that is, of one call of [#runOnce].
     enum TurnResult {
         WORKED,
         IDLE,
@@ -99,14 +99,14 @@ final class LogWriter {
     private long term;
     private long vote;
     private volatile long durableTerm;
-    /// Whether there is data since the last sync that a response may depend on.
+    /// Whether a response may depend on data appended since the last sync.
     private boolean mustSync;
     private final AtomicBoolean preparing = new AtomicBoolean();
     /// A failure in the background. The next turn throws it on the log writer's thread, which halts the member.
     private volatile @Nullable Throwable preparationFailure;
     private boolean full;
-    private boolean appended;
-    private volatile long turnsBegun;
+    private boolean batchCounted;
+    private volatile long writesBegun;
     private volatile boolean busy;
 
     LogWriter(long self, SegmentedLog log, SnapshotFiles snapshots, LogWriterListener listener, Executor background, LongSupplier nanoTime,
@@ -179,14 +179,14 @@ final class LogWriter {
         enqueueAndWake(new StorageWork.Wake());
     }
 
-    /// Whether a write is in progress; see [#turnsBegun].
+    /// Whether a write is in progress; see [#writesBegun].
     boolean busy() {
         return busy;
     }
 
-    /// Counts the started writes. If it stays unchanged while the writer is busy, a single write takes long.
-    long turnsBegun() {
-        return turnsBegun;
+    /// Counts the started writes. If the count stays the same while the writer is busy, one write is taking a long time.
+    long writesBegun() {
+        return writesBegun;
     }
 
     /// Number of queued operations. Any thread.
@@ -214,11 +214,11 @@ final class LogWriter {
         if (backlog.isEmpty() && !full) {
             return TurnResult.IDLE;
         }
-        busy(true);
+        setBusy(true);
         try {
             return work();
         } finally {
-            busy(false);
+            setBusy(false);
         }
     }
 
@@ -232,8 +232,8 @@ final class LogWriter {
         }
     }
 
-    private void busy(boolean now) {
-        turnsBegun += now ? 1 : 0;
+    private void setBusy(boolean now) {
+        writesBegun += now ? 1 : 0;
         busy = now;
     }
 
@@ -241,38 +241,38 @@ final class LogWriter {
         if (full && !flush(true)) {
             return diskFull();
         }
-        appended = false;
+        batchCounted = false;
         while (!backlog.isEmpty()) {
             // a snapshot stays in the backlog until everything before it is durable
             if (backlog.getFirst() instanceof StorageWork.Append a && a.message.snapshot() != null && !flush(true)) {
                 return diskFull();
             }
-            take(backlog.removeFirst());
+            handle(backlog.removeFirst());
         }
         if (!flush(false)) {
             return diskFull();
         }
-        prepare();
+        preallocate();
         return TurnResult.WORKED;
     }
 
-    /// Entries wait for space. Votes and snapshot records may use reserved space; the latter allow old segments to be released.
+    /// Entries wait for space. Votes and snapshot records may use reserved space; a snapshot record lets old segments be released.
     private TurnResult diskFull() {
         takeMarks();
         SnapshotMetadata newest = marks.stream().map(StorageWork.CompactionMark::metadata)
                 .max(Comparator.comparingLong(SnapshotMetadata::index))
                 .orElse(SnapshotMetadata.EMPTY);
         if ((newest.index() > 0 || Stream.concat(awaitingSync.stream(), queuedAppends()).anyMatch(LogWriter::isUrgent))
-                && syncedAhead(newest)) {
+                && trySyncAhead(newest)) {
             answerUrgent();
             compact();
         }
-        prepare();
+        preallocate();
         return TurnResult.DISK_FULL;
     }
 
     private void takeMarks() {
-        backlog.stream().filter(work -> work instanceof StorageWork.CompactionMark).forEach(this::take);
+        backlog.stream().filter(work -> work instanceof StorageWork.CompactionMark).forEach(this::handle);
         backlog.removeIf(work -> work instanceof StorageWork.CompactionMark);
     }
 
@@ -280,11 +280,11 @@ final class LogWriter {
         return backlog.stream().filter(work -> work instanceof StorageWork.Append).map(work -> ((StorageWork.Append) work).message);
     }
 
-    /// Writes the latest term and vote. The ones before are obsolete.
-    private boolean syncedAhead(SnapshotMetadata mark) {
+    /// Writes the latest term and vote ahead of the waiting entries. Returns false if there is no space even for that.
+    private boolean trySyncAhead(SnapshotMetadata mark) {
         HardState newest = queuedAppends().map(LogWriter::hardState).filter(state -> !state.isEmpty()).reduce((older, newer) -> newer)
                 .orElse(new HardState(term, vote, 0));
-        return synced(() -> log.syncAhead(newest.term(), newest.vote(), mark));
+        return trySync(() -> log.syncAhead(newest.term(), newest.vote(), mark));
     }
 
     private void answerUrgent() {
@@ -307,6 +307,7 @@ final class LogWriter {
         return m.toBuilder().responses(m.responses().stream().filter(response -> !needsNoEntry(response)).toList()).build();
     }
 
+    /// Whether the message has responses that can be sent on a full disk.
     private static boolean isUrgent(Message m) {
         return m.responses().stream().anyMatch(LogWriter::needsNoEntry);
     }
@@ -319,7 +320,7 @@ final class LogWriter {
         };
     }
 
-    private void take(StorageWork work) {
+    private void handle(StorageWork work) {
         switch (work) {
             case StorageWork.Append w -> append(w.message);
             case StorageWork.Wake w -> {}
@@ -343,11 +344,11 @@ final class LogWriter {
         if (!hardState.isEmpty() || !m.entries().isEmpty()) {
             recordWritten(m.entries());
             log.append(hardState, m.entries());
-            count(m.entries().size());
+            countAppended(m.entries().size());
         }
         // record term and vote in any case, because on a full disk they are written ahead of the entries
-        boolean hasNewVote = hasNewVote(hardState);
-        mustSync |= hasNewVote || !m.entries().isEmpty();
+        boolean termOrVoteChanged = updateTermAndVote(hardState);
+        mustSync |= termOrVoteChanged || !m.entries().isEmpty();
         if (!m.responses().isEmpty()) {
             awaitingSync.add(m);
         }
@@ -360,10 +361,10 @@ final class LogWriter {
         }
     }
 
-    private void count(int entries) {
+    private void countAppended(int entries) {
         counters.appended.add(entries);
-        if (entries > 0 && !appended) {
-            appended = true;
+        if (entries > 0 && !batchCounted) {
+            batchCounted = true;
             counters.batches.increment();
         }
     }
@@ -372,7 +373,7 @@ final class LogWriter {
         return new HardState(m.term(), m.vote(), m.commit());
     }
 
-    private boolean hasNewVote(HardState hardState) {
+    private boolean updateTermAndVote(HardState hardState) {
         if (hardState.isEmpty() || hardState.term() == term && hardState.vote() == vote) {
             return false;
         }
@@ -384,9 +385,9 @@ final class LogWriter {
     /// Loads the store before the log drops the entries that the snapshot replaces.
     private void install(SnapshotMetadata metadata) {
         // loading takes time in proportion to the store's size and must not count as a stalled write
-        busy(false);
+        setBusy(false);
         KvStore store = snapshots.load(metadata);
-        busy(true);
+        setBusy(true);
         log.installSnapshot(metadata);
         installed = new Installed(store, metadata);
         mustSync = true;
@@ -401,21 +402,21 @@ final class LogWriter {
             return true;
         }
         if (mustSync || always) {
-            if (!synced(log::sync)) {
-                becomeFull(true);
+            if (!trySync(log::sync)) {
+                setFull(true);
                 return false;
             }
             mustSync = false;
             syncedNanos = journeys.now();
         }
-        becomeFull(false);
+        setFull(false);
         answer();
         compact();
         return true;
     }
 
     /// @return false if the disk is full, in which case nothing has changed
-    private boolean synced(Runnable sync) {
+    private boolean trySync(Runnable sync) {
         try {
             timed(sync);
             durableTerm = log.initialState().hardState().term();
@@ -435,7 +436,7 @@ final class LogWriter {
         counters.syncs.add(ended - begun, ended);
     }
 
-    private void becomeFull(boolean now) {
+    private void setFull(boolean now) {
         if (full != now) {
             full = now;
             listener.full(now);
@@ -501,19 +502,19 @@ final class LogWriter {
 
     /// Flushes everything, including a commit index that no response depends on. Call it after a period without work.
     void idle() {
-        busy(true);
+        setBusy(true);
         try {
             if (flush(true)) {
                 log.writeSyncMark();
-                prepare();
+                preallocate();
             }
         } finally {
-            busy(false);
+            setBusy(false);
         }
     }
 
     /// Creates the reserve before spare segments, because entries could not use its space anyway.
-    private void prepare() {
+    private void preallocate() {
         boolean reserve = log.needsReserve();
         if ((reserve || log.needsSpare()) && preparing.compareAndSet(false, true)) {
             background.execute(() -> {

@@ -30,8 +30,8 @@ final class PeerAlarms {
     private final long self;
     private final long quietTicks;
     private final Alarms alarms;
-    /// By code and by the member concerned.
-    private final Map<String, TreeMap<Long, PeerAlarm>> open = new TreeMap<>();
+    /// The open alarms, by code and then by the member concerned.
+    private final Map<String, TreeMap<Long, PeerAlarm>> openAlarms = new TreeMap<>();
 
     PeerAlarms(long self, long tickMillis, Alarms alarms) {
         this.self = self;
@@ -68,7 +68,7 @@ final class PeerAlarms {
     }
 
     private synchronized void raise(long member, long tick, Alarm alarm) {
-        open.computeIfAbsent(alarm.code(), code -> new TreeMap<>()).put(member, new PeerAlarm(alarm, tick));
+        openAlarms.computeIfAbsent(alarm.code(), code -> new TreeMap<>()).put(member, new PeerAlarm(alarm, tick));
         alarms.raise(alarm);
     }
 
@@ -76,17 +76,17 @@ final class PeerAlarms {
     ///
     /// @param active whether a member was heard from recently
     synchronized void ticked(long tick, LongPredicate removed, LongPredicate active) {
-        open.forEach((code, members) -> {
-            boolean fewer = members.entrySet().removeIf(e -> removed.test(e.getKey())
+        openAlarms.forEach((code, members) -> {
+            boolean anyRemoved = members.entrySet().removeIf(e -> removed.test(e.getKey())
                     || e.getKey() != self && tick - e.getValue().tick >= quietTicks && active.test(e.getKey()));
-            if (fewer) {
+            if (anyRemoved) {
                 update(code, members.values());
             }
         });
-        open.values().removeIf(TreeMap::isEmpty);
+        openAlarms.values().removeIf(TreeMap::isEmpty);
     }
 
-    /// Updates the alarm of a code, which names only one of the members concerned.
+    /// Clears the alarm with this code, or makes it name one of the remaining members.
     private void update(String code, Collection<PeerAlarm> remaining) {
         if (remaining.isEmpty()) {
             alarms.clear(code);

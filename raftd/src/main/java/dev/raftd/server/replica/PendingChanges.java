@@ -50,7 +50,7 @@ final class PendingChanges {
         return !byIndex.isEmpty();
     }
 
-    /// The pending change that another one has to wait for; null if this member has proposed none.
+    /// Describes the unapplied change that a new one must wait for; null if this member has proposed none.
     @Nullable
     String pending(long appliedIndex) {
         return lastIndex > appliedIndex ? "the previous change (entry " + lastIndex + ") is not applied yet" : null;
@@ -88,7 +88,7 @@ final class PendingChanges {
         return Failure.unknown(ErrorCode.CHANGE_OUTCOME_UNKNOWN, "the change was proposed and may still be applied");
     }
 
-    /// The entry's change was applied.
+    /// Called for each applied entry. Answers the change that was proposed at its index.
     void applied(Entry e) {
         PendingChange change = byIndex.remove(e.index());
         if (change == null || !change.claim()) {
@@ -102,7 +102,7 @@ final class PendingChanges {
         }
     }
 
-    /// The store was replaced by a later one.
+    /// Called when a snapshot replaced the store. The outcome of changes up to its index is unknown.
     void storeReplaced(long index) {
         byIndex.values().stream().filter(change -> change.index <= index).toList()
                 .forEach(change -> fail(change, unknown()));

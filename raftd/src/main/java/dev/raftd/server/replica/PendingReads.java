@@ -38,7 +38,7 @@ final class PendingReads {
         }
     }
 
-    /// @param context the request's context, which distinguishes it from requests of a previous run with the same id
+    /// @param context the request's context, which distinguishes it from requests with the same id from before a restart
     private record ReadIndexRound(List<PendingRead> reads, long tick, byte[] context) {}
 
     private final long self;
@@ -111,7 +111,7 @@ final class PendingReads {
         }
     }
 
-    /// The previous leader will not answer any more.
+    /// Queues the unconfirmed reads again, because the previous leader will not answer them.
     void leaderChanged() {
         requested.values().forEach(round -> queued.addAll(round.reads));
         requested.clear();

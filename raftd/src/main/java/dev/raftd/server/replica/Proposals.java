@@ -80,7 +80,7 @@ final class Proposals {
         this.journeys = journeys;
     }
 
-    /// Adds a write, whose origin is numbered when it is proposed.
+    /// Adds a write. It gets its sequence number when it is proposed.
     ///
     /// @param receivedNanos when the request arrived, see [JourneyRecorder#now]; 0 for this member's own writes
     void add(byte[] data, Reply<CommandResult> reply, long deadlineTick, long receivedNanos) {
@@ -92,8 +92,8 @@ final class Proposals {
     /// Proposes all held writes in batches, because each proposal costs the leader one round of MsgApps, regardless of its size.
     ///
     /// @param raft proposes entries to the core
-    /// @param full whether a rejected proposal was rejected because the leader's limit was reached, rather than for lack of a leader or
-    ///             during a transfer
+    /// @param full called after a rejection; true if the leader's limit of uncommitted entries caused it, false if there is no leader
+    ///             or a leadership transfer is in progress
     void propose(Function<List<Entry>, StepResult> raft, BooleanSupplier full) {
         List<PendingWrite> writes = held.stream().filter(w -> !w.answered()).toList();
         held = new ArrayList<>();
@@ -123,7 +123,7 @@ final class Proposals {
         List<Entry> entries = new ArrayList<>(batch.size());
         for (PendingWrite w : batch) {
             w.proposedNanos = w.proposed ? w.proposedNanos : nowNanos;
-            number(w);
+            assignSequence(w);
             entries.add(Entry.proposal(EntryType.NORMAL, w.data));
         }
         switch (raft.apply(entries)) {
@@ -137,7 +137,7 @@ final class Proposals {
         }
     }
 
-    private void number(PendingWrite w) {
+    private void assignSequence(PendingWrite w) {
         if (!w.proposed) {
             w.sequence = ++lastSequence;
             CommandCodec.setSequence(w.data, w.sequence);
@@ -196,13 +196,13 @@ final class Proposals {
         bySequence.put(w.sequence, w);
     }
 
-    /// An entry was applied with this result.
+    /// Called for each applied entry. Answers the write that it contains or has overwritten.
     void applied(Entry e, ApplyResult applied) {
         switch (applied) {
             case ApplyResult.AppliedWrite a -> answer(e, a.origin(), w -> answer(w, a));
             case ApplyResult.Announced a ->
                 answer(e, a.origin(), w -> w.reply.ok(new CommandResult(e.index(), e.term(), new WriteResult.Applied(0, true, List.of()))));
-            case ApplyResult.Repeated a -> answer(e, a.origin(), w -> w.reply.failed(overtaken()));
+            case ApplyResult.Repeated a -> answer(e, a.origin(), w -> w.reply.failed(notReplicated()));
             case ApplyResult.NothingApplied a -> {}
             case ApplyResult.Skipped a -> {}
             case ApplyResult.NewerFormat a -> {}
@@ -232,7 +232,7 @@ final class Proposals {
         w.reply.ok(new CommandResult(a.index(), a.term(), a.result()));
     }
 
-    /// A write of another term that was appended at this index has been overwritten by the committed entry.
+    /// Fails the write that was appended at this entry's index in another term, because the entry has overwritten it.
     void overwritten(Entry e) {
         PendingWrite w = byIndex.remove(e.index());
         if (w != null && w.term != e.term()) {
@@ -244,14 +244,14 @@ final class Proposals {
     private static Failure lost(PendingWrite w) {
         return w.forwarded
                 ? Failure.unknown(ErrorCode.LEADER_CHANGED, "the leader changed; the write may still be applied")
-                : overtaken();
+                : notReplicated();
     }
 
-    private static Failure overtaken() {
+    private static Failure notReplicated() {
         return Failure.notApplied(ErrorCode.LEADER_CHANGED, "the leader changed before it replicated the write");
     }
 
-    /// The store was replaced by a later one. Writes with sequence numbers up to the store's last one have an unknown result. Of the
+    /// Called when a snapshot replaced the store. Writes with sequence numbers up to the store's last one have an unknown result. Of the
     /// others, those whose index was taken by another entry are lost.
     void storeReplaced(KvStore store) {
         long last = store.lastSequence(self, incarnation);

@@ -104,6 +104,7 @@ final class ReadyProcessor implements ReadyHandler {
     private boolean announcing;
     private boolean compacting;
     private boolean full;
+    /// The error with which all requests are rejected; null while this member serves them.
     private @Nullable ErrorCode closed;
     // members with the majority's store, which should lead instead of this one; empty unless this member's store is wrong
     private SortedSet<Long> correctMembers = Collections.emptySortedSet();
@@ -223,17 +224,18 @@ final class ReadyProcessor implements ReadyHandler {
         return tick + config.limits().requestTimeoutTicks();
     }
 
-    /// The voter that is best prepared to lead, 0 if there is no other one.
+    /// The active voter with the most up-to-date log, other than this member; 0 if there is none.
     long successor() {
-        long[] best = new long[2];
+        long[] bestId = {0};
+        long[] bestMatch = {0};
         raft.withProgress((id, progress) -> {
             boolean correct = correctMembers.isEmpty() || correctMembers.contains(id);
-            if (id != self && correct && !progress.isLearner() && progress.recentActive() && progress.match() >= best[1]) {
-                best[0] = id;
-                best[1] = progress.match();
+            if (id != self && correct && !progress.isLearner() && progress.recentActive() && progress.match() >= bestMatch[0]) {
+                bestId[0] = id;
+                bestMatch[0] = progress.match();
             }
         });
-        return best[0];
+        return bestId[0];
     }
 
     /// Transfers leadership if another member can take over.
@@ -331,13 +333,13 @@ final class ReadyProcessor implements ReadyHandler {
         storage.backups.ticked(view, applier.term(), now);
         storage.compactor.ticked(config.timing().tickMillis(), view, applier.term());
         storage.writer.ticked();
-        watchDisk();
+        checkDisk();
         avoidLeading();
         storage.maintenance.ticked(config.timing().tickMillis());
         parts.inbox.ticked(now, view.store()::wasRemoved);
         announce();
         expireLeases(now);
-        watchSize(now);
+        maintainStore(now);
         promote();
         if (view.removed() && removalShutdown.isDue(view.conf(), view.store().wasRemoved(self), now)) {
             parts.removed.run();
@@ -347,7 +349,7 @@ final class ReadyProcessor implements ReadyHandler {
         }
     }
 
-    private void watchDisk() {
+    private void checkDisk() {
         long ticks = disk.ticked();
         boolean due = ticks > 0 ? ticks % config.timing().electionTicks() == 0 : full && tick % config.timing().electionTicks() == 0;
         if (due) {
@@ -376,23 +378,23 @@ final class ReadyProcessor implements ReadyHandler {
         MemberChange change = due.propose();
         if (change != null) {
             config.logger().log(Logger.Level.INFO, change.description());
-            changes.propose(change.proposal(), null, this::promoted, deadline(), 0);
+            changes.propose(change.proposal(), null, this::promotionAnswered, deadline(), 0);
         } else if (due.leaveJoint()) {
-            changes.propose(ConfChangeV2.leaveJoint(), null, this::promoted, deadline(), 0);
+            changes.propose(ConfChangeV2.leaveJoint(), null, this::promotionAnswered, deadline(), 0);
         } else if (due.transferLeadership()) {
             promotions.pause(tick);
             transferLeadership();
         }
     }
 
-    private void promoted(Result<MembersResponse> answer) {
+    private void promotionAnswered(Result<MembersResponse> answer) {
         if (answer instanceof Result.Failed<MembersResponse>(Failure failure)) {
             config.logger().log(Logger.Level.WARN, "a pending membership change is delayed: " + failure.detail());
             promotions.pause(tick);
         }
     }
 
-    private void watchSize(long now) {
+    private void maintainStore(long now) {
         StoreState store = view.store();
         compaction.ticked(now, store.revision());
         applier.continueCompaction(COMPACTED_PER_TICK);
@@ -428,7 +430,7 @@ final class ReadyProcessor implements ReadyHandler {
         }
     }
 
-    /// Returns the remaining time of a lease, null if it does not exist.
+    /// Replies with the remaining time of a lease, null if it does not exist.
     ///
     /// @param renew whether to renew the lease
     void lease(long id, boolean renew, Reply<@Nullable LeaseTime> reply) {
@@ -480,7 +482,7 @@ final class ReadyProcessor implements ReadyHandler {
         leaseRequests.forEach(Runnable::run);
         leaseRequests.clear();
         BasicStatus now = raft.basicStatus();
-        // If the core knows a new leader that no Ready has reported yet, wait for that Ready. It repeats the writes that the previous
+        // If the core knows a new leader that no Ready has reported yet, wait for that Ready. It retries the writes that the previous
         // leader may have dropped. They must be proposed first, because the store skips a write that follows a later one.
         if (view.leader() != 0 && now.lead() == view.leader() && now.term() == view.term()) {
             if (proposals.isHolding() && now.leadTransferee() == 0) {
@@ -494,7 +496,7 @@ final class ReadyProcessor implements ReadyHandler {
     }
 
     /// Called after the core rejected a proposal. Returns whether the limit of uncommitted entries was the reason: a leader that is not
-    /// transferring its leadership has no other.
+    /// transferring its leadership has no other reason to reject one.
     private boolean isFull() {
         BasicStatus status = raft.basicStatus();
         return status.state() == StateType.LEADER && status.leadTransferee() == 0;
@@ -526,10 +528,10 @@ final class ReadyProcessor implements ReadyHandler {
         parts.instruments.readys().add(ready, config.timing().clock().millis());
         journeys.appended(ready.entries());
         if (ready.softState() != null) {
-            softState(ready.softState());
+            updateLeader(ready.softState());
         } else if (!ready.hardState().isEmpty() && ready.hardState().term() != view.term()) {
-            // the same leader was re-elected, and no Ready reported the time without a leader
-            softState(new SoftState(view.leader(), view.state()));
+            // the same leader was re-elected, and no Ready reported the leaderless period in between
+            updateLeader(new SoftState(view.leader(), view.state()));
         }
         measureCommits(ready);
         List<Message> toApply;
@@ -556,7 +558,7 @@ final class ReadyProcessor implements ReadyHandler {
                 storage.writer.enqueue(m);
             } else if (m.to() == LocalNodes.APPLY_THREAD) {
                 toApply.add(m);
-            } else if (promisesTerm(m)) {
+            } else if (reportsUnsyncedTerm(m)) {
                 delayed.add(m);
             } else {
                 journeys.sent(m);
@@ -582,11 +584,11 @@ final class ReadyProcessor implements ReadyHandler {
 
     /// Heartbeat responses are sent without waiting for the disk, except for the first ones of a term: after a crash, a member must not be
     /// in an older term than one it has reported. The core leaves this to the application.
-    private boolean promisesTerm(Message m) {
+    private boolean reportsUnsyncedTerm(Message m) {
         return m.type() == MessageType.MSG_HEARTBEAT_RESP && m.term() > storage.writer.durableTerm();
     }
 
-    private void softState(SoftState soft) {
+    private void updateLeader(SoftState soft) {
         MemberView before = view;
         long term = raft.basicStatus().term();
         view = before.withLeader(soft.lead(), term, soft.state());
@@ -616,10 +618,10 @@ final class ReadyProcessor implements ReadyHandler {
         parts.instruments.loop().applying(entries.getFirst().index());
         boolean spaceAlarm = view.store().spaceAlarm();
         List<ApplyResult> results = applier.apply(entries);
-        // also if the voters stay the same: a change can give a member another URL
+        // update the peers after any configuration change, even one that only changes a member's URL
         publish(entries.stream().anyMatch(e -> e.type() != EntryType.NORMAL));
         if (view.store().spaceAlarm() != spaceAlarm) {
-            // before the client that set the alarm is answered
+            // update the status before answering the client that set the alarm
             reportFullStore(view.store());
         }
         journeys.applied(entries);

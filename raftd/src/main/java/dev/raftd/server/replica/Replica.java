@@ -75,8 +75,6 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// A running member. It has no threads: [ReplicaThreads] provides two, and a simulation runs its turns.
 ///
@@ -94,8 +92,6 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
             return eventsMax > 0;
         }
     }
-
-    private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
     /// The environment of a replica.
     ///
@@ -173,7 +169,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         FatalHandler fatal = environment.fatal;
         transport = new CountingTransport(environment.transport.apply(this), instruments.traffic());
         writer = new LogWriter(self, log, files, new LoopNotifier(), background, nanoTime, counters, journeys);
-        Compactor compactor = new Compactor(config.limits().compaction(), files, writer, background, this::later, fatal::halt, counters,
+        Compactor compactor = new Compactor(config.limits().compaction(), files, writer, background, this::runOnLoop, fatal::halt, counters,
                 snapshot.index());
         maintenance = new DiskMaintenance(stored, background, fatal, config.timing().clock());
         Backups backups = new Backups(files, compactor, background, config.limits().requestTimeoutTicks());
@@ -250,12 +246,12 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
 
         @Override
         public void stored(DurableBatch stored) {
-            later(() -> journeys.stored(stored));
+            runOnLoop(() -> journeys.stored(stored));
         }
 
         @Override
         public void installed(KvStore store, SnapshotMetadata metadata) {
-            later(() -> processor.installed(store, metadata));
+            runOnLoop(() -> processor.installed(store, metadata));
         }
 
         @Override
@@ -268,16 +264,16 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
             } else {
                 instruments.alarms().clear("no_space");
             }
-            later(() -> processor.diskFull(now));
+            runOnLoop(() -> processor.diskFull(now));
         }
     }
 
-    private void later(Runnable action) {
+    private void runOnLoop(Runnable action) {
         node.post(new Event.LoopAction(raft -> action.run()));
     }
 
     private void stateDiffers(SortedSet<Long> correct) {
-        later(() -> processor.stateDiffers(correct));
+        runOnLoop(() -> processor.stateDiffers(correct));
     }
 
     // the raft loop
@@ -299,13 +295,13 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         try {
             boolean more = node.runOnce(nowNanos);
             return endRecovery() || more;
-        } catch (RuntimeException | Error broken) {
-            recordEnd(broken);
-            throw broken;
+        } catch (RuntimeException | Error failure) {
+            recordCrash(failure);
+            throw failure;
         }
     }
 
-    /// Completes [#recovered]. Then a single voter campaigns at once, because no other member can lead.
+    /// Completes [#recovered]. If this member is the only voter, it then campaigns at once.
     ///
     /// @return whether it campaigns, so that there is more to do
     private boolean endRecovery() {
@@ -327,14 +323,14 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         return recovered;
     }
 
-    private void recordEnd(Throwable broken) {
+    private void recordCrash(Throwable failure) {
         FlightRecorder recorder = instruments.recorder();
         try {
             if (recorder != null) {
                 recorder.crashed();
             }
         } catch (RuntimeException | Error again) {
-            broken.addSuppressed(again);
+            failure.addSuppressed(again);
         }
     }
 
@@ -350,7 +346,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
     /// Transfers leadership if this member leads. Completes when another member leads, or after an election timeout without a new leader.
     CompletableFuture<Void> transferLeadership() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        later(() -> {
+        runOnLoop(() -> {
             long to = processor.view().leads() ? processor.successor() : 0;
             if (to == 0) {
                 done.complete(null);
@@ -371,14 +367,14 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
     CompletableFuture<Void> requestsAnswered() {
         CompletableFuture<Void> waiter = new CompletableFuture<>();
         answered = waiter;
-        later(() -> {});
+        runOnLoop(() -> {});
         return waiter;
     }
 
     /// Fails all pending requests.
     CompletableFuture<Void> failRequests() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        later(() -> {
+        runOnLoop(() -> {
             processor.close(ErrorCode.SHUTTING_DOWN);
             done.complete(null);
         });
@@ -406,7 +402,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
 
     /// Another member reports that this one was removed.
     public void removalConfirmedBy(long reportedBy) {
-        later(() -> processor.removalConfirmedBy(reportedBy));
+        runOnLoop(() -> processor.removalConfirmedBy(reportedBy));
     }
 
     /// Whether the id belongs to a removed member, according to this member's applied entries.
@@ -438,8 +434,8 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
             reply.failed(KeyWriteReply.failure(new WriteResult.WriteRefused(processor.view().store().revision(), StoreRefusal.STORE_FULL)));
             return;
         }
-        Reply<CommandResult> whole = result -> answer(result, requestId, reply);
-        Reply<CommandResult> admitted = admit(writesWaiting, timed(whole));
+        Reply<CommandResult> withFullResult = result -> answer(result, requestId, reply);
+        Reply<CommandResult> admitted = admit(writesWaiting, timed(withFullResult));
         if (admitted != null) {
             long receivedNanos = journeys.now();
             byte[] data = CommandCodec.encode(new Proposal(new ProposalOrigin(self, config.incarnation(), 0), requestId, command));
@@ -457,15 +453,16 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
 
     /// Answers a write. Large ranges of its result are read here, in the background, so that they do not delay the raft loop.
     private void answer(Result<CommandResult> result, @Nullable RequestId requestId, Reply<CommandResult> reply) {
-        if (result instanceof Result.Ok<CommandResult>(CommandResult done) && done.result() instanceof WriteResult.DeferredRead unread) {
+        if (result instanceof Result.Ok<CommandResult>(CommandResult done) && done.result() instanceof WriteResult.DeferredRead deferred) {
             StoreView view = processor.view().reader().get();
             background.execute(() -> {
                 try (view) {
-                    reply.ok(new CommandResult(done.index(), done.term(), view.read(unread)));
+                    reply.ok(new CommandResult(done.index(), done.term(), view.read(deferred)));
                 }
             });
-        } else if (exceedsQuota(result) && raisesSpaceAlarm() && !isRepeated(requestId) && !processor.view().store().spaceAlarm()) {
-            // as in etcd, a client that receives the error finds the alarm
+        } else if (exceedsQuota(result) && raisesSpaceAlarm() && !isStaleQuotaRejection(requestId)
+                && !processor.view().store().spaceAlarm()) {
+            // as in etcd, raise the alarm before the client receives the error
             write(new Command.SetAlarm(new StoreAlarm(self, StoreAlarm.AlarmCause.NO_SPACE), true), null, raised -> reply.answer(result));
         } else {
             reply.answer(result);
@@ -473,7 +470,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
     }
 
     /// Whether a rejection because of the quota repeats that of an earlier request with the same id, and the store has space again.
-    private boolean isRepeated(@Nullable RequestId requestId) {
+    private boolean isStaleQuotaRejection(@Nullable RequestId requestId) {
         return requestId != null && !processor.view().store().isFull();
     }
 
@@ -763,7 +760,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
     }
 
     @Override
-    public boolean onLoop(Consumer<RawNode> look) {
-        return node.offer(new Event.LoopAction(look));
+    public boolean onLoop(Consumer<RawNode> action) {
+        return node.offer(new Event.LoopAction(action));
     }
 }

@@ -7,7 +7,7 @@ import java.time.InstantSource;
 
 /// The configuration of a replica.
 ///
-/// @param incarnation random id of this run, which distinguishes its proposals from those of previous runs
+/// @param incarnation random id of this process, which distinguishes its proposals from those made before a restart
 /// @param clientUrls  all client URLs to announce, separated by commas
 public record ReplicaConfig(StatusResponse.Self self, ReplicaTiming timing, ReplicaLimits limits, long incarnation, Logger logger,
         JourneyConfig recording, StoreLimits history, String clientUrls) {
@@ -37,7 +37,7 @@ public record ReplicaConfig(StatusResponse.Self self, ReplicaTiming timing, Repl
             }
         }
 
-        /// With the system's clock.
+        /// Uses the system clock.
         public ReplicaTiming(long tickMillis, int electionTicks, ElectionTimeouts electionTimeouts) {
             this(tickMillis, electionTicks, electionTimeouts, InstantSource.system());
         }
@@ -62,7 +62,7 @@ public record ReplicaConfig(StatusResponse.Self self, ReplicaTiming timing, Repl
         /// Disables automatic compaction.
         public static final StoreLimits ALL = new StoreLimits(0, 0, 0);
 
-        /// With early compaction.
+        /// Limits for a store that is compacted early when it is full.
         public StoreLimits(long millis, long revisions, long quotaBytes) {
             this(millis, revisions, 0, quotaBytes, FullStore.COMPACT);
         }
@@ -91,13 +91,13 @@ public record ReplicaConfig(StatusResponse.Self self, ReplicaTiming timing, Repl
 
     /// When to take snapshots, and how much of the log to keep.
     ///
-    /// @param logBytes      size of the log since the last snapshot after which the next one is taken, unless the last snapshot is larger
+    /// @param logBytes      log growth that triggers the next snapshot; the size of the last snapshot is used instead if it is larger
     /// @param retainEntries number of entries before a snapshot to keep for members that lag a little
     /// @param entries       number of entries after which the next snapshot is taken even if the log is smaller; 0 to disable
     public record Compaction(long logBytes, long retainEntries, long entries) {
         public static final Compaction DEFAULT = new Compaction(64L << 20, 5_000);
 
-        /// Without a limit for the number of entries.
+        /// Takes snapshots based on the log's size only.
         public Compaction(long logBytes, long retainEntries) {
             this(logBytes, retainEntries, 0);
         }
@@ -114,11 +114,11 @@ public record ReplicaConfig(StatusResponse.Self self, ReplicaTiming timing, Repl
     ///
     /// @param requestTimeoutTicks timeout of a request
     /// @param waitingMax          maximum number of pending requests of each kind
-    /// @param promoteLagMax       maximum number of missing entries for promoting a learner
+    /// @param promoteLagMax       maximum number of entries by which a learner may lag and still be promoted
     /// @param readysKept          number of recent Readys to keep for inspection
     /// @param readysKeptBytes     approximate limit of their size
     /// @param inflightMessages    maximum number of unacknowledged MsgApps per member
-    /// @param messageBytes        maximum size of the entries in one MsgApp, and of those applied at a time
+    /// @param messageBytes        maximum size of the entries in one MsgApp, and in one batch to apply
     /// @param uncommittedBytes    maximum size of uncommitted entries, above which a leader rejects writes
     /// @param stalledMillis       duration of a single write after which the disk counts as failed
     public record ReplicaLimits(int requestTimeoutTicks, int waitingMax, Compaction compaction, long promoteLagMax, int readysKept,

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /// The two threads of a replica.
 ///
-///     raft-loop    runs turns; parks until the next tick or until it is woken
+///     raft-loop    calls Replica.runOnce (one "turn") repeatedly; parks until the next tick or until it is woken
 ///     log-writer   waits for work and handles all of it; writes a sync mark after a period without work
 ///
 /// Any exception in either thread is fatal for the member.
@@ -26,7 +26,7 @@ public final class ReplicaThreads implements AutoCloseable {
     private final CountDownLatch loopEnded = new CountDownLatch(1);
     private volatile boolean stopping;
 
-    /// @param log             closed when the threads end
+    /// @param log            closed when the threads end
     /// @param drainMillisMax how long [#close] waits for the leadership transfer, and again for pending requests
     public ReplicaThreads(Replica replica, SegmentedLog log, FatalHandler fatal, long drainMillisMax) {
         this.replica = replica;

@@ -32,7 +32,7 @@ public interface Requests {
         write(write.command(), requestId, new KeyWriteReply(reply));
     }
 
-    /// The current store or, if `serializable`, the store as of this member's applied index. The receiver must close the view.
+    /// A linearizable view of the store or, if `serializable`, one as of this member's applied index. The receiver must close the view.
     void read(boolean serializable, Reply<StoreView> reply);
 
     /// The remaining time of a lease; null if it does not exist. Only the leader knows it.

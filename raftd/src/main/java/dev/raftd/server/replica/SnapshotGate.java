@@ -36,9 +36,9 @@ final class SnapshotGate implements Storage {
 
     /// Whether the core requested a snapshot that is not available; returns true once per request.
     boolean takeWanted() {
-        boolean was = wanted;
+        boolean wasWanted = wanted;
         wanted = false;
-        return was;
+        return wasWanted;
     }
 
     @Override
@@ -47,15 +47,15 @@ final class SnapshotGate implements Storage {
             return null;
         }
         Snapshot newest = log.snapshot();
-        if (newest == null || !names(newest.metadata().confState(), conf.voters())
-                || !names(newest.metadata().confState(), conf.learners())) {
+        if (newest == null || !containsAll(newest.metadata().confState(), conf.voters())
+                || !containsAll(newest.metadata().confState(), conf.learners())) {
             wanted = true;
             return null;
         }
         return newest;
     }
 
-    private static boolean names(ConfState conf, List<Long> ids) {
+    private static boolean containsAll(ConfState conf, List<Long> ids) {
         for (long id : ids) {
             if (!conf.voters().contains(id) && !conf.learners().contains(id)) {
                 return false;

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// The replica's part in the comparison of the stores, and its results. Thread-safe.
+/// Connects the replica to the periodic comparison of the members' stores, and holds the results. Thread-safe.
 final class StateComparison implements LocalState {
     private final StatusResponse.Self self;
     private final Supplier<MemberView> view;

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 ///         messages.forEach(transport::send);      // queues the message and calls WakeUpBatch.atEnd(flush)
 ///     }                                           // one write per peer
 ///
-/// A thread that is woken for the first of 64 requests starts with that request alone, and often preempts the thread that holds the other
-/// 63. Each batch belongs to the thread that opened it. Batches can be nested.
+/// Without it, a consumer woken for the first of 64 requests would process that request alone, and would often preempt the producer
+/// before it has queued the other 63. Each batch belongs to the thread that opened it. Batches can be nested.
 public final class WakeUpBatch implements AutoCloseable {
     private static final ThreadLocal<@Nullable WakeUpBatch> CURRENT = new ThreadLocal<>();
 
