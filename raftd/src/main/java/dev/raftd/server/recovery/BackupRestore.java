@@ -26,10 +26,11 @@ public final class BackupRestore {
         String path = disk.path(name);
         try (DiskFile file = disk.open(name, Disk.OpenMode.READ)) {
             if (isEtcdDatabase(file)) {
-                return make(EtcdBackup.read(file), 1, target, "the etcd snapshot " + path, 0);
+                return createCluster(EtcdBackup.read(file), 1, target, "the etcd snapshot " + path, 0);
             }
             BackupReader backup = new BackupReader(file::read, file.size());
-            return make(RecoveredStore.of(backup, path), backup.metadata().term(), target, "the snapshot " + path, backup.clusterId());
+            return createCluster(RecoveredStore.of(backup, path), backup.metadata().term(), target, "the snapshot " + path,
+                    backup.clusterId());
         } catch (BoltException e) {
             throw new RecoveryException(RecoveryFault.CORRUPT,
                     path + " cannot be restored: " + e.getMessage() + "; nothing was created; use another backup");
@@ -52,7 +53,7 @@ public final class BackupRestore {
         }
     }
 
-    private static List<String> make(KvStore store, long term, TargetDirectory target, String from, long formerCluster)
+    private static List<String> createCluster(KvStore store, long term, TargetDirectory target, String from, long formerCluster)
             throws RecoveryException {
         store.startNewCluster(RecoveredStore.onlyMember(store, target.identity().memberId(), target.peerUrl()), target.revisions());
         ClusterSeed withoutReport = new ClusterSeed(target.identity(), store, term, List.of());

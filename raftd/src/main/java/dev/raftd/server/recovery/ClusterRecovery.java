@@ -79,12 +79,12 @@ public final class ClusterRecovery {
         String what = MemberIds.member(from.id()) + "'s directory " + from.directory() + " (term " + state.term()
                 + ", commit " + state.commit() + ", snapshot " + from.member().snapshot().index() + ", log up to index " + from.lastIndex()
                 + " of term " + from.lastTerm() + ")";
-        List<String> report = target.report(what, from.identity().clusterId(), withoutReport, fates());
+        List<String> report = target.report(what, from.identity().clusterId(), withoutReport, describeFates());
         NewCluster.make(target.parent(), target.name(), new ClusterSeed(target.identity(), store, withoutReport.term(), report));
         return report;
     }
 
-    private List<String> fates() {
+    private List<String> describeFates() {
         List<String> lines = new ArrayList<>();
         add(lines, "certainly committed, kept", kept(EntryFate.COMMITTED, 1, committed), false);
         add(lines, "possibly committed, now treated as committed", kept(EntryFate.POSSIBLE, committed + 1, possible), true);
@@ -105,7 +105,7 @@ public final class ClusterRecovery {
         return ranges;
     }
 
-    /// Entries of this log after the last one used, and entries that only other logs contain.
+    /// Lists the dropped entries: those of this log after the last one kept, and those that only other logs contain.
     private void dropped(List<String> lines) {
         dropped(lines, from, last + 1);
         for (Survivor other : analysis.usable()) {
@@ -115,21 +115,21 @@ public final class ClusterRecovery {
         }
     }
 
-    private void dropped(List<String> lines, Survivor of, long first) {
-        long shared = of.matched(analysis.best());
+    private void dropped(List<String> lines, Survivor survivor, long first) {
+        long shared = survivor.matched(analysis.best());
         long certainEnd = Math.min(analysis.committed(), shared);
         long possibleEnd = Math.min(analysis.possible(), shared);
-        String whose = " (log of " + MemberIds.member(of.id()) + ")";
-        add(lines, "CERTAINLY COMMITTED, dropped" + whose, ranges(EntryFate.COMMITTED, of, first, certainEnd), true);
-        add(lines, "possibly committed, dropped" + whose,
-                ranges(EntryFate.POSSIBLE, of, Math.max(first, certainEnd + 1), possibleEnd), true);
-        add(lines, "never committed, dropped" + whose,
-                ranges(EntryFate.DROPPED, of, Math.max(first, possibleEnd + 1), of.lastIndex()), true);
+        String source = " (log of " + MemberIds.member(survivor.id()) + ")";
+        add(lines, "CERTAINLY COMMITTED, dropped" + source, ranges(EntryFate.COMMITTED, survivor, first, certainEnd), true);
+        add(lines, "possibly committed, dropped" + source,
+                ranges(EntryFate.POSSIBLE, survivor, Math.max(first, certainEnd + 1), possibleEnd), true);
+        add(lines, "never committed, dropped" + source,
+                ranges(EntryFate.DROPPED, survivor, Math.max(first, possibleEnd + 1), survivor.lastIndex()), true);
     }
 
-    private static List<RangeFound> ranges(EntryFate fate, Survivor of, long first, long end) {
+    private static List<RangeFound> ranges(EntryFate fate, Survivor survivor, long first, long end) {
         List<RangeFound> ranges = new ArrayList<>();
-        SurvivorInspection.add(ranges, fate, of, first, end, LISTED_MAX);
+        SurvivorInspection.add(ranges, fate, survivor, first, end, LISTED_MAX);
         return ranges;
     }
 

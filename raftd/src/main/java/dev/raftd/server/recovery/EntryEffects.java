@@ -27,15 +27,15 @@ final class EntryEffects {
     private EntryEffects() {}
 
     /// @param listedMax maximum number of listed entries: the last ones if they are committed, otherwise the first ones
-    static RangeFound range(EntryFate fate, Survivor of, long first, long last, int listedMax) {
-        long start = Math.max(first, of.member().firstIndex());
-        boolean lastOnes = fate == EntryFate.COMMITTED;
+    static RangeFound range(EntryFate fate, Survivor survivor, long first, long last, int listedMax) {
+        long start = Math.max(first, survivor.member().firstIndex());
+        boolean listsLast = fate == EntryFate.COMMITTED;
         ArrayDeque<EntryEffect> listed = new ArrayDeque<>();
-        long from = lastOnes ? Math.max(start, last - listedMax + 1) : start;
-        long to = lastOnes ? last : Math.min(last, start + listedMax - 1);
-        of.member().entries(from, to, e -> listed.add(effect(e)));
+        long from = listsLast ? Math.max(start, last - listedMax + 1) : start;
+        long to = listsLast ? last : Math.min(last, start + listedMax - 1);
+        survivor.member().entries(from, to, e -> listed.add(effect(e)));
         long compacted = Math.max(0, Math.min(start - 1, last) - first + 1);
-        return new RangeFound(fate, of.id(), first, last, compacted, new ArrayList<>(listed),
+        return new RangeFound(fate, survivor.id(), first, last, compacted, new ArrayList<>(listed),
                 Math.max(0, last - start + 1) - listed.size());
     }
 
@@ -80,8 +80,8 @@ final class EntryEffects {
             return change.isLeaveJoint()
                     ? "leave the joint configuration"
                     : change.changes().stream().map(EntryEffects::change).collect(Collectors.joining(", "));
-        } catch (CodecException broken) {
-            return "cannot be decoded: " + broken.getMessage();
+        } catch (CodecException malformed) {
+            return "cannot be decoded: " + malformed.getMessage();
         }
     }
 
@@ -99,11 +99,11 @@ final class EntryEffects {
     static String line(EntryEffect t) {
         String what = t.key() == null ? t.change() == null ? "" : " " + t.change() : " " + Describe.quoted(t.key().array());
         // the text of these operations already contains their name
-        boolean isWhole = t.change() != null && switch (t.op()) {
+        boolean includesOp = t.change() != null && switch (t.op()) {
             case "lease", "compact", "session" -> true;
             default -> false;
         };
-        return t.index() + "  term " + t.term() + "  " + (isWhole ? t.change() : t.op() + what);
+        return t.index() + "  term " + t.term() + "  " + (includesOp ? t.change() : t.op() + what);
     }
 
     static List<String> lines(RangeFound range) {

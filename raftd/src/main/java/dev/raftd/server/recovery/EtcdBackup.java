@@ -80,7 +80,7 @@ final class EtcdBackup {
         return buffer.array();
     }
 
-    /// The key is the revision: main(8) `_` sub(8), and a `t` for a tombstone.
+    /// Imports one version. Its bbolt key is the revision: main(8) `_` sub(8), followed by `t` for a tombstone.
     private static void version(byte[] revision, byte[] encoded, StoreImport store) throws IOException {
         if (revision.length < REVISION_BYTES) {
             throw new BoltException("a revision has " + revision.length + " bytes");

@@ -21,7 +21,7 @@ public record Findings(String clusterId, List<MemberFound> members, long best, b
     ///
     /// @param config  the newest configuration that is committed in it
     /// @param pending changes in its log that it does not know to be committed
-    /// @param damage  why it is not used, null if it is; the figures are 0 then
+    /// @param damage  why the directory is unusable, in which case all numbers are 0; null if it is usable
     /// @param notes   what a start would repair or ignore
     public record MemberFound(String directory, long id, long term, long vote, @JsonUnwrapped LogFound log, ConfigStatus config,
             List<PendingConfig> pending, @Nullable String damage, List<String> notes) {}

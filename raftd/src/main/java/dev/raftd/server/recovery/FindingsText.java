@@ -24,7 +24,7 @@ public final class FindingsText {
         if (found.best() != 0) {
             text.quorum();
             found.ranges().forEach(text::range);
-            text.beyond();
+            text.possibleLoss();
         }
         text.lines.add("next: " + found.next());
         return text.lines;
@@ -87,7 +87,7 @@ public final class FindingsText {
         };
     }
 
-    private void beyond() {
+    private void possibleLoss() {
         if (!found.quorumPresent()) {
             lines.add(found.missingMayHoldMore()
                     ? "lost: unknown; the missing members may have acknowledged entries after the end of the most up-to-date log"

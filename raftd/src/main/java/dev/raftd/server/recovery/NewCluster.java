@@ -20,7 +20,7 @@ import java.util.List;
 final class NewCluster {
     /// The name of the report file.
     static final String REPORT = "recovery.txt";
-    private static final String UNNAMED_SUFFIX = ".tmp";
+    private static final String TEMPORARY_SUFFIX = ".tmp";
     /// The initial log is small; later segments get the size configured for raftd.
     private static final LogConfig SIZES = new LogConfig(64 << 10, 0, 0);
 
@@ -28,22 +28,22 @@ final class NewCluster {
 
     /// The name of a new directory until it is complete.
     static String incomplete(String name) {
-        return name + UNNAMED_SUFFIX;
+        return name + TEMPORARY_SUFFIX;
     }
 
     /// @param parent the parent directory
     /// @param name   name of the new directory, which must be empty if it exists
     /// @throws StorageException NO_SPACE, NOT_WRITABLE, LOCKED (by a concurrent attempt), IO
     static void make(Disk parent, String name, ClusterSeed seed) {
-        String unnamed = incomplete(name);
+        String temporary = incomplete(name);
         try {
-            Disk dir = parent.directory(unnamed);
+            Disk dir = parent.directory(temporary);
             // keep the lock until the directory has its name, so that a concurrent attempt fails
             try (DataDir data = DataDir.recreate(dir, seed.identity())) {
                 fill(data, seed);
                 ReportFile.write(dir, REPORT, seed.report());
                 parent.sync();
-                parent.rename(unnamed, name);
+                parent.rename(temporary, name);
                 parent.sync();
             }
         } catch (IOException e) {

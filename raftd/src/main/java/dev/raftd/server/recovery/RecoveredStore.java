@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reconstructs the store of a surviving member or a backup, as the member would.
 final class RecoveredStore {
-    private static final int ENTRIES_AT_ONCE = 1_000;
-    private static final String PEER_URL = "http://127.0.0.1:2380";
+    private static final int BATCH_ENTRIES = 1_000;
+    private static final String DEFAULT_PEER_URL = "http://127.0.0.1:2380";
 
     private RecoveredStore() {}
 
@@ -39,9 +39,9 @@ final class RecoveredStore {
         }
         long end = Math.min(upTo, survivor.lastIndex());
         while (store.appliedIndex() < end) {
-            List<Entry> some = new ArrayList<>();
-            survivor.member().entries(store.appliedIndex() + 1, Math.min(end, store.appliedIndex() + ENTRIES_AT_ONCE), some::add);
-            for (Entry e : some) {
+            List<Entry> batch = new ArrayList<>();
+            survivor.member().entries(store.appliedIndex() + 1, Math.min(end, store.appliedIndex() + BATCH_ENTRIES), batch::add);
+            for (Entry e : batch) {
                 apply(store, e);
             }
         }
@@ -52,8 +52,8 @@ final class RecoveredStore {
         if (e.type() != EntryType.NORMAL) {
             try {
                 store.applyConfChange(e, Codec.decodeConfChange(e));
-            } catch (CodecException broken) {
-                throw unreadable("the configuration change of index " + e.index(), broken);
+            } catch (CodecException malformed) {
+                throw unreadable("the configuration change of index " + e.index(), malformed);
             }
         } else if (store.apply(e) instanceof ApplyResult.NewerFormat newer) {
             throw new RecoveryException(RecoveryFault.NEWER_FORMAT,
@@ -86,7 +86,7 @@ final class RecoveredStore {
 
     /// The only member of the new cluster.
     ///
-    /// @param peerUrl the URL for its future peers; null to keep the previous one, or raftd's default
+    /// @param peerUrl the URL for its future peers; null to keep the previous one or, if there is none, to use raftd's default
     static MemberInfo onlyMember(KvStore store, long id, @Nullable String peerUrl) throws RecoveryException {
         StoreState state = store.publish();
         if (state.wasRemoved(id)) {
@@ -95,6 +95,6 @@ final class RecoveredStore {
                     + state.membership().removed().keySet());
         }
         MemberInfo before = state.members().get(id);
-        return new MemberInfo(id, peerUrl != null ? peerUrl : before != null ? before.peerUrl() : PEER_URL, null);
+        return new MemberInfo(id, peerUrl != null ? peerUrl : before != null ? before.peerUrl() : DEFAULT_PEER_URL, null);
     }
 }

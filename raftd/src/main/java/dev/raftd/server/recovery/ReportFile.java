@@ -17,15 +17,15 @@ public final class ReportFile {
     /// @throws StorageException NO_SPACE, NOT_WRITABLE, IO
     public static void write(Disk directory, String name, List<String> lines) {
         ByteBuffer text = StandardCharsets.UTF_8.encode(String.join("\n", lines) + "\n");
-        String unnamed = name + ".tmp";
+        String temporary = name + ".tmp";
         try {
-            try (DiskFile file = directory.open(unnamed, Disk.OpenMode.CREATE)) {
+            try (DiskFile file = directory.open(temporary, Disk.OpenMode.CREATE)) {
                 for (long at = 0; text.hasRemaining();) {
                     at += file.write(text, at);
                 }
                 file.sync();
             }
-            directory.rename(unnamed, name);
+            directory.rename(temporary, name);
             directory.sync();
         } catch (IOException e) {
             throw StorageException.of(e, "cannot write the report " + directory.path(name));

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///     NAME ── new cluster created in NAME.force-new-cluster ──> NAME renamed to NAME.CLUSTER
 ///          ──> NAME.force-new-cluster renamed to NAME
 ///
-/// The former directory is kept. The next start calls [#finish] if the process stopped between the two renamings, and [#discard] if it
+/// The former directory is kept. The next start calls [#finish] if the process stopped between the two renames, and [#discard] if it
 /// stopped before them.
 public final class SingleMemberCluster {
     private static final String UNFINISHED_SUFFIX = ".force-new-cluster";
@@ -51,8 +51,8 @@ public final class SingleMemberCluster {
         return parent.path(kept);
     }
 
-    /// Deletes the data of the new directory if the former one still has its name: the member may continue there, and a later start must
-    /// not use the older copy.
+    /// Deletes the data of the new directory. Call it if the former directory was not renamed yet: the member may keep running in that
+    /// one, which makes the new directory outdated.
     public static void discard(Disk parent, String name) {
         String unfinished = unfinished(name);
         String discarded = NewCluster.incomplete(unfinished);
@@ -73,7 +73,7 @@ public final class SingleMemberCluster {
         return state.voters().equals(List.of(member.id())) && state.votersOutgoing().isEmpty() && state.learners().isEmpty();
     }
 
-    /// Gives the new directory its name.
+    /// Renames the new directory to the data directory's name.
     public static void finish(Disk parent, String name) {
         try {
             parent.rename(unfinished(name), name);

@@ -78,9 +78,9 @@ public final class Survivor implements AutoCloseable {
         for (Entry e : changes) {
             try {
                 configurations.add(configurations.getLast().after(e.index(), Codec.decodeConfChange(e).asV2()));
-            } catch (CodecException | ConfChangeException broken) {
+            } catch (CodecException | ConfChangeException invalid) {
                 throw new RecoveryException(RecoveryException.RecoveryFault.CORRUPT, "entry " + e.index() + " in " + directory
-                        + " is an invalid configuration change: " + broken.getMessage() + "; omit this directory");
+                        + " is an invalid configuration change: " + invalid.getMessage() + "; omit this directory");
             }
         }
     }

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// The best log is the most up-to-date one, as Raft compares them. By leader completeness, it contains every committed entry that any
 /// survivor has; entries that only other logs contain were never committed.
 ///
-/// A leader counts acknowledgements by the configuration it has applied, and the logs do not show which one that was. Therefore a proof
-/// must hold for every configuration that may have been in force, while a possibility needs only one.
+/// A leader counts acknowledgements by the configuration it has applied, and the logs do not show which one that was. An entry is
+/// therefore certainly committed only if it has a quorum in every configuration that may have been in force, and possibly committed if it
+/// may have had a quorum in any of them.
 final class SurvivorAnalysis {
     private final List<Survivor> usable;
     private final Survivor best;
@@ -35,9 +36,9 @@ final class SurvivorAnalysis {
         requireConsistent();
         long known = usable.stream().mapToLong(Survivor::commit).max().orElse(0);
         committed = Math.max(known, provenByPresentLogs(known));
-        long completed = completedByMissing();
-        possible = Math.max(committed, Math.min(best.lastIndex(), completed));
-        missingMayHoldMore = completed == Long.MAX_VALUE;
+        long highestPossible = highestPossiblyCommitted();
+        possible = Math.max(committed, Math.min(best.lastIndex(), highestPossible));
+        missingMayHoldMore = highestPossible == Long.MAX_VALUE;
     }
 
     private static void requireOneCluster(List<Survivor> survivors) throws RecoveryException {
@@ -77,7 +78,8 @@ final class SurvivorAnalysis {
         }
     }
 
-    /// An entry of the last term is committed if a quorum has it and is still in that term: every later leader then has the entry, too.
+    /// An entry of the last term is committed if a quorum of voters has it and none of them has moved to a later term: every later leader
+    /// then has the entry, too.
     private long provenByPresentLogs(long known) {
         long term = best.lastTerm();
         long proven = Long.MAX_VALUE;
@@ -92,19 +94,19 @@ final class SurvivorAnalysis {
         return voter == null || voter.member().hardState().term() != term ? AckedIndexer.UNKNOWN : voter.matched(best);
     }
 
-    /// The highest index that a quorum may have had, assuming that the missing members had every useful entry; `Long.MAX_VALUE` if they
+    /// The highest index that a quorum may have had, assuming that the missing members had all entries; `Long.MAX_VALUE` if they
     /// form a quorum by themselves.
-    private long completedByMissing() {
+    private long highestPossiblyCommitted() {
         List<ConfigurationAt> inForce = maybeInForce(committed);
-        long most = inForce.isEmpty() ? Long.MAX_VALUE : 0;
+        long highest = inForce.isEmpty() ? Long.MAX_VALUE : 0;
         for (ConfigurationAt configuration : inForce) {
-            long index = configuration.voters().committedIndex(this::mostAcked);
-            most = index > configuration.index() ? Math.max(most, index) : most;
+            long index = configuration.voters().committedIndex(this::highestPossibleAck);
+            highest = index > configuration.index() ? Math.max(highest, index) : highest;
         }
-        return most;
+        return highest;
     }
 
-    private long mostAcked(long id) {
+    private long highestPossibleAck(long id) {
         Survivor voter = find(id);
         return voter == null ? Long.MAX_VALUE : voter.matched(best);
     }
@@ -113,11 +115,11 @@ final class SurvivorAnalysis {
     /// have used until it applied the change, and those after uncommitted changes in the log.
     private List<ConfigurationAt> maybeInForce(long upTo) {
         List<ConfigurationAt> all = best.configurations();
-        int at = placeAt(upTo);
+        int at = configurationPosition(upTo);
         return all.subList(Math.max(0, at - 1), all.size()).stream().filter(ConfigurationAt::hasVoters).toList();
     }
 
-    private int placeAt(long index) {
+    private int configurationPosition(long index) {
         List<ConfigurationAt> all = best.configurations();
         int at = 0;
         while (at + 1 < all.size() && all.get(at + 1).index() <= index) {
@@ -155,7 +157,7 @@ final class SurvivorAnalysis {
 
     /// The committed configuration.
     ConfigurationAt configuration() {
-        return best.configurations().get(placeAt(committed));
+        return best.configurations().get(configurationPosition(committed));
     }
 
     /// The configurations after changes in the best log that are not certainly committed.

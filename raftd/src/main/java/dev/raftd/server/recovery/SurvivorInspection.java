@@ -21,7 +21,7 @@ public final class SurvivorInspection {
     /// @throws RecoveryException MIXED, CONTRADICTION
     public static Findings of(List<Survivor> survivors, int listedMax) throws RecoveryException {
         String cluster = Identity.hex(survivors.getFirst().identity().clusterId());
-        List<MemberFound> members = survivors.stream().map(s -> s.isUsable() ? whole(s) : damaged(s)).toList();
+        List<MemberFound> members = survivors.stream().map(s -> s.isUsable() ? usable(s) : damaged(s)).toList();
         if (survivors.stream().noneMatch(Survivor::isUsable)) {
             return new Findings(cluster, members, 0, false, List.of(), true, List.of(),
                     "every directory is damaged: restore a backup with 'raftd restore', or try to recover the disks");
@@ -35,7 +35,7 @@ public final class SurvivorInspection {
         return new MemberFound(s.directory(), s.id(), 0, 0, LogFound.NONE, config(ConfState.EMPTY), List.of(), s.damage(), List.of());
     }
 
-    private static MemberFound whole(Survivor s) {
+    private static MemberFound usable(Survivor s) {
         ConfigurationAt committed = s.configurations().getFirst();
         List<PendingConfig> pending = new ArrayList<>();
         for (ConfigurationAt c : s.configurations()) {
@@ -72,9 +72,9 @@ public final class SurvivorInspection {
         return ranges;
     }
 
-    static void add(List<RangeFound> ranges, EntryFate fate, Survivor of, long first, long last, int listedMax) {
+    static void add(List<RangeFound> ranges, EntryFate fate, Survivor survivor, long first, long last, int listedMax) {
         if (first <= last) {
-            ranges.add(EntryEffects.range(fate, of, first, last, listedMax));
+            ranges.add(EntryEffects.range(fate, survivor, first, last, listedMax));
         }
     }
 

@@ -17,7 +17,7 @@
 ///
 /// ## Decisions
 ///
-/// - *A new cluster never reuses the ids of the old one.* After `recover` or `restore`, the former members count as removed. The new
+/// - *A new cluster never reuses the member ids of the old one.* After `recover` or `restore`, the former members count as removed. The new
 ///   cluster id keeps them out.
 @NullMarked
 package dev.raftd.server.recovery;
