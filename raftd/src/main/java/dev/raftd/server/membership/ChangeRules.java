@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides which membership changes a leader proposes: valid ones, one at a time, and only if a quorum of healthy voters remains.
 ///
-/// A voter is healthy if it was heard from recently; a learner must also be caught up. `force` overrides only the last rule. Valid for one
-/// turn of the raft loop.
+/// A voter is healthy if it was heard from recently; a learner must also be caught up. `force` overrides only the health checks. An
+/// instance is valid for one turn of the raft loop.
 public final class ChangeRules {
     private static final String NOW = "now";
     private static final String THEN = "then";
@@ -33,9 +33,9 @@ public final class ChangeRules {
     private final long lagMax;
     private final @Nullable String pending;
 
-    /// @param isActive whether a member was heard from recently; true for this one
+    /// @param isActive whether a member was heard from recently; always true for this member
     /// @param lagMax   maximum number of missing entries for a member that counts as caught up
-    /// @param pending  what the change has to wait for; null if nothing is known
+    /// @param pending  describes an unapplied change that a new one must wait for; null if none is known
     public ChangeRules(MemberView view, RawNode raft, LongPredicate isActive, long lagMax, @Nullable String pending) {
         this.view = view;
         this.raft = raft;
@@ -47,9 +47,9 @@ public final class ChangeRules {
     public ChangeAssessment assess(MemberChange change) {
         List<Electorate> stages = new ArrayList<>();
         stages.add(new Electorate(NOW, view.conf(), this::isHealthy));
-        Failure impossible = impossible(change);
-        if (impossible != null) {
-            return new ChangeAssessment(change, stages, impossible, false, null, null);
+        Failure invalid = checkValid(change);
+        if (invalid != null) {
+            return new ChangeAssessment(change, stages, invalid, false, null, null);
         }
         addStages(change, stages);
         return checkHealth(new ChangeAssessment(change, stages, null, false, null, note(change)));
@@ -57,15 +57,15 @@ public final class ChangeRules {
 
     // rules that cannot be overridden
 
-    private @Nullable Failure impossible(MemberChange change) {
+    private @Nullable Failure checkValid(MemberChange change) {
         Failure failure = switch (change) {
-            case MemberChange.Add add -> newMember(add, 0);
-            case MemberChange.Replace replace -> replacement(replace);
-            case MemberChange.Promote promote -> learner(promote.id());
+            case MemberChange.Add add -> checkNewMember(add, 0);
+            case MemberChange.Replace replace -> checkReplacement(replace);
+            case MemberChange.Promote promote -> checkLearner(promote.id());
             case MemberChange.UpdatePeerUrl move ->
-                view.isMember(move.id()) ? peerUrl(move.peerUrl(), move.id()) : unknownMember(move.id());
-            case MemberChange.Remove remove -> removal(remove.id());
-            case MemberChange.CompleteReplacement completion -> learner(completion.id());
+                view.isMember(move.id()) ? checkPeerUrl(move.peerUrl(), move.id()) : unknownMember(move.id());
+            case MemberChange.Remove remove -> checkRemoval(remove.id());
+            case MemberChange.CompleteReplacement completion -> checkLearner(completion.id());
         };
         return failure != null ? failure : pending();
     }
@@ -77,7 +77,7 @@ public final class ChangeRules {
         return pending == null ? null : refused(pending + "; wait until it is complete");
     }
 
-    private @Nullable Failure newMember(MemberChange.MemberToAdd newMember, long replaced) {
+    private @Nullable Failure checkNewMember(MemberChange.MemberToAdd newMember, long replaced) {
         long id = newMember.id();
         if (id < 1) {
             return Failure.notApplied(ErrorCode.INVALID_ARGUMENT, "member id " + id + " is invalid; it must be from 1 to 2^63-1");
@@ -91,16 +91,16 @@ public final class ChangeRules {
         if (view.store().wasRemoved(id)) {
             return exists(MemberIds.member(id) + " was removed; choose an id that was never used");
         }
-        return peerUrl(newMember.peerUrl(), replaced);
+        return checkPeerUrl(newMember.peerUrl(), replaced);
     }
 
     /// @param owner the member that may use the URL already, 0 for none
-    private @Nullable Failure peerUrl(String url, long owner) {
+    private @Nullable Failure checkPeerUrl(String url, long owner) {
         for (MemberInfo member : view.store().members().values()) {
-            if (same(member.peerUrl(), url) && member.id() != owner) {
+            if (sameUrl(member.peerUrl(), url) && member.id() != owner) {
                 return exists(MemberIds.member(member.id()) + " already uses the peer URL " + member.peerUrl());
             }
-            if (same(member.clientUrl(), url)) {
+            if (sameUrl(member.clientUrl(), url)) {
                 return Failure.notApplied(ErrorCode.PEER_URL_REFUSED,
                         member.clientUrl() + " is the client URL of " + MemberIds.member(member.id()));
             }
@@ -108,7 +108,7 @@ public final class ChangeRules {
         return null;
     }
 
-    private static boolean same(@Nullable String a, String b) {
+    private static boolean sameUrl(@Nullable String a, String b) {
         return a != null && withoutSlash(a).equals(withoutSlash(b));
     }
 
@@ -116,7 +116,7 @@ public final class ChangeRules {
         return url.endsWith("/") ? url.substring(0, url.length() - 1) : url;
     }
 
-    private @Nullable Failure replacement(MemberChange.Replace replace) {
+    private @Nullable Failure checkReplacement(MemberChange.Replace replace) {
         long old = replace.old();
         if (!view.isMember(old)) {
             return unknownMember(old);
@@ -130,17 +130,17 @@ public final class ChangeRules {
                         MemberIds.member(member.id()) + " is already replacing " + MemberIds.member(old));
             }
         }
-        return newMember(replace, old);
+        return checkNewMember(replace, old);
     }
 
-    private @Nullable Failure learner(long id) {
+    private @Nullable Failure checkLearner(long id) {
         if (view.isLearner(id)) {
             return null;
         }
         return view.isVoter(id) ? refused(MemberIds.member(id) + " is already a voter") : unknownMember(id);
     }
 
-    private @Nullable Failure removal(long id) {
+    private @Nullable Failure checkRemoval(long id) {
         if (!view.isMember(id)) {
             return unknownMember(id);
         }
@@ -184,8 +184,8 @@ public final class ChangeRules {
     }
 
     private @Nullable String note(MemberChange change) {
-        boolean ofLeader = change instanceof MemberChange.Remove(long id) && id == view.leader();
-        return ofLeader
+        boolean removesLeader = change instanceof MemberChange.Remove(long id) && id == view.leader();
+        return removesLeader
                 ? MemberIds.member(change.id())
                         + " is the leader, so the others must elect a new one; to avoid the interruption, run 'raftctl transfer' first"
                 : null;
@@ -196,23 +196,23 @@ public final class ChangeRules {
     private ChangeAssessment checkHealth(ChangeAssessment a) {
         return switch (a.change()) {
             case MemberChange.MemberToAdd _,MemberChange.UpdatePeerUrl _ -> a;
-            case MemberChange.Promote promote -> caughtUp(withQuorum(a), promote.id());
-            case MemberChange.CompleteReplacement completion -> caughtUp(withQuorum(a), completion.id());
-            case MemberChange.Remove remove -> withQuorum(a);
+            case MemberChange.Promote promote -> checkCaughtUp(checkQuorum(a), promote.id());
+            case MemberChange.CompleteReplacement completion -> checkCaughtUp(checkQuorum(a), completion.id());
+            case MemberChange.Remove remove -> checkQuorum(a);
         };
     }
 
-    private ChangeAssessment withQuorum(ChangeAssessment a) {
+    private ChangeAssessment checkQuorum(ChangeAssessment a) {
         for (Electorate stage : a.stages().subList(1, a.stages().size())) {
-            String lack = stage.whyNoQuorum();
-            if (lack != null) {
-                return a.refused(refused(lack), true, stage.risk());
+            String reason = stage.whyNoQuorum();
+            if (reason != null) {
+                return a.refused(refused(reason), true, stage.risk());
             }
         }
         return a;
     }
 
-    private ChangeAssessment caughtUp(ChangeAssessment a, long id) {
+    private ChangeAssessment checkCaughtUp(ChangeAssessment a, long id) {
         String lag = lag(id);
         if (lag == null) {
             return a;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A configuration and the health of its members.
 ///
-/// @param name when it is in force
+/// @param name label for the stage of a change at which the configuration is in force, such as `now` or `then`
 public record Electorate(String name, ConfState conf, LongPredicate isHealthy) {
     private static int quorum(Collection<Long> voters) {
         return MajorityConfig.quorum(voters.size());
@@ -22,7 +22,7 @@ public record Electorate(String name, ConfState conf, LongPredicate isHealthy) {
         return ids.stream().distinct().sorted(Long::compareUnsigned).filter(isHealthy::test).toList();
     }
 
-    private int spare(List<Long> voters) {
+    private int healthyBeyondQuorum(List<Long> voters) {
         return healthy(voters).size() - quorum(voters);
     }
 
@@ -32,7 +32,9 @@ public record Electorate(String name, ConfState conf, LongPredicate isHealthy) {
 
     /// How many more voters may fail, in the worst case, before the quorum is lost; negative if it is lost already.
     public int failuresToleratedNow() {
-        return isJoint() ? Math.min(spare(conf.voters()), spare(conf.votersOutgoing())) : spare(conf.voters());
+        return isJoint()
+                ? Math.min(healthyBeyondQuorum(conf.voters()), healthyBeyondQuorum(conf.votersOutgoing()))
+                : healthyBeyondQuorum(conf.voters());
     }
 
     private int failuresTolerated() {
@@ -46,7 +48,7 @@ public record Electorate(String name, ConfState conf, LongPredicate isHealthy) {
         if (failuresToleratedNow() >= 0) {
             return null;
         }
-        List<Long> half = spare(conf.voters()) < 0 ? conf.voters() : conf.votersOutgoing();
+        List<Long> half = healthyBeyondQuorum(conf.voters()) < 0 ? conf.voters() : conf.votersOutgoing();
         List<Long> healthy = healthy(half);
         return "of the " + half.size() + " voters after the change (" + MemberIds.list(half) + "), only " + healthy.size()
                 + (healthy.size() == 1 ? " is" : " are")
@@ -60,8 +62,9 @@ public record Electorate(String name, ConfState conf, LongPredicate isHealthy) {
         missing.addAll(conf.votersOutgoing());
         missing.removeIf(isHealthy::test);
         int needed = -failuresToleratedNow();
-        String who = (missing.size() == needed ? "" : needed + " more of ") + MemberIds.members(missing) + (needed == 1 ? " is" : " are");
-        return "the cluster cannot serve requests or change members until " + who
+        String awaited = (missing.size() == needed ? "" : needed + " more of ") + MemberIds.members(missing)
+                + (needed == 1 ? " is" : " are");
+        return "the cluster cannot serve requests or change members until " + awaited
                 + " healthy; if that never happens, the cluster is lost";
     }
 

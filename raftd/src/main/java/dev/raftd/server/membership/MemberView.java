@@ -57,7 +57,7 @@ public record MemberView(StoreState store, Supplier<StoreView> reader, ConfState
         return isVoter(id) || isLearner(id);
     }
 
-    /// The members in the form of the API.
+    /// The members as an API response.
     public MembersResponse members(String clusterId) {
         return new MembersResponse(clusterId, store.appliedIndex(), members());
     }

@@ -11,7 +11,7 @@ public interface PeerProbe {
 
     /// What responds at the URL.
     sealed interface ProbeResult {
-        /// Nothing, as expected for a member that is not started yet.
+        /// No response, as expected for a member that is not started yet.
         record NoResponse() implements ProbeResult {}
 
         /// The URL's host name cannot be resolved.

@@ -20,7 +20,7 @@ public final class PeerUrlCheck {
         String url = newMember.peerUrl();
         return switch (result) {
             case ProbeResult.NoResponse n -> a.withNote("the member is not running yet; start it with: raftd start --id "
-                    + Long.toUnsignedString(newMember.id()) + " --join " + joinUrl(newMember, view) + " --listen-peer " + url
+                    + Long.toUnsignedString(newMember.id()) + " --join " + joinUrl(view) + " --listen-peer " + url
                     + " --listen-client "
                     + clientUrl(url, view.store().members().values()));
             case ProbeResult.Unresolved u -> a.refused(refused("the host name " + u.host() + " cannot be resolved"), true,
@@ -58,8 +58,8 @@ public final class PeerUrlCheck {
         return host + port;
     }
 
-    /// The URL to join at: that of the leader, which handles this request.
-    private static String joinUrl(MemberToAdd newMember, MemberView view) {
+    /// The URL to suggest for `--join`: the leader's peer URL.
+    private static String joinUrl(MemberView view) {
         MemberInfo leader = view.store().members().get(view.leader());
         return leader == null ? "URL" : leader.peerUrl();
     }

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Completes membership changes that are in progress: promotes learners and leaves joint configurations. The intended roles are in the
-/// store, so a new leader continues. Confined to the raft loop.
+/// store, so a new leader continues where the previous one stopped. Confined to the raft loop.
 public final class Promotions {
     /// What the leader must do now.
     ///
@@ -41,7 +41,7 @@ public final class Promotions {
     /// @param hasSuccessor whether there is a voter that can take over leadership
     public NextSteps nextSteps(MemberView view, ChangeRules rules, long tick, boolean hasSuccessor) {
         if (!view.conf().votersOutgoing().isEmpty()) {
-            return joint(tick);
+            return leaveJointIfOverdue(tick);
         }
         jointSinceTick = tick;
         Map<Long, String> waits = new TreeMap<>(Long::compareUnsigned);
@@ -68,7 +68,7 @@ public final class Promotions {
     }
 
     /// The core leaves a joint configuration automatically, unless its proposal was dropped during a leadership transfer.
-    private NextSteps joint(long tick) {
+    private NextSteps leaveJointIfOverdue(long tick) {
         boolean overdue = tick - jointSinceTick >= retryTicks;
         jointSinceTick = overdue ? tick : jointSinceTick;
         return overdue ? new NextSteps(Map.of(), null, false, true) : NextSteps.NOTHING;

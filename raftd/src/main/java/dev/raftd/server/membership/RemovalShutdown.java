@@ -17,8 +17,8 @@ public final class RemovalShutdown {
 
     private final long self;
     private final int electionTicks;
-    private final Set<Long> informedMembers = new HashSet<>();
-    private long sinceTick = -1;
+    private final Set<Long> confirmingMembers = new HashSet<>();
+    private long removedTick = -1;
     private boolean isShutDown;
 
     public RemovalShutdown(long self, int electionTicks) {
@@ -27,23 +27,24 @@ public final class RemovalShutdown {
     }
 
     public void removed(long tick) {
-        sinceTick = tick;
+        removedTick = tick;
     }
 
     public void confirmedBy(long member) {
-        informedMembers.add(member);
+        confirmingMembers.add(member);
     }
 
     /// Whether the member must shut down now. Returns true once.
     ///
     /// @param applied whether it has applied its removal
     public boolean isDue(ConfState conf, boolean applied, long tick) {
-        if (sinceTick < 0 || isShutDown || tick - sinceTick < electionTicks) {
+        if (removedTick < 0 || isShutDown || tick - removedTick < electionTicks) {
             return false;
         }
         int others = (int) conf.voters().stream().filter(id -> id != self).count();
-        long informed = conf.voters().stream().filter(id -> id != self && informedMembers.contains(id)).count();
-        isShutDown = informed >= MajorityConfig.quorum(others) || !applied && tick - sinceTick >= (long) UNAPPLIED_TIMEOUTS * electionTicks;
+        long confirmed = conf.voters().stream().filter(id -> id != self && confirmingMembers.contains(id)).count();
+        isShutDown = confirmed >= MajorityConfig.quorum(others)
+                || !applied && tick - removedTick >= (long) UNAPPLIED_TIMEOUTS * electionTicks;
         return isShutDown;
     }
 }

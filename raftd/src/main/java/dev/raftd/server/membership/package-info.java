@@ -2,7 +2,8 @@
 ///
 ///     new ChangeRules(view, raft, isActive, lagMax, pending).assess(new MemberChange.Remove(3)).refusal()
 ///
-/// 1. A change is accepted only if every configuration on the way has a quorum of healthy voters; `force` overrides only this rule.
+/// 1. A change is accepted only if every intermediate and final configuration has a quorum of healthy voters; `force` overrides only this
+///    rule.
 /// 2. The intended role is stored with each member, so that any later leader completes the change: see [Promotions].
 ///
 /// This package never proposes changes, never waits and keeps no requests.
@@ -12,7 +13,8 @@
 /// ## Decisions
 ///
 /// - *Force overrides only the health check.* A leader rejects a change that leaves fewer healthy voters than a quorum in any
-///   configuration on the way. Force does not override the other rules: the last voter, used ids and URLs, and changes in progress.
+///   intermediate or final configuration. Force does not override the other rules: the last voter, used ids and URLs, and changes in
+///   progress.
 /// - *The URL of a new member is probed before the proposal.* Nothing should respond there yet. A response means that the URL is wrong,
 ///   which would otherwise be noticed only when the new member cannot be reached.
 @NullMarked
