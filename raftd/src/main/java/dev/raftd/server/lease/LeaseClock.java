@@ -46,14 +46,14 @@ public final class LeaseClock {
         this.retryTicks = retryTicks;
     }
 
-    /// Starts when this member becomes the leader: every lease gets its full time to live.
+    /// Called when this member becomes the leader: every lease gets its full time to live.
     public void lead(Collection<Lease> leases) {
         follow();
         leading = true;
         leases.forEach(this::granted);
     }
 
-    /// Stops when this member is no longer the leader.
+    /// Called when this member is no longer the leader.
     public void follow() {
         leading = false;
         timers.clear();
@@ -73,7 +73,7 @@ public final class LeaseClock {
         return (lease.ttlSeconds() * 1_000 + tickMillis - 1) / tickMillis + 1;
     }
 
-    /// The store has deleted the lease.
+    /// Called when the store has deleted the lease.
     public void ended(long lease) {
         Timer timer = timers.remove(lease);
         if (timer != null) {
@@ -95,11 +95,6 @@ public final class LeaseClock {
             byDeadline.add(timer);
         }
         return expired;
-    }
-
-    /// The current tick.
-    public long tick() {
-        return tick;
     }
 
     /// Renews a lease.

@@ -1,4 +1,4 @@
-/// Decides on the leader when leases expire.
+/// Tracks lease deadlines on the leader and decides when a lease expires.
 ///
 ///     leader elected ─> lead(all leases)      each gets its full time again
 ///     tick ─> ticked(now) ─> Command.ExpireLease through the log ─> the store deletes the lease and its keys
