@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 ///
 /// @param <T> what is registered for a range
 final class RangeIndex<T> {
-    /// Items of one range: equal ranges count as one.
+    /// The items registered for one range. Equal ranges share one instance.
     private static final class RangeItems<T> {
         private final Set<T> items = new LinkedHashSet<>();
     }
@@ -48,9 +48,9 @@ final class RangeIndex<T> {
         if (group == null) {
             group = new RangeItems<>();
             ranges.put(range, group);
-            cut(range.from());
+            addBound(range.from());
             if (!range.to().isEmpty()) {
-                cut(range.to());
+                addBound(range.to());
             }
             for (Set<RangeItems<T>> segment : covered(range)) {
                 segment.add(group);
@@ -59,7 +59,7 @@ final class RangeIndex<T> {
         group.items.add(item);
     }
 
-    private void cut(Bytes bound) {
+    private void addBound(Bytes bound) {
         if (bounds.merge(bound, 1, Integer::sum) == 1) {
             segments.put(bound, new LinkedHashSet<>(segments.floorEntry(bound).getValue()));
         }
@@ -88,14 +88,14 @@ final class RangeIndex<T> {
             for (Set<RangeItems<T>> segment : covered(range)) {
                 segment.remove(group);
             }
-            join(range.from());
+            removeBound(range.from());
             if (!range.to().isEmpty()) {
-                join(range.to());
+                removeBound(range.to());
             }
         }
     }
 
-    private void join(Bytes bound) {
+    private void removeBound(Bytes bound) {
         if (bounds.merge(bound, -1, Integer::sum) == 0) {
             bounds.remove(bound);
             segments.remove(bound);

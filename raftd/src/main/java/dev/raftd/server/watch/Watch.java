@@ -5,6 +5,6 @@ public interface Watch {
     /// Ends the watch. The receiver is not called again once [Watches] has processed this.
     void cancel();
 
-    /// The receiver accepts changes again.
+    /// Signals that the receiver accepts changes again.
     void resume();
 }

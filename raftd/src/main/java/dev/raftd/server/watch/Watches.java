@@ -42,11 +42,12 @@ public final class Watches implements StoreListener {
 
     // Confined to the executor.
     private final RangeIndex<Cursor> current = new RangeIndex<>();
+    /// The revision up to which changes were reported to the watches that are up to date.
     private long revision = -1;
     /// The last entry whose changes were reported.
     private long index;
-    /// Whether a watch has reported changes of later entries.
-    private boolean found;
+    /// Whether any watch has reported a change of an entry after `index`.
+    private boolean reportedAny;
 
     /// Notified when changes were reported.
     @FunctionalInterface
@@ -74,12 +75,12 @@ public final class Watches implements StoreListener {
         return cursor;
     }
 
-    /// Runs a task between the calls of receivers. In such a task, [#start] starts a watch immediately.
+    /// Runs a task on the executor, so that it never overlaps with a call of a receiver.
     public void execute(Runnable task) {
         executor.execute(task);
     }
 
-    /// Starts a watch before it returns. To be called in a task of [#execute] only.
+    /// Starts a watch synchronously. Call it only from a task passed to [#execute].
     public Watch start(WatchRequest request, WatchReceiver receiver) {
         Cursor cursor = new Cursor(request, receiver);
         count.incrementAndGet();
@@ -87,7 +88,7 @@ public final class Watches implements StoreListener {
         return cursor;
     }
 
-    /// Ends a watch before it returns. To be called in a task of [#execute] only.
+    /// Ends a watch synchronously. Call it only from a task passed to [#execute].
     public void end(Watch watch) {
         ((Cursor) watch).end();
     }
@@ -109,7 +110,7 @@ public final class Watches implements StoreListener {
         return keys.isSingle() ? keys.from().toString() : keys.equals(KeyRange.ALL) ? "*" : keys.from() + "*";
     }
 
-    /// Does nothing without watches: a new watch is counted before it reads the store.
+    /// Does nothing if there are no watches. A new watch cannot miss the change, because it is counted before it reads the store.
     @Override
     public void changed() {
         if (count.get() > 0) {
@@ -130,7 +131,7 @@ public final class Watches implements StoreListener {
     }
 
     /// Reports the revision up to which every change was reported to the given watches. Does nothing if one of them is behind, or starts
-    /// at a later revision: its client would resume too early.
+    /// at a later revision, because its client would then resume from the wrong revision.
     public void progress(Collection<? extends Watch> watches, LongConsumer reached) {
         executor.execute(() -> {
             reportAll();
@@ -190,15 +191,15 @@ public final class Watches implements StoreListener {
         view.events(revision + 1, batch::visit);
         revision = batch.reached();
         events.forEach(Cursor::report);
-        found |= !events.isEmpty();
+        reportedAny |= !events.isEmpty();
         if (revision < view.revision()) {
             return false;
         }
-        if (found) {
+        if (reportedAny) {
             reports.reported(index, view.appliedIndex());
         }
         index = view.appliedIndex();
-        found = false;
+        reportedAny = false;
         return true;
     }
 
@@ -208,9 +209,9 @@ public final class Watches implements StoreListener {
         private final Consumer<KeyVersion> visitor;
         private int left = TASK_CHANGES_MAX;
         private long at;
-        private boolean cut;
+        private boolean truncated;
 
-        /// @param last revision to visit
+        /// @param last the last revision to visit
         ChangeBatch(long last, Consumer<KeyVersion> visitor) {
             this.last = last;
             this.visitor = visitor;
@@ -221,7 +222,7 @@ public final class Watches implements StoreListener {
                 return false;
             }
             if (left <= 0 && version.modRevision() != at) {
-                cut = true;
+                truncated = true;
                 return false;
             }
             at = version.modRevision();
@@ -232,7 +233,7 @@ public final class Watches implements StoreListener {
 
         /// The revision up to which every change was visited.
         long reached() {
-            return cut ? at : last;
+            return truncated ? at : last;
         }
     }
 
@@ -249,8 +250,9 @@ public final class Watches implements StoreListener {
         private final WatchRequest request;
         private final WatchReceiver receiver;
         private WatchState state = WatchState.BEHIND;
+        /// The first revision to report or, while the watch is behind, the next one to read.
         private volatile long next;
-        private boolean reading;
+        private boolean catchUpScheduled;
 
         Cursor(WatchRequest request, WatchReceiver receiver) {
             this.request = request;
@@ -310,7 +312,7 @@ public final class Watches implements StoreListener {
 
         /// Reads some of the missing changes. The watch is up to date once there are none left.
         private void catchUp() {
-            reading = false;
+            catchUpScheduled = false;
             if (state != WatchState.BEHIND || !receiver.isReady()) {
                 return;
             }
@@ -329,7 +331,7 @@ public final class Watches implements StoreListener {
                 }
                 read(view);
             }
-            reading = true;
+            catchUpScheduled = true;
             executor.execute(this::catchUp);
         }
 
@@ -352,7 +354,7 @@ public final class Watches implements StoreListener {
         @Override
         public void resume() {
             executor.execute(() -> {
-                if (!reading) {
+                if (!catchUpScheduled) {
                     catchUp();
                 }
             });

@@ -15,7 +15,7 @@
 /// This package never waits for a watcher, keeps no view of the store open between turns, and reads no clock.
 ///
 /// Threads: everything runs on one sequential executor, receivers included. The methods of [Watches] and [Watch] may be called on any
-/// thread.
+/// thread, except for [Watches#start] and [Watches#end].
 @NullMarked
 package dev.raftd.server.watch;
 
