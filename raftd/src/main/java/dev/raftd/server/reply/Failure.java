@@ -5,7 +5,7 @@ import dev.raftd.api.Outcome;
 
 /// Why a request failed, and whether it changed anything.
 ///
-/// @param detail  one sentence about this occurrence
+/// @param detail  one sentence that describes this particular failure
 /// @param outcome whether a write may have been applied; NOT_APPLIED for requests that change nothing
 public record Failure(ErrorCode code, String detail, Outcome outcome) {
     public static Failure notApplied(ErrorCode code, String detail) {
