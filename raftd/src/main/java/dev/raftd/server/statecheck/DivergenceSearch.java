@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Searches for the first index at which two stores differ.
 ///
-///     same ············ differs            compares COUNT_MAX indexes between them, and narrows the range until they are adjacent
+///     same ············ differs            each round compares up to COUNT_MAX indexes in between, until the two bounds are adjacent
 final class DivergenceSearch {
     private final HashRing own;
     // if `compared` is true, the stores are equal at `same`; otherwise `same` is the last index that is missing in one of the histories
@@ -47,9 +47,9 @@ final class DivergenceSearch {
             }
             differs = Math.min(differs, index);
         }
-        long unreadable = Math.max(own.first(), response.first()) - 1;
-        if (unreadable > same) {
-            same = Math.min(unreadable, differs - 1);
+        long lastUnavailable = Math.max(own.first(), response.first()) - 1;
+        if (lastUnavailable > same) {
+            same = Math.min(lastUnavailable, differs - 1);
             compared = false;
         }
     }

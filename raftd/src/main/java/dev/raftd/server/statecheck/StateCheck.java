@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compares this member's store with the others' once per run. Confined to one thread at a time, which may block for responses.
+/// Compares this member's store with the others' on each call of [#run]. Confined to one thread at a time, which may block for responses.
 public final class StateCheck {
     /// Requests hashes from other members.
     @FunctionalInterface

@@ -24,7 +24,7 @@ public record StateDifference(long index, boolean isExact, HashGroups groups) {
         return groups.majority();
     }
 
-    /// The alarm, which is equal on all members with the same information.
+    /// The alarm to raise. Members with the same information produce the same text.
     public Alarm alarm() {
         String since = isExact ? "since index " + index : "at index " + index + ", or earlier,";
         if (groups.majority().isEmpty()) {

@@ -23,7 +23,7 @@
 ///   reached a different state from the same log. The hash is updated with each write (about 50 ns) and includes the index, so one equal
 ///   hash proves that the stores were equal at all earlier indexes. A check that goes through the log, as in etcd, could itself
 ///   be applied wrongly.
-/// - *Members keep running without a majority for one state.* They raise an alarm. Stopping all of them would turn one flipped bit into
+/// - *Members keep running if no majority agrees on one state.* They raise an alarm. Stopping all of them would turn one flipped bit into
 ///   an outage, and stopping some would be a guess. A member that differs from the majority keeps voting and replicating its log, but
 ///   avoids leading and sends no snapshots.
 @NullMarked
