@@ -23,11 +23,11 @@ public record Incarnation(long directoryId, long startCount, long startId) {
 
     /// How much data a member lost.
     enum Loss {
-        /// None: this is the same or a later incarnation on the same directory.
+        /// No data: this is the same or a later incarnation on the same directory.
         NOTHING,
-        /// All: the member uses another directory.
+        /// All data: the member uses another directory.
         ALL,
-        /// The latest: the directory is an older copy.
+        /// The most recent data: the directory is an older copy.
         NEWEST
     }
 }

@@ -20,7 +20,7 @@ public record IncarnationHistory(Incarnation current, List<Long> previous) {
         }
     }
 
-    /// The data lost between the latest known incarnation and this one of the same member.
+    /// How much data the member has lost since `seen`, its latest known incarnation. Also checks the ids of the previous starts.
     Loss since(Incarnation seen) {
         Loss loss = current.since(seen);
         return loss == Loss.NOTHING && !descendsFrom(seen) ? Loss.NEWEST : loss;

@@ -23,7 +23,7 @@ public final class KnownPeers {
         SENDER_DATA_ROLLED_BACK,
         /// This member uses a different data directory than the one the sender remembers.
         OWN_DATA_MISSING,
-        /// This member's data directory is older than the sender knows.
+        /// This member's data directory is an older copy of the one the sender remembers.
         OWN_DATA_ROLLED_BACK,
         /// The table of members is full.
         TOO_MANY
@@ -86,7 +86,7 @@ public final class KnownPeers {
         return incarnation.equals(incarnations.get(sender));
     }
 
-    /// Checks the handshake again, because another one may have completed meanwhile, and stores an accepted sender. Blocks for the disk.
+    /// Checks the handshake again, because another one may have completed meanwhile, and stores an accepted sender. Blocks on disk IO.
     ///
     /// @param removed members to remove from the table
     public synchronized HandshakeVerdict checkAndStore(long sender, IncarnationHistory history, @Nullable Incarnation ofSelf,

@@ -17,7 +17,7 @@
 ///
 /// This package uses neither clocks nor random numbers, and opens no files.
 ///
-/// Threads: [KnownPeers] is thread-safe. Checking never blocks; storing blocks for the disk.
+/// Threads: [KnownPeers] is thread-safe. Checking never blocks; storing blocks on disk IO.
 ///
 /// ## Decisions
 ///
