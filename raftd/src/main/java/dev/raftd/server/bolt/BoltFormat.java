@@ -9,7 +9,7 @@ import java.nio.ByteOrder;
 ///     leaf     flags(4) position(4) keySize(4) valueSize(4)                              positions count from the element's start
 ///     branch   position(4) keySize(4) child(8)
 ///     meta     magic(4) version(4) pageSize(4) flags(4) root(8) sequence(8) freePages(8) pages(8) transaction(8) checksum(8)
-///     bucket   root(8) sequence(8)                                                       root 0: its only page follows
+///     bucket   root(8) sequence(8)                                                       if root is 0, the only page follows inline
 final class BoltFormat {
     static final int MAGIC = 0xED0CDAED;
     static final int VERSION = 2;

@@ -71,7 +71,7 @@ public final class BoltReader {
     }
 
     /// Visits all entries of a bucket, none if there is no such bucket.
-    public void visit(String bucket, BucketVisitor entry) throws IOException {
+    public void visit(String bucket, BucketVisitor visitor) throws IOException {
         byte[] name = bucket.getBytes(StandardCharsets.US_ASCII);
         visit(page(meta.root), 0, (key, value) -> {
             if (Arrays.equals(key, name)) {
@@ -80,7 +80,7 @@ public final class BoltReader {
                     throw new BoltException("the bucket " + bucket + " has no root");
                 }
                 long root = found.getLong(0);
-                visit(root == 0 ? found.position(BoltFormat.BUCKET_BYTES).slice().order(ByteOrder.LITTLE_ENDIAN) : page(root), 0, entry);
+                visit(root == 0 ? found.position(BoltFormat.BUCKET_BYTES).slice().order(ByteOrder.LITTLE_ENDIAN) : page(root), 0, visitor);
             }
         });
     }
@@ -98,7 +98,7 @@ public final class BoltReader {
         return page;
     }
 
-    private void visit(ByteBuffer page, int depth, BucketVisitor entry) throws IOException {
+    private void visit(ByteBuffer page, int depth, BucketVisitor visitor) throws IOException {
         try {
             int count = page.getShort(10) & 0xffff;
             short flags = page.getShort(8);
@@ -108,11 +108,11 @@ public final class BoltReader {
             for (int i = 0; i < count; i++) {
                 int element = BoltFormat.HEADER_BYTES + i * BoltFormat.ELEMENT_BYTES;
                 if (flags == BoltFormat.BRANCH) {
-                    visit(page(page.getLong(element + 8)), depth + 1, entry);
+                    visit(page(page.getLong(element + 8)), depth + 1, visitor);
                 } else {
                     int at = element + page.getInt(element + 4);
                     byte[] key = bytes(page, at, page.getInt(element + 8));
-                    entry.visit(key, bytes(page, at + key.length, page.getInt(element + 12)));
+                    visitor.visit(key, bytes(page, at + key.length, page.getInt(element + 12)));
                 }
             }
         } catch (IndexOutOfBoundsException e) {

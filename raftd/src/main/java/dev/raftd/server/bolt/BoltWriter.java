@@ -27,7 +27,7 @@ public final class BoltWriter {
         byte[] value(int index);
     }
 
-    /// A page, or several that belong together, and how to fill it.
+    /// A page that has its position in the file, including any overflow pages, and the data to write to it.
     private sealed interface PlacedPage {
         int pages();
     }
@@ -71,11 +71,11 @@ public final class BoltWriter {
             int to = from;
             long size = BoltFormat.HEADER_BYTES;
             while (to < entries.count()) {
-                long more = BoltFormat.ELEMENT_BYTES + entries.key(to).length + (long) entries.valueSize(to);
-                if (to > from && size + more > PAGE_BYTES) {
+                long entryBytes = BoltFormat.ELEMENT_BYTES + entries.key(to).length + (long) entries.valueSize(to);
+                if (to > from && size + entryBytes > PAGE_BYTES) {
                     break;
                 }
-                size += more;
+                size += entryBytes;
                 to++;
             }
             byte[] firstKey = entries.count() == 0 ? new byte[0] : entries.key(from);
@@ -175,7 +175,7 @@ public final class BoltWriter {
         return page.array();
     }
 
-    /// The root bucket: the others by name.
+    /// The root bucket, which maps the name of each other bucket to its root page.
     private record RootBucket(List<ChildPage> buckets) implements BucketEntries {
         @Override
         public int count() {
