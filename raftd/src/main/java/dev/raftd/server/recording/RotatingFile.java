@@ -49,12 +49,12 @@ final class RotatingFile {
         return lostEvents;
     }
 
-    /// Skips data that cannot be written, up to the next checkpoint.
+    /// Writes a piece. After an error, drops all pieces until the next checkpoint.
     void write(Piece piece) {
         try {
             byte[] preamble = piece.preamble();
             if (preamble != null && (file == null || fileBytes >= fileBytesMax)) {
-                begin(preamble);
+                startFile(preamble);
             }
             if (file == null) {
                 lostEvents += piece.events();
@@ -76,8 +76,8 @@ final class RotatingFile {
         close();
     }
 
-    private void begin(byte[] preamble) throws IOException {
-        list();
+    private void startFile(byte[] preamble) throws IOException {
+        findExistingFiles();
         close();
         makeRoom();
         number++;
@@ -94,17 +94,17 @@ final class RotatingFile {
 
     /// Deletes the new file after an error. On a full disk, writing is retried repeatedly and would otherwise leave many incomplete files.
     private void abandon() throws IOException {
-        DiskFile begun = file;
+        DiskFile incomplete = file;
         file = null;
         number--;
-        if (begun != null) {
-            begun.close();
+        if (incomplete != null) {
+            incomplete.close();
         }
         directory.delete(name);
     }
 
     /// Finds the files of previous runs.
-    private void list() throws IOException {
+    private void findExistingFiles() throws IOException {
         if (listed) {
             return;
         }
