@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Records when entries pass each stage of replication. Confined to the raft loop, except for [#now] and [#reported].
 ///
-///     slot of an index = its chunk (index / 1024 % chunks), and index % 1024 in it
+///     chunk = index / 1024 % number of chunks,  slot in that chunk = index % 1024
 ///
 /// If recording is disabled, all methods do nothing and no clock is read.
 public final class JourneyRecorder {
@@ -33,9 +33,9 @@ public final class JourneyRecorder {
     /// Maximum number of neighbouring messages, before and after an entry, used to estimate clock offsets.
     private static final int NEIGHBOURS = 16;
     /// Maximum distance of these messages in indexes.
-    private static final int REACH = 4_096;
+    private static final int NEIGHBOUR_INDEXES_MAX = 4_096;
     /// Maximum distance in time, because clocks drift.
-    private static final long NEAR_NANOS = 10_000_000_000L;
+    private static final long NEIGHBOUR_NANOS_MAX = 10_000_000_000L;
 
     private final long self;
     private final LongSupplier nanoTime;
@@ -201,7 +201,7 @@ public final class JourneyRecorder {
             for (int i = 0; i < entries.size(); i++) {
                 appended(entries.get(i), now);
             }
-            // a truncated log ends here
+            // if the log was truncated, this lowers `newest`
             newest = entries.getLast().index();
         }
         appends.clear();
@@ -314,7 +314,7 @@ public final class JourneyRecorder {
         return Math.max(1, newest - chunks.length * (long) StageTimes.SLOTS + 1);
     }
 
-    /// The entry's slot, cleared if another entry used it.
+    /// Assigns the entry its slot, clearing the slot if another entry used it. Returns the slot's chunk.
     private StageTimes assign(long index, long term) {
         StageTimes chunk = at(index);
         if (chunk == null) {
@@ -398,11 +398,11 @@ public final class JourneyRecorder {
         List<JourneyExchange> all = new ArrayList<>();
         long appended = appendedAt(index);
         long from = index;
-        for (int found = 0; found < NEIGHBOURS && index - from < REACH && isNear(appended, from - 1); from--) {
+        for (int found = 0; found < NEIGHBOURS && index - from < NEIGHBOUR_INDEXES_MAX && isNear(appended, from - 1); from--) {
             found += isFirstOfMessage(from) ? 1 : 0;
         }
         int found = 0;
-        for (long i = from; found < 2 * NEIGHBOURS && i - index < REACH && isNear(appended, i); i++) {
+        for (long i = from; found < 2 * NEIGHBOURS && i - index < NEIGHBOUR_INDEXES_MAX && isNear(appended, i); i++) {
             EntryTimes times = entryTimes(i);
             if (times != null && (i == index || isFirstOfMessage(i))) {
                 all.addAll(times.exchanges(origin));
@@ -414,7 +414,7 @@ public final class JourneyRecorder {
 
     private boolean isNear(long appended, long index) {
         long at = appendedAt(index);
-        return at != 0 && Math.abs(at - appended) <= NEAR_NANOS;
+        return at != 0 && Math.abs(at - appended) <= NEIGHBOUR_NANOS_MAX;
     }
 
     private long appendedAt(long index) {

@@ -3,9 +3,10 @@ package dev.raftd.server.journey;
 import java.util.Arrays;
 import java.util.Collection;
 
-/// Assigns columns to peers. Columns of removed members are reused. Confined to the raft loop.
+/// Assigns each peer a column, its index in the per-peer arrays of [StageTimes]. Columns of removed members are reused. Confined to the
+/// raft loop.
 final class PeerColumns {
-    /// Further peers are not recorded.
+    /// Maximum number of peers; further ones are not recorded.
     static final int MAX = 16;
     static final int NONE = -1;
 

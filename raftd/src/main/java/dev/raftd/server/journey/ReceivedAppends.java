@@ -4,16 +4,16 @@ import java.util.Arrays;
 
 /// The MsgApps received in this turn, kept until their entries are appended. Confined to the raft loop.
 final class ReceivedAppends {
-    private static final int WIDTH = 4;
+    private static final int FIELDS = 4;
 
     /// First index, last index, sender and time of each message.
-    private long[] values = new long[16 * WIDTH];
+    private long[] values = new long[16 * FIELDS];
     private int count;
     /// The last match. Entries are looked up in order, so the next one is usually in the same message.
     private int last;
 
     void add(long first, long last, long from, long nanos) {
-        int offset = count++ * WIDTH;
+        int offset = count++ * FIELDS;
         if (offset == values.length) {
             values = Arrays.copyOf(values, values.length * 2);
         }
@@ -38,15 +38,15 @@ final class ReceivedAppends {
     }
 
     private boolean contains(int message, long index) {
-        return values[message * WIDTH] <= index && index <= values[message * WIDTH + 1];
+        return values[message * FIELDS] <= index && index <= values[message * FIELDS + 1];
     }
 
     long from(int message) {
-        return values[message * WIDTH + 2];
+        return values[message * FIELDS + 2];
     }
 
     long nanos(int message) {
-        return values[message * WIDTH + 3];
+        return values[message * FIELDS + 3];
     }
 
     void clear() {

@@ -8,7 +8,7 @@ final class StageTimes {
     static final int SLOTS = 1 << BITS;
     static final int MASK = SLOTS - 1;
 
-    // lanes of stages that occur once per member; 0 if not reached yet
+    // indexes into `stages`, which has one lane (an array of times by slot) per stage; a time is 0 until the stage is reached
     static final int RECEIVED = 0;
     static final int PROPOSED = 1;
     static final int FORWARDED = 2;

@@ -1,4 +1,4 @@
-/// Records when the most recent entries passed each stage on this member, in a fixed amount of memory.
+/// Records the journey of recent entries, that is, when each passed each stage on this member. Uses a fixed amount of memory.
 ///
 ///     replica: proposed, appended, sent, stored, stepped, applied, answered ──> JourneyRecorder ── entryTimes(index) ──> EntryTimes
 ///                                                                             (chunks of primitive arrays, a slot for index % capacity)
