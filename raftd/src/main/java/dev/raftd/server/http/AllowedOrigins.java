@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// user's browser.
 final class AllowedOrigins {
     private static final String JOURNEYS = "/v1/journey";
-    /// Values that are safe in a header; other URLs that a member may have announced are skipped.
+    /// Matches origins that are safe to put in a header. Announced URLs that do not match are skipped.
     private static final Pattern ORIGIN = Pattern.compile("https?://(?:[a-z0-9._-]+|\\[[0-9a-f:.]+])(?::[0-9]{1,5})?");
 
     private final Supplier<List<String>> clientUrls;
@@ -44,11 +44,11 @@ final class AllowedOrigins {
 
     /// The origins of the members' pages.
     List<String> members() {
-        return clientUrls.get().stream().map(AllowedOrigins::of).filter(Objects::nonNull).distinct().toList();
+        return clientUrls.get().stream().map(AllowedOrigins::originOf).filter(Objects::nonNull).distinct().toList();
     }
 
     /// The origin of a URL in the form that browsers use; null if the URL is invalid.
-    private static @Nullable String of(String url) {
+    private static @Nullable String originOf(String url) {
         URI uri;
         try {
             uri = URI.create(url);

@@ -3,7 +3,7 @@ package dev.raftd.server.http;
 import dev.raftd.api.ErrorCode;
 import io.netty.handler.codec.http.HttpMethod;
 
-/// The request is invalid. Has no stack trace, because code and message are sufficient.
+/// The request is invalid. Has no stack trace, because the code and the message are sufficient.
 final class BadRequestException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -34,8 +34,8 @@ final class BadRequestException extends Exception {
     }
 
     /// Quotes and truncates client input for an error message.
-    static String quoted(String sent) {
-        return '"' + (sent.length() <= QUOTED_MAX ? sent : sent.substring(0, QUOTED_MAX) + "...") + '"';
+    static String quoted(String input) {
+        return '"' + (input.length() <= QUOTED_MAX ? input : input.substring(0, QUOTED_MAX) + "...") + '"';
     }
 
     ErrorCode code() {

@@ -6,10 +6,10 @@ import java.util.concurrent.Semaphore;
 
 /// Collects a request's body. Grows with the received data, not with the announced length.
 final class BodyBuffer {
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
 
     private final Semaphore permits;
-    private byte[] bytes = NOTHING;
+    private byte[] bytes = EMPTY;
     private int size;
 
     /// @param permits one permit for each byte that all connections together may buffer
@@ -43,7 +43,7 @@ final class BodyBuffer {
 
     void clear() {
         permits.release(size);
-        bytes = NOTHING;
+        bytes = EMPTY;
         size = 0;
     }
 }

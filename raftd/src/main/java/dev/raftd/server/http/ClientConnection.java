@@ -61,7 +61,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         CLOSING
     }
 
-    /// Writes a stream and receives its events.
+    /// Produces a streaming response, and is notified of the connection's events.
     interface Streaming {
         /// The client can receive more data.
         void writable();
@@ -75,11 +75,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     private final ServerContext server;
     private final RequestDecoder decoder;
-    private final Queue<Object> waiting = new ArrayDeque<>();
+    private final Queue<Object> bufferedInput = new ArrayDeque<>();
     private final BodyBuffer body;
     private @Nullable ResponseOutput output;
     private ConnectionLimits.@Nullable ConnectionSlot slot;
-    private @Nullable Future<?> ticking;
+    private @Nullable Future<?> tickTask;
     private @Nullable HttpRequest request;
     private @Nullable Route route;
     private @Nullable Exchange exchange;
@@ -115,20 +115,20 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         InetAddress address = ctx.channel().remoteAddress() instanceof InetSocketAddress remote
                 ? remote.getAddress()
                 : InetAddress.getLoopbackAddress();
-        ConnectionLimits.ConnectionSlot taken = server.connectionLimits().enter(this, address);
-        slot = taken;
+        ConnectionLimits.ConnectionSlot heldSlot = server.connectionLimits().enter(this, address);
+        slot = heldSlot;
         server.metrics().connections(1);
-        if (taken.limitError() != null) {
+        if (heldSlot.limitError() != null) {
             server.metrics().connectionExceeded();
         }
         server.open().channels().add(ctx.channel());
         int tick = server.config().limits().times().tickMillis();
-        ticking = ctx.executor().scheduleAtFixedRate(this::tick, tick, tick, TimeUnit.MILLISECONDS);
+        tickTask = ctx.executor().scheduleAtFixedRate(this::tick, tick, tick, TimeUnit.MILLISECONDS);
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        closing();
+        enterClosing();
         switchToHttp2().run();
     }
 
@@ -136,14 +136,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     ///
     /// @return frees the slot in the connection limits; the caller runs it when the connection is closed
     Runnable switchToHttp2() {
-        if (ticking != null) {
-            ticking.cancel(false);
+        if (tickTask != null) {
+            tickTask.cancel(false);
         }
-        ConnectionLimits.ConnectionSlot taken = slot;
+        ConnectionLimits.ConnectionSlot heldSlot = slot;
         slot = null;
         return () -> {
-            if (taken != null) {
-                taken.leave().run();
+            if (heldSlot != null) {
+                heldSlot.leave().run();
                 server.metrics().connections(-1);
             }
         };
@@ -159,21 +159,21 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     void replace() {
         execute(() -> {
             if (state == ClientConnectionState.HEAD) {
-                refuseExcess();
+                refuseOverLimit();
             }
             close();
         });
     }
 
-    private void refuseExcess() {
+    private void refuseOverLimit() {
         refuse(new BadRequestException(ErrorCode.TOO_MANY_CONNECTIONS, String.valueOf(limitError())));
     }
 
-    private void closing() {
+    private void enterClosing() {
         state = ClientConnectionState.CLOSING;
         sinceNanos = System.nanoTime();
         body.clear();
-        for (Object o = waiting.poll(); o != null; o = waiting.poll()) {
+        for (Object o = bufferedInput.poll(); o != null; o = bufferedInput.poll()) {
             ReferenceCountUtil.release(o);
         }
         Streaming ended = streaming;
@@ -198,8 +198,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         out().readBegins();
         if (state == ClientConnectionState.CLOSING || state == ClientConnectionState.STREAM) {
             ReferenceCountUtil.release(message);
-        } else if (!mayProcess() || !waiting.isEmpty()) {
-            waiting.add(message);
+        } else if (!mayProcess() || !bufferedInput.isEmpty()) {
+            bufferedInput.add(message);
             ctx.channel().config().setAutoRead(false);
         } else {
             process(message);
@@ -221,7 +221,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         processing = true;
         try {
             if (message instanceof HttpObject o && o.decoderResult().isFailure()) {
-                malformed(o, o.decoderResult().cause());
+                refuseMalformed(o, o.decoderResult().cause());
             } else if (message instanceof HttpRequest head) {
                 begin(head);
             }
@@ -235,19 +235,19 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
 
     /// Processes buffered input, unless a caller further up the stack is already doing so.
-    private void processWaiting() {
+    private void processBufferedInput() {
         if (processing) {
             return;
         }
-        while (mayProcess() && !waiting.isEmpty()) {
-            process(waiting.remove());
+        while (mayProcess() && !bufferedInput.isEmpty()) {
+            process(bufferedInput.remove());
         }
         if (mayProcess()) {
-            endOfInputOrMore();
+            closeOrResumeReading();
         }
     }
 
-    private void endOfInputOrMore() {
+    private void closeOrResumeReading() {
         if (inputEnded) {
             closeWhenWritten();
         } else {
@@ -255,7 +255,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void malformed(HttpObject message, Throwable cause) {
+    private void refuseMalformed(HttpObject message, Throwable cause) {
         if (cause instanceof BadRequestException e) {
             refuse(e);
         } else if (cause instanceof TooLongFrameException && state == ClientConnectionState.HEAD) {
@@ -284,11 +284,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
             if (server.open().draining().get()) {
                 throw new BadRequestException(ErrorCode.SHUTTING_DOWN, "this member is shutting down");
             }
-            if (limitError() != null && !Router.isDiagnosis(found)) {
+            if (limitError() != null && !Router.isDiagnostic(found)) {
                 throw new BadRequestException(ErrorCode.TOO_MANY_CONNECTIONS, String.valueOf(limitError()));
             }
             route = found;
-            requireBodyOf(found, head);
+            checkBodyHeaders(found, head);
             enter(ClientConnectionState.BODY);
             if (found.takesBody() && HttpUtil.is100ContinueExpected(head)) {
                 out().write(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER));
@@ -302,7 +302,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         return to.bodyBytesMax(server.config().limits().sizes().bodyBytesMax());
     }
 
-    private void requireBodyOf(Route route, HttpRequest head) throws BadRequestException {
+    private void checkBodyHeaders(Route route, HttpRequest head) throws BadRequestException {
         long length = HttpUtil.getContentLength(head, 0L);
         boolean hasBody = HttpUtil.isTransferEncodingChunked(head) || length > 0;
         if (!route.takesBody() && hasBody) {
@@ -340,7 +340,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
             refuse(new BadRequestException(ErrorCode.BODY_TOO_LARGE, "the body is larger than " + max + " bytes"));
             return;
         }
-        // a body that arrives in one piece does not count, so that clients with incomplete bodies cannot block the writes of others
+        // a body that arrives in one piece bypasses the buffer limit, so clients with incomplete bodies cannot block other writes
         if (body.size() == 0 && content instanceof LastHttpContent) {
             serve(ByteBufUtil.getBytes(content.content()));
             return;
@@ -360,7 +360,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         Route to = route;
         Exchange current = exchange;
         if (head == null || to == null || current == null) {
-            throw new IllegalStateException("a body without headers");
+            throw new IllegalStateException("received a request body before its headers");
         }
         enter(ClientConnectionState.BUSY);
         try {
@@ -408,26 +408,26 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         if (closes) {
             response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         }
-        Runnable taken = server.largeResponses().add(response.content().readableBytes());
-        ChannelFuture future = out().write(response).addListener(f -> taken.run());
+        Runnable release = server.largeResponses().add(response.content().readableBytes());
+        ChannelFuture future = out().write(response).addListener(f -> release.run());
         if (closes) {
-            closing();
+            enterClosing();
             future.addListener(f -> out().linger());
             channel().config().setAutoRead(true);
         } else {
             enter(ClientConnectionState.HEAD);
-            processWaiting();
+            processBufferedInput();
         }
     }
 
     /// Closes immediately, even if responses are unsent.
     private void close() {
-        closing();
+        enterClosing();
         channel().close();
     }
 
     private void closeWhenWritten() {
-        closing();
+        enterClosing();
         out().closeWhenWritten();
     }
 
@@ -455,9 +455,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
             begin(HttpResponseStatus.OK, EmptyHttpHeaders.INSTANCE, mediaType, sizeBytes, stream);
         }
 
-        /// @param more      additional headers
         /// @param sizeBytes length of the stream, -1 if unknown
-        void begin(HttpResponseStatus status, HttpHeaders more, String mediaType, long sizeBytes, Streaming stream) {
+        void begin(HttpResponseStatus status, HttpHeaders extraHeaders, String mediaType, long sizeBytes, Streaming stream) {
             if (state == ClientConnectionState.CLOSING || !channel().isActive()) {
                 stream.closed();
                 return;
@@ -468,7 +467,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
             channel().config().setOption(ChannelOption.SO_SNDBUF, STREAM_SEND_BUFFER_BYTES);
             HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
             head.headers()
-                    .add(more)
+                    .add(extraHeaders)
                     .set(HttpHeaderNames.CONTENT_TYPE, mediaType)
                     .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE)
                     .add(exchange.headers())
@@ -517,7 +516,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         if (streaming != null) {
             streaming.writable();
         } else {
-            processWaiting();
+            processBufferedInput();
         }
     }
 
@@ -537,7 +536,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
                     refuse(new BadRequestException(ErrorCode.REQUEST_TIMEOUT,
                             "the headers did not arrive within " + times.headMillis() + " ms"));
                 } else if (limitError() != null && ResponseOutput.hasElapsed(start, now, times.headMillis())) {
-                    refuseExcess();
+                    refuseOverLimit();
                 } else if (!decoder.isReadingHead() && ResponseOutput.hasElapsed(start, now, times.idleMillis())) {
                     close();
                 }
@@ -554,7 +553,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
                 }
             }
             case BUSY, CLOSING -> {
-                // the server is busy, or another timeout applies
+                // the request timeout or the linger timeout applies instead
             }
         }
     }
@@ -568,10 +567,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         inputEnded = true;
         out().inputEnded();
         switch (state) {
-            case HEAD -> processWaiting();
+            case HEAD -> processBufferedInput();
             case BODY, STREAM -> close();
             case BUSY -> {
-                keepAlive &= !waiting.isEmpty();
+                keepAlive &= !bufferedInput.isEmpty();
                 if (exchange != null) {
                     exchange.disconnected();
                 }
@@ -594,7 +593,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void endStream() {
-        closing();
+        enterClosing();
         out().write(LastHttpContent.EMPTY_LAST_CONTENT).addListener(f -> out().linger());
     }
 
@@ -604,7 +603,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         if (!(cause instanceof IOException)) {
             LOG.error("a client connection failed", cause);
         }
-        closing();
+        enterClosing();
         ctx.close();
     }
 }

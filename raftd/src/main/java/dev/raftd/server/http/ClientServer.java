@@ -40,7 +40,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
     private static final int BACKLOG = 1_024;
     private static final long QUIET_NANOS = 300_000_000;
 
-    /// The services in addition to `/v1`.
+    /// The services that the port offers in addition to the `/v1` API.
     ///
     /// @param grpc gRPC methods by path
     /// @param json the methods that are also served as JSON, by request path
@@ -48,10 +48,10 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
 
     private final HttpConfig config;
     private final LeaderProxy proxy;
-    private final JourneyClient others;
+    private final JourneyClient journeyClient;
     private final EventLoopGroup loop;
     /// Reads files, so that the event loop does not block.
-    private final ExecutorService files = Executors.newVirtualThreadPerTaskExecutor();
+    private final ExecutorService fileReaders = Executors.newVirtualThreadPerTaskExecutor();
     final ServerContext context;
     private final GrpcForwarder forwarder;
     private final GrpcRouter grpc;
@@ -64,7 +64,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         forwarder = new GrpcForwarder(config, requests);
         grpc = new GrpcRouter(services.grpc(), forwarder);
         proxy = new LeaderProxy(config);
-        others = new JourneyClient(config);
+        journeyClient = new JourneyClient(config);
         HttpMetrics metrics = new HttpMetrics(registry);
         ResidentMemory.register(registry);
         HttpConfig.HttpLimits limits = config.limits();
@@ -72,9 +72,10 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         AllowedOrigins origins = new AllowedOrigins(requests::clientUrls);
         LiveFeed feed = new LiveFeed(requests, loop.next());
         Router router = new Router(new KvEndpoint(requests, limits), new MembersEndpoint(requests, proxy),
-                new InspectEndpoint(requests, proxy, limits, metrics), new JourneyEndpoint(config.id(), requests, others),
+                new InspectEndpoint(requests, proxy, limits, metrics), new JourneyEndpoint(config.id(), requests, journeyClient),
                 new LiveEndpoint(feed, limits.counts().streamsMax(), metrics), new PageEndpoint(origins),
-                new SnapshotEndpoint(requests, limits.counts().snapshotsMax(), files), new HealthEndpoint(config.id(), requests, registry),
+                new SnapshotEndpoint(requests, limits.counts().snapshotsMax(), fileReaders),
+                new HealthEndpoint(config.id(), requests, registry),
                 new TxnEndpoint(requests, limits.sizes()), new LeaseEndpoint(requests, proxy),
                 new WatchEndpoint(services.watches(), requests, limits.connections().max(), limits.times().progressMillis()),
                 new JsonGateway(services.json(), grpc));
@@ -189,9 +190,9 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         context.largeResponses().close();
         proxy.close();
         forwarder.close();
-        others.close();
+        journeyClient.close();
         // do not wait for running tasks, because a stalled disk must not block the shutdown
-        files.shutdown();
+        fileReaders.shutdown();
     }
 
     private static void drain(Channel channel) {

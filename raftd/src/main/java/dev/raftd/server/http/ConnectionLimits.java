@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Counts client connections, in total and per client address. Thread-safe.
 ///
-/// A connection beyond a limit may send one diagnostic request, so that an operator can find out which clients hold the others. Only a few
+/// A connection beyond a limit may send one diagnostic request, so that an operator can find out which clients use up the limit. Only a few
 /// such connections are allowed, and a new one replaces the oldest.
 final class ConnectionLimits {
     private static final int EXTRA_MAX = 64;
@@ -43,11 +43,11 @@ final class ConnectionLimits {
     /// A counted connection.
     ///
     /// @param limitError the error message if a limit is exceeded, otherwise null
-    /// @param leave  called once when the connection is closed
+    /// @param leave      called once when the connection is closed
     record ConnectionSlot(@Nullable String limitError, Runnable leave) {}
 
     ConnectionSlot enter(ClientConnection connection, InetAddress address) {
-        String limitError = count(address);
+        String limitError = tryCount(address);
         if (limitError == null) {
             return new ConnectionSlot(null, () -> leave(address));
         }
@@ -68,7 +68,8 @@ final class ConnectionLimits {
         });
     }
 
-    private @Nullable String count(InetAddress address) {
+    /// Counts a new connection, or returns the error message if it exceeds a limit.
+    private @Nullable String tryCount(InetAddress address) {
         if (total.incrementAndGet() > limits.max()) {
             total.decrementAndGet();
             return "this member already has " + limits.max() + " client connections, which is the limit";

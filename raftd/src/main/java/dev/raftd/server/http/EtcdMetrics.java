@@ -53,7 +53,8 @@ final class EtcdMetrics {
         }
     }
 
-    /// In etcd, some names of gauges end with `_total`. They are counters here, because the metrics library reserves this suffix.
+    /// Some of etcd's gauges have names that end in `_total`. They are exported as counters, because the metrics library reserves this
+    /// suffix.
     private static final List<Alias> ALIASES = List.of(
             Alias.of("etcd_server_has_leader", "raftd_has_leader"),
             Alias.of("etcd_server_is_leader", "raftd_is_leader"),

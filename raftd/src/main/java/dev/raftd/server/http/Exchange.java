@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A request and its response, which is sent exactly once. Confined to the event loop, except for [#reply], [#later] and the methods whose
-/// names end in Later.
+/// names end in `Later`.
 final class Exchange {
     static final AsciiString REQUEST_ID = AsciiString.cached("Request-Id");
     static final AsciiString CONTENT_TYPE_OPTIONS = AsciiString.cached("X-Content-Type-Options");
@@ -43,7 +43,7 @@ final class Exchange {
     private final String requestId;
     private final long startNanos = System.nanoTime();
     private String route = HttpMetrics.NO_ROUTE;
-    private boolean changes;
+    private boolean isWrite;
     private boolean answered;
     private HttpHeaders headers = EmptyHttpHeaders.INSTANCE;
     private @Nullable Runnable disconnected;
@@ -55,7 +55,7 @@ final class Exchange {
 
     void routed(Route to) {
         route = to.name();
-        changes = !to.method().equals(HttpMethod.GET);
+        isWrite = !to.method().equals(HttpMethod.GET);
     }
 
     /// Adds a header to the response.
@@ -119,7 +119,7 @@ final class Exchange {
         });
     }
 
-    /// Runs a task on the event loop. Any thread.
+    /// Runs a task on the event loop. Thread-safe.
     void later(Runnable task) {
         connection.execute(() -> {
             try {
@@ -187,9 +187,9 @@ final class Exchange {
 
     private void encodeAnyway(String mediaType, long estimatedBytes, Supplier<byte[]> body) {
         LargeResponses large = connection.largeResponses();
-        Runnable encoded = large.add(estimatedBytes);
+        Runnable release = large.add(estimatedBytes);
         large.encode(body).whenComplete((bytes, fault) -> later(() -> {
-            encoded.run();
+            release.run();
             if (fault != null) {
                 throw new IllegalStateException("cannot encode the response", fault);
             }
@@ -234,11 +234,11 @@ final class Exchange {
         send(response, last);
     }
 
-    /// An internal error. It is unknown whether a write was applied.
+    /// Reports an internal error. It is unknown whether a write was applied.
     void fault(RuntimeException e) {
         LOG.error("request {} ({}) failed", requestId, route, e);
         if (!answered) {
-            send(problemResponse(ErrorCode.INTERNAL, "a bug in this member ended the request", Outcome.UNKNOWN), true);
+            send(problemResponse(ErrorCode.INTERNAL, "an internal error occurred; see the member's log", Outcome.UNKNOWN), true);
         }
     }
 
@@ -249,7 +249,7 @@ final class Exchange {
     }
 
     private FullHttpResponse problemResponse(ErrorCode code, String detail, Outcome outcome) {
-        Problem problem = Problem.of(code, detail, changes ? outcome : null, requestId);
+        Problem problem = Problem.of(code, detail, isWrite ? outcome : null, requestId);
         FullHttpResponse response = response(code.httpStatus(), Problem.MEDIA_TYPE, JsonBodies.bytes(PROBLEMS, problem));
         if (TEMPORARY.contains(code)) {
             response.headers().set(HttpHeaderNames.RETRY_AFTER, "1");

@@ -3,8 +3,8 @@ package dev.raftd.server.http;
 import com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
 
-/// The server's side of one gRPC call. Thread-safe: messages are sent in the order of the calls of [#send]; anything after the end of the
-/// call is dropped.
+/// The server's side of one gRPC call. Thread-safe: messages are sent in the order in which [#send] is called; anything after the end of
+/// the call is dropped.
 public interface GrpcCall {
     /// The value of a request header, such as `hasleader`.
     @Nullable

@@ -45,7 +45,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     private static final int RESET_WINDOW_SECONDS = 10;
     private static final int CONTROL_FRAMES_QUEUED_MAX = 10_000;
     /// Interval between checks of the timeouts, in ticks of [HttpConfig.Times].
-    private static final int TICKS = 10;
+    private static final int TICKS_PER_CHECK = 10;
     /// A client that was silent for this long receives a ping, which it must answer within the same time.
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -53,28 +53,28 @@ final class GrpcConnection extends Http2ConnectionHandler {
     private final GrpcRouter router;
     private final Http2Connection.PropertyKey callKey;
     private final @Nullable String limitError;
-    private final Runnable closed;
+    private final Runnable onClosed;
     private final UnreadResponses unreadResponses;
     private @Nullable ChannelHandlerContext ctx;
-    private @Nullable Future<?> ticking;
-    /// Whether the current turn will flush later.
+    private @Nullable Future<?> tickTask;
+    /// Whether a flush is already due at the end of the current read or batch of tasks.
     private boolean flushFollows;
     private long lastReadNanos = System.nanoTime();
     private boolean pinged;
 
-    /// Guarded by [#lock], like `tasksScheduled`.
+    /// [#lock] guards `tasks` and `tasksScheduled`.
     private List<Runnable> tasks = new ArrayList<>();
     private boolean tasksScheduled;
     private final Object lock = new Object();
 
-    private GrpcConnection(ServerContext server, GrpcRouter router, @Nullable String limitError, Runnable closed,
+    private GrpcConnection(ServerContext server, GrpcRouter router, @Nullable String limitError, Runnable onClosed,
             Http2ConnectionDecoder decoder,
             Http2ConnectionEncoder encoder, Http2Settings settings) {
         super(decoder, encoder, settings);
         this.server = server;
         this.router = router;
         this.limitError = limitError;
-        this.closed = closed;
+        this.onClosed = onClosed;
         unreadResponses = new UnreadResponses(server.largeResponses());
         callKey = encoder.connection().newKey();
         encoder.connection().addListener(new Http2ConnectionAdapter() {
@@ -96,22 +96,22 @@ final class GrpcConnection extends Http2ConnectionHandler {
     }
 
     /// @param limitError the error message if a connection limit is exceeded, otherwise null
-    /// @param closed called once when the connection is closed
-    static GrpcConnection create(ServerContext server, GrpcRouter router, @Nullable String limitError, Runnable closed) {
-        return new GrpcHandlerBuilder(server, router, limitError, closed).build();
+    /// @param onClosed   called once when the connection is closed
+    static GrpcConnection create(ServerContext server, GrpcRouter router, @Nullable String limitError, Runnable onClosed) {
+        return new GrpcHandlerBuilder(server, router, limitError, onClosed).build();
     }
 
     private static final class GrpcHandlerBuilder extends AbstractHttp2ConnectionHandlerBuilder<GrpcConnection, GrpcHandlerBuilder> {
         private final ServerContext server;
         private final GrpcRouter router;
         private final @Nullable String limitError;
-        private final Runnable closed;
+        private final Runnable onClosed;
 
-        private GrpcHandlerBuilder(ServerContext server, GrpcRouter router, @Nullable String limitError, Runnable closed) {
+        private GrpcHandlerBuilder(ServerContext server, GrpcRouter router, @Nullable String limitError, Runnable onClosed) {
             this.server = server;
             this.router = router;
             this.limitError = limitError;
-            this.closed = closed;
+            this.onClosed = onClosed;
             connection(fairConnection());
             initialSettings(Http2Settings.defaultSettings()
                     .maxConcurrentStreams(CALLS_MAX)
@@ -139,7 +139,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
         @Override
         protected GrpcConnection build(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings settings) {
-            GrpcConnection connection = new GrpcConnection(server, router, limitError, closed, decoder, encoder, settings);
+            GrpcConnection connection = new GrpcConnection(server, router, limitError, onClosed, decoder, encoder, settings);
             frameListener(connection.new Frames());
             return connection;
         }
@@ -152,8 +152,8 @@ final class GrpcConnection extends Http2ConnectionHandler {
         Http2Stream connectionStream = connection().connectionStream();
         Http2LocalFlowController window = connection().local().flowController();
         window.incrementWindowSize(connectionStream, CONNECTION_WINDOW_BYTES - window.windowSize(connectionStream));
-        int tickMillis = TICKS * server.config().limits().times().tickMillis();
-        ticking = added.executor().scheduleAtFixedRate(this::tick, tickMillis, tickMillis, TimeUnit.MILLISECONDS);
+        int tickMillis = TICKS_PER_CHECK * server.config().limits().times().tickMillis();
+        tickTask = added.executor().scheduleAtFixedRate(this::tick, tickMillis, tickMillis, TimeUnit.MILLISECONDS);
         if (limitError != null) {
             goAway(added, 0, Http2Error.ENHANCE_YOUR_CALM.code(), ByteBufUtil.writeUtf8(added.alloc(), limitError), added.newPromise());
             added.channel().close();
@@ -170,10 +170,10 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     @Override
     public void channelInactive(ChannelHandlerContext c) throws Exception {
-        if (ticking != null) {
-            ticking.cancel(false);
-            ticking = null;
-            closed.run();
+        if (tickTask != null) {
+            tickTask.cancel(false);
+            tickTask = null;
+            onClosed.run();
         }
         super.channelInactive(c);
     }
@@ -220,7 +220,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     /// Rejects new calls, waits a limited time for running ones, then closes the connection.
     void drain() {
-        // through this handler, which sends GOAWAY
+        // the close passes through this handler, which sends GOAWAY first
         context().channel().close();
     }
 
@@ -255,14 +255,14 @@ final class GrpcConnection extends Http2ConnectionHandler {
     }
 
     private void runTasks() {
-        List<Runnable> now;
+        List<Runnable> batch;
         synchronized (lock) {
-            now = tasks;
+            batch = tasks;
             tasks = new ArrayList<>();
             tasksScheduled = false;
         }
         flushFollows = true;
-        for (Runnable task : now) {
+        for (Runnable task : batch) {
             try {
                 task.run();
             } catch (RuntimeException e) {

@@ -27,7 +27,7 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
-/// Forwards unary gRPC calls that only the leader can serve to its peer port. Thread-safe.
+/// Forwards unary gRPC calls to the leader's peer port if only the leader can serve them. Thread-safe.
 ///
 /// A forwarded call is never forwarded again. If no leader is known, the call is served here, so that the client receives the reason.
 final class GrpcForwarder {
@@ -53,18 +53,18 @@ final class GrpcForwarder {
                 .build();
     }
 
-    /// Opens a call on this member if it leads or the call was forwarded already, otherwise on the leader.
+    /// Opens a call on this member if it is the leader or the call was already forwarded, otherwise on the leader.
     ///
     /// @param rewriter see [GrpcMethod.AtLeader]
-    GrpcHandler open(String path, GrpcMethod here, Supplier<UnaryOperator<byte[]>> rewriter, GrpcCall call) {
+    GrpcHandler open(String path, GrpcMethod local, Supplier<UnaryOperator<byte[]>> rewriter, GrpcCall call) {
         long leader = requests.leader();
         if (leader == id || leader == 0 || call.metadata(Paths.FORWARDED_BY.toLowerCase(Locale.ROOT)) != null) {
-            return here.open(call);
+            return local.open(call);
         }
         String leaderUrl = requests.leaderPeerUrl();
         HttpUrl base = leaderUrl == null ? null : HttpUrl.parse(leaderUrl);
         HttpUrl url = base == null ? null : base.resolve(path);
-        return url == null ? here.open(call) : new ForwardedCall(url, rewriter, call);
+        return url == null ? local.open(call) : new ForwardedCall(url, rewriter, call);
     }
 
     void close() {

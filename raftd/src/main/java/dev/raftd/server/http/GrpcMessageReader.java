@@ -15,7 +15,7 @@ final class GrpcMessageReader {
     private int prefixBytes;
     private int messageBytes;
     /// A message that has not arrived completely.
-    private @Nullable BodyBuffer part;
+    private @Nullable BodyBuffer partialMessage;
 
     /// @param permits one permit for each byte that the incomplete messages of all calls may occupy
     GrpcMessageReader(int messageBytesMax, Semaphore permits) {
@@ -31,7 +31,7 @@ final class GrpcMessageReader {
             return null;
         }
         byte[] message;
-        if (part == null && in.readableBytes() >= messageBytes) {
+        if (partialMessage == null && in.readableBytes() >= messageBytes) {
             message = new byte[messageBytes];
             in.readBytes(message);
         } else {
@@ -64,15 +64,15 @@ final class GrpcMessageReader {
     }
 
     private byte @Nullable [] readPart(ByteBuf in) throws GrpcException {
-        BodyBuffer buffer = part == null ? new BodyBuffer(permits) : part;
-        part = buffer;
+        BodyBuffer buffer = partialMessage == null ? new BodyBuffer(permits) : partialMessage;
+        partialMessage = buffer;
         if (!buffer.append(in.readSlice(Math.min(in.readableBytes(), messageBytes - buffer.size())))) {
             throw new GrpcException(GrpcStatus.GrpcCode.RESOURCE_EXHAUSTED, "etcdserver: too many requests");
         }
         if (buffer.size() < messageBytes) {
             return null;
         }
-        part = null;
+        partialMessage = null;
         return buffer.take();
     }
 
@@ -83,9 +83,9 @@ final class GrpcMessageReader {
 
     /// Frees the memory of an incomplete message.
     void close() {
-        if (part != null) {
-            part.clear();
-            part = null;
+        if (partialMessage != null) {
+            partialMessage.clear();
+            partialMessage = null;
         }
     }
 }

@@ -39,7 +39,7 @@ public interface GrpcMethod {
         }
     }
 
-    /// Opens the calls of a method. It can reject them or observe their end.
+    /// Intercepts the calls of a method, to reject them or to observe when they end.
     @FunctionalInterface
     interface CallInterceptor {
         GrpcHandler open(GrpcMethod served, GrpcCall call);
@@ -101,8 +101,8 @@ public interface GrpcMethod {
         }
     }
 
-    /// One request of a unary or a server-streaming call. It is served once the client has finished sending, so a call with a second
-    /// request has no effect.
+    /// Handles the single request of a unary or server-streaming call. The request is served once the client has finished sending, so a
+    /// call with a second request has no effect.
     final class UnaryHandler<T extends MessageLite> implements GrpcHandler {
         private final Parser<T> parser;
         private final BiConsumer<T, GrpcCall> served;

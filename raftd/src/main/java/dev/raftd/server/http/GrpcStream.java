@@ -39,7 +39,7 @@ final class GrpcStream implements GrpcCall {
     private static final Http2Headers HEAD = ReadOnlyHttp2Headers.serverHeaders(false, AsciiString.cached("200"), CONTENT_TYPE, GRPC);
     private static final Http2Headers OK_TRAILERS = ReadOnlyHttp2Headers.trailers(false, GRPC_STATUS, AsciiString.cached("0"));
     private static final int PREFIX_BYTES = 5;
-    /// How much larger than the limit for requests an encoded message may be, as in etcd.
+    /// An encoded message may exceed the request size limit by this many bytes, as in etcd.
     static final int EXTRA_BYTES_MAX = 512 << 10;
 
     private final GrpcConnection connection;
@@ -51,13 +51,12 @@ final class GrpcStream implements GrpcCall {
     private final GrpcMessageReader reader;
     private @Nullable GrpcHandler handler;
     private @Nullable Future<?> deadline;
-    private boolean known;
+    private boolean methodFound;
     private boolean headSent;
     private boolean ended;
-    /// Whether the client has sent its whole request.
-    private boolean received;
+    private boolean requestComplete;
     private volatile boolean writable = true;
-    private int unreturnedBytes;
+    private int withheldWindowBytes;
     /// When the first byte of the incomplete message arrived, 0 if there is none.
     private long messageStartNanos;
 
@@ -73,7 +72,7 @@ final class GrpcStream implements GrpcCall {
 
     /// @param last whether the request ends with its headers
     void open(GrpcRouter router, boolean last) {
-        received = last;
+        requestComplete = last;
         CharSequence type = headers.get(CONTENT_TYPE);
         if (type == null || !AsciiString.regionMatchesAscii(type, true, 0, GRPC, 0, GRPC.length())) {
             reject("415");
@@ -93,8 +92,8 @@ final class GrpcStream implements GrpcCall {
                 throw new GrpcException(GrpcStatus.GrpcCode.UNAVAILABLE, "etcdserver: server stopped");
             }
             GrpcMethod method = router.find(path);
-            limitTime();
-            known = true;
+            scheduleDeadline();
+            methodFound = true;
             server.metrics().grpcStarted(path);
             handler = method.open(this);
         } catch (GrpcException e) {
@@ -109,14 +108,14 @@ final class GrpcStream implements GrpcCall {
         ended = true;
     }
 
-    private void limitTime() throws GrpcException {
+    private void scheduleDeadline() throws GrpcException {
         CharSequence timeout = headers.get(GRPC_TIMEOUT);
         if (timeout != null) {
             deadline = connection.context().executor().schedule(this::expire, nanos(timeout), TimeUnit.NANOSECONDS);
         }
     }
 
-    /// Up to eight digits and a unit.
+    /// Parses the header `grpc-timeout`: up to eight digits and a unit.
     static long nanos(CharSequence timeout) throws GrpcException {
         int digits = timeout.length() - 1;
         TimeUnit unit = digits < 1 || digits > 8 ? null : switch (timeout.charAt(digits)) {
@@ -163,7 +162,7 @@ final class GrpcStream implements GrpcCall {
 
     /// @param last whether the request ends with this data
     void data(ByteBuf data, boolean last) {
-        received |= last;
+        requestComplete |= last;
         try {
             while (data.isReadable() && handler != null) {
                 byte[] message = reader.read(data);
@@ -188,7 +187,7 @@ final class GrpcStream implements GrpcCall {
     }
 
     void halfClosed() {
-        received = true;
+        requestComplete = true;
         if (handler == null) {
             return;
         }
@@ -212,22 +211,22 @@ final class GrpcStream implements GrpcCall {
         }
     }
 
-    /// Whether the client may immediately send the same amount again; otherwise it must read its responses first.
+    /// Whether to return these bytes to the flow control window now. If not, they are withheld until the client reads its responses.
     boolean mayReceive(int bytes) {
         if (writable || ended) {
             return true;
         }
-        unreturnedBytes += bytes;
+        withheldWindowBytes += bytes;
         return false;
     }
 
     void writabilityChanged(boolean now) {
-        boolean again = now && !writable;
+        boolean becameWritable = now && !writable;
         writable = now;
-        if (!again) {
+        if (!becameWritable) {
             return;
         }
-        returnBytes();
+        returnWindow();
         if (handler != null && !ended) {
             try {
                 handler.writable();
@@ -237,9 +236,9 @@ final class GrpcStream implements GrpcCall {
         }
     }
 
-    private void returnBytes() {
-        int bytes = unreturnedBytes;
-        unreturnedBytes = 0;
+    private void returnWindow() {
+        int bytes = withheldWindowBytes;
+        withheldWindowBytes = 0;
         if (bytes > 0) {
             try {
                 connection.connection().local().flowController().consumeBytes(stream, bytes);
@@ -250,9 +249,9 @@ final class GrpcStream implements GrpcCall {
     }
 
     void streamClosed() {
-        returnBytes();
+        returnWindow();
         cancel();
-        ended(GrpcStatus.GrpcCode.CANCELLED);
+        markEnded(GrpcStatus.GrpcCode.CANCELLED);
     }
 
     // output
@@ -355,10 +354,10 @@ final class GrpcStream implements GrpcCall {
             write(trailers, true);
         }
         handler = null;
-        ended(status.code());
+        markEnded(status.code());
     }
 
-    private void ended(GrpcStatus.GrpcCode code) {
+    private void markEnded(GrpcStatus.GrpcCode code) {
         if (ended) {
             return;
         }
@@ -367,7 +366,7 @@ final class GrpcStream implements GrpcCall {
         if (deadline != null) {
             deadline.cancel(false);
         }
-        if (known) {
+        if (methodFound) {
             long nanos = System.nanoTime() - startNanos;
             server.metrics().grpcEnded(path, code, nanos);
             server.logging().slowRequests().ended(path, connection.context().channel().remoteAddress(), code, nanos);
@@ -377,7 +376,7 @@ final class GrpcStream implements GrpcCall {
     private void write(Http2Headers part, boolean last) {
         ChannelHandlerContext ctx = connection.context();
         ChannelFuture written = connection.encoder().writeHeaders(ctx, stream.id(), part, 0, last, ctx.newPromise());
-        if (last && received) {
+        if (last && requestComplete) {
             connection.closeStream(stream, written);
         } else if (last) {
             written.addListener(done -> {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Validates a request's headers before its path is routed or its body read.
 final class HeadCheck {
-    private static final List<? extends CharSequence> SINGLE = List.of(HttpHeaderNames.HOST, HttpHeaderNames.CONTENT_LENGTH,
+    private static final List<? extends CharSequence> NON_REPEATABLE = List.of(HttpHeaderNames.HOST, HttpHeaderNames.CONTENT_LENGTH,
             HttpHeaderNames.CONTENT_TYPE, HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderNames.EXPECT, HttpHeaderNames.ORIGIN,
             Paths.IDEMPOTENCY_KEY, Paths.SESSION);
 
@@ -38,7 +38,7 @@ final class HeadCheck {
         listenHost = config.listenHost().toLowerCase(Locale.ROOT);
     }
 
-    /// @return the origin of another site's web page that may read the response; null if there is none
+    /// @return the Origin header, which has been checked to be allowed; null if there is none
     @Nullable
     String check(HttpRequest request, SocketAddress local) throws BadRequestException {
         HttpHeaders headers = request.headers();
@@ -46,14 +46,14 @@ final class HeadCheck {
             throw BadRequestException
                     .invalid("the request uses " + BadRequestException.quoted(request.protocolVersion().text()) + "; it must use HTTP/1.1");
         }
-        for (CharSequence name : SINGLE) {
+        for (CharSequence name : NON_REPEATABLE) {
             if (headers.getAll(name).size() > 1) {
                 throw BadRequestException.invalid("header " + name + " is given more than once");
             }
         }
-        framing(request);
-        host(headers.get(HttpHeaderNames.HOST), local);
-        String origin = origin(request);
+        checkFraming(request);
+        checkHost(headers.get(HttpHeaderNames.HOST), local);
+        String origin = checkOrigin(request);
         String expect = headers.get(HttpHeaderNames.EXPECT);
         if (expect != null && !HttpHeaderValues.CONTINUE.contentEqualsIgnoreCase(expect)) {
             throw BadRequestException.invalid("Expect is " + BadRequestException.quoted(expect) + "; only 100-continue is supported");
@@ -61,7 +61,7 @@ final class HeadCheck {
         return origin;
     }
 
-    private @Nullable String origin(HttpRequest request) throws BadRequestException {
+    private @Nullable String checkOrigin(HttpRequest request) throws BadRequestException {
         HttpHeaders headers = request.headers();
         String origin = headers.get(HttpHeaderNames.ORIGIN);
         String path = ClientRequest.path(request.uri());
@@ -81,7 +81,7 @@ final class HeadCheck {
     BadRequestException explainMalformed(HttpObject message) {
         try {
             if (message instanceof HttpRequest request) {
-                framing(request);
+                checkFraming(request);
             }
             return BadRequestException.invalid("the request is not valid HTTP/1.1");
         } catch (BadRequestException e) {
@@ -89,7 +89,7 @@ final class HeadCheck {
         }
     }
 
-    private void framing(HttpRequest request) throws BadRequestException {
+    private void checkFraming(HttpRequest request) throws BadRequestException {
         String coding = request.headers().get(HttpHeaderNames.TRANSFER_ENCODING);
         if (coding != null && !HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(coding)) {
             throw BadRequestException.invalid("Transfer-Encoding is " + BadRequestException.quoted(coding) + "; only chunked is supported");
@@ -102,7 +102,7 @@ final class HeadCheck {
 
     /// Accepts only known host names and addresses. Otherwise a web page could reach this member by making its own host name resolve to
     /// this address (DNS rebinding).
-    private void host(@Nullable String header, SocketAddress local) throws BadRequestException {
+    private void checkHost(@Nullable String header, SocketAddress local) throws BadRequestException {
         if (header == null) {
             throw BadRequestException.invalid("header Host is missing");
         }

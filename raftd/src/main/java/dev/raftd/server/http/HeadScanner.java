@@ -11,7 +11,7 @@ final class HeadScanner {
     private static final int METHOD_BYTES_MAX = 32;
 
     private final HttpConfig.HttpLimits limits;
-    /// The current line; 0 is the request line.
+    /// The number of the current line; 0 is the request line.
     private int line;
     private int column;
     private int spaces;

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Health check, metrics and the log of the process.
+/// Serves health checks, the version, metrics and the process's log.
 final class HealthEndpoint {
     private static final byte[] VERSION = ("{\"etcdserver\":\"" + EtcdVersion.SERVER + "\",\"etcdcluster\":\"" + EtcdVersion.CLUSTER
             + "\"}")
@@ -152,26 +152,26 @@ final class HealthEndpoint {
     }
 
     @FunctionalInterface
-    private interface Probed {
+    private interface ReportConsumer {
         void respond(String report, boolean failed);
     }
 
-    /// Runs one check after the other and reports on each in a line.
-    private void probe(List<HealthCheck> checks, List<String> excluded, StringBuilder report, boolean failedBefore, Probed probed) {
+    /// Runs the checks in sequence, and adds one line to the report for each.
+    private void probe(List<HealthCheck> checks, List<String> excluded, StringBuilder report, boolean failedBefore, ReportConsumer done) {
         if (checks.isEmpty()) {
-            probed.respond(report.toString(), failedBefore);
+            done.respond(report.toString(), failedBefore);
             return;
         }
         HealthCheck check = checks.getFirst();
         List<HealthCheck> others = checks.subList(1, checks.size());
         if (excluded.contains(check.text())) {
             report.append("[+]").append(check.text()).append(" excluded: ok\n");
-            probe(others, excluded, report, failedBefore, probed);
+            probe(others, excluded, report, failedBefore, done);
             return;
         }
         run(check, fault -> {
             report.append(fault == null ? "[+]" + check.text() + " ok\n" : "[-]" + check.text() + " failed: " + fault + "\n");
-            probe(others, excluded, report, failedBefore || fault != null, probed);
+            probe(others, excluded, report, failedBefore || fault != null, done);
         });
     }
 

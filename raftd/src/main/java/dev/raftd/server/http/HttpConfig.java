@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 /// @param id         this member's id
 /// @param listenHost the address to bind
 /// @param listenPort the port to bind, 0 for any free port
-/// @param hosts      accepted values of the Host header, in addition to loopback names and the local address: the advertised host
+/// @param hosts      advertised host names to accept in the Host header, in addition to loopback names and the local address
 public record HttpConfig(long id, String listenHost, int listenPort, Set<String> hosts, HttpLimits limits) {
     static final String ANY_HOST = "*";
 
@@ -46,15 +46,15 @@ public record HttpConfig(long id, String listenHost, int listenPort, Set<String>
     /// @param perAddressMax from one client address
     public record Connections(int max, int perAddressMax) {
         public static final Connections DEFAULT = new Connections(8_192, 4_096);
-        private static final int OTHER_FILES = 512;
+        private static final int RESERVED_FILES = 512;
 
         public Connections {
-            positive(max, perAddressMax);
+            requirePositive(max, perAddressMax);
         }
 
         /// Lowers the limits to what the process's limit of open files allows, leaving some files for the log, snapshots and other members.
         public Connections within(long openFilesMax) {
-            long available = Math.max(openFilesMax - OTHER_FILES, openFilesMax / 2);
+            long available = Math.max(openFilesMax - RESERVED_FILES, openFilesMax / 2);
             return available < max ? new Connections((int) available, perAddressMax) : this;
         }
     }
@@ -67,7 +67,7 @@ public record HttpConfig(long id, String listenHost, int listenPort, Set<String>
     /// @param bodyBytesMax        a request's body
     /// @param valueBytesMax       a decoded value
     /// @param rangeBytesMax       the keys and values of one page; a page always has at least one key
-    /// @param bufferedBytesMax    large responses that clients have not read yet, over all connections; a single one is always allowed;
+    /// @param bufferedBytesMax    all large responses that clients have not read yet (one is always allowed);
     ///                            also the limit for incomplete request bodies
     public record RequestSizes(int requestLineBytesMax, int headersBytesMax, int headerBytesMax, int bodyBytesMax,
             int valueBytesMax, int rangeBytesMax, int bufferedBytesMax) {
@@ -80,7 +80,7 @@ public record HttpConfig(long id, String listenHost, int listenPort, Set<String>
         }
 
         public RequestSizes {
-            positive(requestLineBytesMax, headersBytesMax, headerBytesMax, bodyBytesMax, valueBytesMax, rangeBytesMax,
+            requirePositive(requestLineBytesMax, headersBytesMax, headerBytesMax, bodyBytesMax, valueBytesMax, rangeBytesMax,
                     bufferedBytesMax);
         }
     }
@@ -88,19 +88,19 @@ public record HttpConfig(long id, String listenHost, int listenPort, Set<String>
     /// Timeouts in milliseconds.
     ///
     /// @param headMillis     from a request's first byte to the end of its headers
-    /// @param bodyMillis     from there to the end of its body
+    /// @param bodyMillis     from the end of its headers to the end of its body
     /// @param responseMillis for the client to read a response, or more of a stream
     /// @param idleMillis     between requests
     /// @param proxyMillis    for the leader to answer a forwarded request
     /// @param journeyMillis  for another member to return its part of a journey
     /// @param drainMillis    for running requests when the server is closed
-    /// @param slowMicros     above which a request for keys through etcd's API is logged; 0 to log none
+    /// @param slowMicros     threshold in microseconds for logging a slow request to etcd's KV service; 0 to log none
     public record Times(int headMillis, int bodyMillis, int responseMillis, int idleMillis, int proxyMillis, int journeyMillis,
             int drainMillis, int slowMicros) {
         public static final Times DEFAULT = new Times(5_000, 30_000, 30_000, 75_000, 10_000, 1_000, 5_000, 0);
 
         public Times {
-            positive(headMillis, bodyMillis, responseMillis, idleMillis, proxyMillis, journeyMillis, drainMillis);
+            requirePositive(headMillis, bodyMillis, responseMillis, idleMillis, proxyMillis, journeyMillis, drainMillis);
         }
 
         /// Without a log of slow requests.
@@ -114,7 +114,7 @@ public record HttpConfig(long id, String listenHost, int listenPort, Set<String>
                     (int) Math.min(slow.toNanos() / 1_000, Integer.MAX_VALUE));
         }
 
-        /// Interval at which an idle stream sends something, much shorter than the timeouts of client and server.
+        /// Interval at which an idle stream sends a keep-alive; much shorter than the client's and the server's timeouts.
         int progressMillis() {
             return Math.max(1, responseMillis / 3);
         }
@@ -142,12 +142,12 @@ public record HttpConfig(long id, String listenHost, int listenPort, Set<String>
         public static final RequestCounts DEFAULT = new RequestCounts(64, RangeResponse.KEYS_MAX, 1_000, 1_000, 16, 1_024, 2, 16, 1);
 
         public RequestCounts {
-            positive(headersMax, rangeKeysMax, logEntriesMax, readysMax, streamsMax,
+            requirePositive(headersMax, rangeKeysMax, logEntriesMax, readysMax, streamsMax,
                     streamQueueMax, snapshotsMax, proxiedMax, eventLoopThreads);
         }
     }
 
-    private static void positive(int... values) {
+    private static void requirePositive(int... values) {
         for (int v : values) {
             if (v <= 0) {
                 throw new IllegalArgumentException("limits must be positive");

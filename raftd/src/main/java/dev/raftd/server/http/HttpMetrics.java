@@ -25,9 +25,9 @@ final class HttpMetrics {
     private final Map<RouteStatus, RequestMetrics> points = new ConcurrentHashMap<>();
     private final Counter requests;
     private final Histogram seconds;
-    private final Counter exceeded;
-    private final Counter dropped;
-    private final Counter liveDropped;
+    private final Counter connectionsExceeded;
+    private final Counter readysDropped;
+    private final Counter liveFramesDropped;
     private final Gauge connections;
     private final Counter grpcReceivedBytes;
     private final Counter grpcSentBytes;
@@ -51,15 +51,15 @@ final class HttpMetrics {
                 .classicUpperBounds(0.0001, 0.0002, 0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10)
                 .withoutExemplars()
                 .register(registry);
-        exceeded = Counter.builder()
+        connectionsExceeded = Counter.builder()
                 .name("raftd_http_connections_exceeded")
                 .help("Connections beyond the limits, closed after one request")
                 .register(registry);
-        dropped = Counter.builder()
+        readysDropped = Counter.builder()
                 .name("raftd_http_stream_dropped")
                 .help("Readys skipped because the client of a stream was too slow")
                 .register(registry);
-        liveDropped = Counter.builder()
+        liveFramesDropped = Counter.builder()
                 .name("raftd_http_live_frames_dropped")
                 .help("Frames skipped because the client of a live view was too slow")
                 .register(registry);
@@ -99,7 +99,7 @@ final class HttpMetrics {
         point.seconds.observe(nanos / NANOS_PER_SECOND);
     }
 
-    /// The label `grpc_type`, with which alert rules exclude streams.
+    /// The value of the label `grpc_type`, which alert rules use to exclude streams.
     private static String grpcType(String path) {
         return switch (path) {
             case "/etcdserverpb.Watch/Watch", "/etcdserverpb.Lease/LeaseKeepAlive" -> "bidi_stream";
@@ -137,7 +137,7 @@ final class HttpMetrics {
     }
 
     void connectionExceeded() {
-        exceeded.inc();
+        connectionsExceeded.inc();
     }
 
     void connections(int delta) {
@@ -145,10 +145,10 @@ final class HttpMetrics {
     }
 
     void liveFrameDropped() {
-        liveDropped.inc();
+        liveFramesDropped.inc();
     }
 
     void streamDropped() {
-        dropped.inc();
+        readysDropped.inc();
     }
 }

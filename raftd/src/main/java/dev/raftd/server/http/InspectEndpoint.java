@@ -77,7 +77,7 @@ final class InspectEndpoint {
             exchange.problem(ErrorCode.OVERLOADED, LOG_READS_MAX + " requests are already reading this member's log, which is the limit");
             return;
         }
-        Reply<LogResponse> reply = exchange.reply(seen -> exchange.json(logs, seen, seen.entries().size() * LOG_ENTRY_BYTES));
+        Reply<LogResponse> reply = exchange.reply(page -> exchange.json(logs, page, page.entries().size() * LOG_ENTRY_BYTES));
         requests.inspection().log(from, to, limit, answer -> {
             logReads.release();
             reply.answer(answer);

@@ -67,7 +67,7 @@ final class JourneyClient {
         // the client's timeout does not apply to queued calls, so do not queue any
         if (client.dispatcher().runningCallsCount() + client.dispatcher().queuedCallsCount() >= callsMax) {
             return CompletableFuture
-                    .completedFuture(missing(member, "was not asked, because this member has too many such requests running"));
+                    .completedFuture(missing(member, "was not queried, because too many journey requests are in progress"));
         }
         CompletableFuture<PartResult> result = new CompletableFuture<>();
         client.newCall(new okhttp3.Request.Builder().url(url).header("Host", "localhost").build()).enqueue(new Callback() {
@@ -78,7 +78,7 @@ final class JourneyClient {
 
             @Override
             public void onResponse(Call call, Response response) {
-                result.complete(answered(member, index, response));
+                result.complete(parseResponse(member, index, response));
             }
         });
         return result;
@@ -88,7 +88,7 @@ final class JourneyClient {
         return new PartResult.Missing(new JourneyMissing(member.id(), reason));
     }
 
-    private static PartResult answered(Member member, long index, Response response) {
+    private static PartResult parseResponse(Member member, long index, Response response) {
         try (response) {
             byte[] body = response.peekBody(ANSWER_BYTES_MAX).bytes();
             if (response.code() == 200) {
@@ -96,12 +96,12 @@ final class JourneyClient {
             }
             Problem problem = PROBLEMS.readValue(body);
             if (problem == null) {
-                return missing(member, "answered with status " + response.code() + " and without a reason");
+                return missing(member, "answered with status " + response.code() + " but gave no reason");
             }
             boolean unrecorded = ErrorCode.JOURNEY_NOT_RECORDED.toString().equals(problem.code());
             return missing(member, unrecorded ? problem.detail() : "refused: " + problem.code() + ", " + problem.detail());
         } catch (JacksonException e) {
-            return missing(member, "answered with status " + response.code() + " and without a journey");
+            return missing(member, "answered with status " + response.code() + " but sent no journey");
         } catch (IOException e) {
             return missing(member, "did not complete its response at " + member.peerUrl());
         }

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// An entry's journey: this member's part, or the parts of all members merged.
+/// Serves a log entry's journey (when it passed each stage of replication): this member's part, or the merged parts of all members.
 final class JourneyEndpoint {
     private static final String INDEX = "index";
     private static final String KEY = "key";
@@ -28,12 +28,12 @@ final class JourneyEndpoint {
     private final ObjectWriter journeys = JsonBodies.writer(Journey.class);
     private final long id;
     private final Requests requests;
-    private final JourneyClient others;
+    private final JourneyClient client;
 
-    JourneyEndpoint(long id, Requests requests, JourneyClient others) {
+    JourneyEndpoint(long id, Requests requests, JourneyClient client) {
         this.id = id;
         this.requests = requests;
-        this.others = others;
+        this.client = client;
     }
 
     void part(ClientRequest request, Exchange exchange) throws BadRequestException {
@@ -42,7 +42,7 @@ final class JourneyEndpoint {
 
     void whole(ClientRequest request, Exchange exchange) throws BadRequestException {
         EntrySelector selector = selector(request);
-        // the raft loop answers, so continue on the event loop
+        // the reply arrives on the raft loop, so continue on the event loop
         requests.inspection().journey(selector, own -> exchange.later(() -> whole(selector, own, exchange)));
     }
 
@@ -79,7 +79,7 @@ final class JourneyEndpoint {
         List<CompletableFuture<PartResult>> pending = new ArrayList<>();
         for (Member member : members) {
             if (member.id() != id) {
-                pending.add(others.request(member, index));
+                pending.add(client.request(member, index));
             }
         }
         CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
@@ -101,8 +101,8 @@ final class JourneyEndpoint {
             case Result.Ok<JourneyPart>(JourneyPart part) -> received.add(part);
             case Result.Failed<JourneyPart>(Failure failure) -> missing.add(new JourneyMissing(id, failure.detail()));
         }
-        for (PartResult t : results) {
-            switch (t) {
+        for (PartResult result : results) {
+            switch (result) {
                 case PartResult.ReceivedPart(JourneyPart part) -> received.add(part);
                 case PartResult.Missing(JourneyMissing reason) -> missing.add(reason);
             }

@@ -50,7 +50,7 @@ final class JsonBodies {
                     + BadRequestException.quoted(e.getPropertyName()) + "; supported fields are "
                     + String.join(", ", e.getKnownPropertyIds().stream().map(Object::toString).sorted().toList()));
         } catch (JsonMappingException e) {
-            throw new BadRequestException(ErrorCode.MALFORMED_JSON, mapping(e));
+            throw new BadRequestException(ErrorCode.MALFORMED_JSON, describe(e));
         } catch (JacksonException e) {
             throw new BadRequestException(ErrorCode.MALFORMED_JSON, "the body is not valid JSON" + location(e));
         } catch (IOException e) {
@@ -58,7 +58,7 @@ final class JsonBodies {
         }
     }
 
-    private static String mapping(JsonMappingException e) {
+    private static String describe(JsonMappingException e) {
         if (e.getPath().isEmpty() || e.getPath().getFirst().getFieldName() == null) {
             return "the body is not a JSON object";
         }
@@ -71,8 +71,8 @@ final class JsonBodies {
 
     /// The API requires UTF-8. Jackson would accept other encodings and a byte order mark.
     private static void requireUtf8(byte[] body) throws BadRequestException {
-        boolean guess = body.length == 0 || body[0] < 0 || body[0] == 0 || body.length > 1 && body[1] == 0;
-        if (guess || !ByteBufUtil.isText(Unpooled.wrappedBuffer(body), StandardCharsets.UTF_8)) {
+        boolean mayBeOtherEncoding = body.length == 0 || body[0] < 0 || body[0] == 0 || body.length > 1 && body[1] == 0;
+        if (mayBeOtherEncoding || !ByteBufUtil.isText(Unpooled.wrappedBuffer(body), StandardCharsets.UTF_8)) {
             throw new BadRequestException(ErrorCode.MALFORMED_JSON,
                     body.length == 0
                             ? "the body is empty; it must be a JSON object"

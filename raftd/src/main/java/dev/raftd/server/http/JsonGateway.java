@@ -14,7 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Serves gRPC methods as JSON over HTTP/1.1, in protobuf's JSON form with the names of the .proto file, as etcd's gateway does. Immutable.
+/// Serves gRPC methods as JSON over HTTP/1.1, like etcd's gateway: in protobuf's JSON format, with the field names of the .proto file.
+/// Immutable.
 final class JsonGateway {
     private static final JsonFormat.Printer PRINTER = JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
     private static final ObjectWriter TEXTS = JsonBodies.writer(String.class);
@@ -51,7 +52,7 @@ final class JsonGateway {
         }
     }
 
-    /// Whether a path belongs to the gateway, so that clients expect its error format.
+    /// Whether a path belongs to the gateway. Clients expect the gateway's error format for such paths.
     static boolean serves(String path) {
         return path.startsWith("/v3/") || path.startsWith("/v3beta/");
     }
@@ -86,7 +87,7 @@ final class JsonGateway {
             this.exchange = exchange;
         }
 
-        /// The header `Authorization` contains the token.
+        /// JSON clients send gRPC's `token` metadata in the header `Authorization`.
         @Override
         public @Nullable String metadata(String name) {
             return request.headers().get(name.equals("token") ? HttpHeaderNames.AUTHORIZATION : name);
@@ -185,22 +186,22 @@ final class JsonGateway {
         }
 
         private void write(String line) {
-            ClientConnection.StreamOutput to = begun(HttpResponseStatus.OK);
+            ClientConnection.StreamOutput to = ensureStarted(HttpResponseStatus.OK);
             if (!closed) {
                 to.write(line.getBytes(StandardCharsets.UTF_8));
                 to.flush();
             }
         }
 
-        /// @param status the response's status unless the response has begun
-        private ClientConnection.StreamOutput begun(HttpResponseStatus status) {
-            ClientConnection.StreamOutput begun = out;
-            if (begun == null) {
-                begun = exchange.stream();
-                out = begun;
-                begun.begin(status, EmptyHttpHeaders.INSTANCE, JsonBodies.MEDIA_TYPE, -1, this);
+        /// Starts the response with this status, unless it has already started.
+        private ClientConnection.StreamOutput ensureStarted(HttpResponseStatus status) {
+            ClientConnection.StreamOutput output = out;
+            if (output == null) {
+                output = exchange.stream();
+                out = output;
+                output.begin(status, EmptyHttpHeaders.INSTANCE, JsonBodies.MEDIA_TYPE, -1, this);
             }
-            return begun;
+            return output;
         }
 
         @Override
@@ -208,7 +209,7 @@ final class JsonGateway {
             execute(() -> {
                 handler = null;
                 HttpResponseStatus http = HttpResponseStatus.valueOf(httpStatus(status.code()));
-                ClientConnection.StreamOutput begun = begun(http);
+                ClientConnection.StreamOutput output = ensureStarted(http);
                 if (closed) {
                     return;
                 }
@@ -218,7 +219,7 @@ final class JsonGateway {
                             + status.code().ordinal()
                             + "}}\n");
                 }
-                begun.end();
+                output.end();
             });
         }
 

@@ -35,10 +35,10 @@ final class KvEndpoint {
     private static final String REVISION = "revision";
 
     private final ObjectReader puts = JsonBodies.reader(PutRequest.class);
-    private final ObjectWriter written = JsonBodies.writer(WriteResponse.class);
-    private final ObjectWriter got = JsonBodies.writer(GetResponse.class);
+    private final ObjectWriter writeResponses = JsonBodies.writer(WriteResponse.class);
+    private final ObjectWriter getResponses = JsonBodies.writer(GetResponse.class);
     private final ObjectWriter sessions = JsonBodies.writer(SessionResponse.class);
-    private final ObjectWriter counted = JsonBodies.writer(CountResponse.class);
+    private final ObjectWriter countResponses = JsonBodies.writer(CountResponse.class);
     private final ObjectWriter ranges = JsonBodies.writer(RangeResponse.class);
     private final Requests requests;
     private final HttpConfig.HttpLimits limits;
@@ -58,7 +58,7 @@ final class KvEndpoint {
             throw new BadRequestException(ErrorCode.VALUE_TOO_LARGE,
                     "the value has " + value.size() + " bytes; the limit is " + limits.sizes().valueBytesMax());
         }
-        requests.write(KeyWrite.put(key, value, ifRevision, lease), requestId(request), exchange.reply(written));
+        requests.write(KeyWrite.put(key, value, ifRevision, lease), requestId(request), exchange.reply(writeResponses));
     }
 
     private Bytes value(ClientRequest request) throws BadRequestException {
@@ -76,7 +76,7 @@ final class KvEndpoint {
     void delete(ClientRequest request, Exchange exchange) throws BadRequestException {
         Bytes key = key(request);
         long ifRevision = request.query(IF_REVISION).number(IF_REVISION, KeyWrite.UNCONDITIONAL, KeyWrite.ABSENT);
-        requests.write(KeyWrite.delete(key, ifRevision), requestId(request), exchange.reply(written));
+        requests.write(KeyWrite.delete(key, ifRevision), requestId(request), exchange.reply(writeResponses));
     }
 
     void get(ClientRequest request, Exchange exchange) throws BadRequestException {
@@ -95,15 +95,15 @@ final class KvEndpoint {
                             "key " + BadRequestException.quoted(key.toString()) + " does not exist at revision "
                                     + (revision == 0 ? store.revision() : revision));
                 } else if (raw) {
-                    raw(kv, exchange);
+                    respondRaw(kv, exchange);
                 } else {
-                    exchange.json(got, new GetResponse(store.appliedIndex(), store.revision(), kv), sizeBytes(kv));
+                    exchange.json(getResponses, new GetResponse(store.appliedIndex(), store.revision(), kv), sizeBytes(kv));
                 }
             }
         }));
     }
 
-    private static void raw(KeyValue kv, Exchange exchange) {
+    private static void respondRaw(KeyValue kv, Exchange exchange) {
         exchange.header(Paths.MOD_REVISION, Long.toString(kv.modRevision()));
         byte[] value = kv.value().array();
         if (value.length < LargeResponses.LARGE_BYTES) {
@@ -132,14 +132,14 @@ final class KvEndpoint {
         int limit = query.limit("limit", limits.counts().rangeKeysMax(), limits.counts().rangeKeysMax());
         long revision = query.number(REVISION, 0, 1);
         RangeQuery withValues = RangeQuery.of(KeyRange.prefix(prefix)).at(after == null ? revision : after.revision(revision));
-        boolean counts = query.flag("count");
+        boolean countOnly = query.flag("count");
         RangeQuery keys = query.flag("keysOnly") ? withValues.keysOnly() : withValues;
         requests.read(query.flag(SERIALIZABLE), exchange.reply(store -> {
             if (!isReadable(store, keys.revision(), exchange)) {
                 store.close();
-            } else if (counts) {
+            } else if (countOnly) {
                 try (store) {
-                    exchange.json(counted, new CountResponse(revision(store, keys), store.range(keys.countOnly()).count()));
+                    exchange.json(countResponses, new CountResponse(revision(store, keys), store.range(keys.countOnly()).count()));
                 }
             } else {
                 page(store, keys, new KeyPage(prefix, after, limit), exchange);
@@ -152,7 +152,7 @@ final class KvEndpoint {
         return query.revision() == 0 ? store.revision() : query.revision();
     }
 
-    /// @param after the end of the page before, null for the first page
+    /// @param after the end of the previous page, null for the first page
     private record KeyPage(Bytes prefix, @Nullable PageToken after, int limit) {}
 
     /// Copies and encodes the page only if the memory limit allows it.
@@ -214,7 +214,7 @@ final class KvEndpoint {
         Matcher parts = SESSION.matcher(text);
         if (!parts.matches()) {
             throw BadRequestException.invalid(Paths.SESSION + " is " + BadRequestException.quoted(text)
-                    + "; it must be SESSION/SEQUENCE, two numbers from 1; POST " + Paths.SESSIONS
+                    + "; it must be SESSION/SEQUENCE, two positive numbers; POST " + Paths.SESSIONS
                     + " opens a session");
         }
         return new RequestId.SessionRequestId(Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2)));

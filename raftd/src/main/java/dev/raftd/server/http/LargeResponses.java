@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /// Encodes large responses on a separate thread, so that the event loop keeps serving small requests. Limits the memory of large responses
-/// that are being encoded or not read by their clients yet, over all connections. Thread-safe.
+/// that are being encoded or are still unread, across all connections. Thread-safe.
 final class LargeResponses implements AutoCloseable {
-    /// Smaller responses do not count, because the number of connections limits them.
+    /// Smaller responses are not counted, because the connection limit already bounds their memory.
     static final int LARGE_BYTES = 64 << 10;
 
     private final ExecutorService encoder = Executors.newSingleThreadExecutor(new DefaultThreadFactory("response-encoder", true));

@@ -50,12 +50,12 @@ final class LeaderProxy {
                 .build();
     }
 
-    /// Serves a request here if this member leads, otherwise forwards it to the leader. A forwarded request is never forwarded again. If
-    /// there is no leader, the request is served here, so that the client receives the reason.
-    void atLeader(Requests requests, ClientRequest request, Exchange exchange, Runnable here) {
+    /// Serves a request here if this member is the leader, otherwise forwards it to the leader. A forwarded request is never forwarded
+    /// again. If there is no leader, the request is served here, so that the client receives the reason.
+    void atLeader(Requests requests, ClientRequest request, Exchange exchange, Runnable serveLocally) {
         long leader = requests.leader();
         if (leader == id || leader == 0 || request.headers().contains(Paths.FORWARDED_BY)) {
-            here.run();
+            serveLocally.run();
         } else {
             forward(request, exchange, leader, requests.leaderPeerUrl());
         }
@@ -67,7 +67,7 @@ final class LeaderProxy {
         HttpUrl url = base == null ? null : base.resolve(request.target());
         if (url == null) {
             exchange.problem(ErrorCode.LEADER_URL_UNKNOWN,
-                    MemberIds.member(leader) + " leads, but this member does not know its peer URL yet");
+                    MemberIds.member(leader) + " is the leader, but this member does not know its peer URL yet");
         } else if (client.dispatcher().runningCallsCount() >= proxiedMax) {
             exchange.problem(ErrorCode.OVERLOADED, proxiedMax + " requests are being forwarded to the leader already, which is the limit");
         } else {

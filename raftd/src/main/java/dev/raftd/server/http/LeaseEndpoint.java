@@ -23,7 +23,7 @@ final class LeaseEndpoint {
     /// Approximate size as JSON.
     private static final long LEASE_BYTES = 50;
 
-    private final ObjectReader requested = JsonBodies.reader(LeaseRequest.class)
+    private final ObjectReader grantRequests = JsonBodies.reader(LeaseRequest.class)
             .without(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
     private final ObjectWriter lease = JsonBodies.writer(LeaseResponse.class);
     private final ObjectWriter leases = JsonBodies.writer(LeasesResponse.class);
@@ -38,7 +38,7 @@ final class LeaseEndpoint {
 
     void grant(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
-        LeaseRequest body = JsonBodies.read(requested, request.body());
+        LeaseRequest body = JsonBodies.read(grantRequests, request.body());
         if (body.ttlSeconds() < 1 || body.ttlSeconds() > TTL_SECONDS_MAX) {
             throw BadRequestException
                     .invalid("ttlSeconds is " + body.ttlSeconds() + "; it must be a number from 1 to " + TTL_SECONDS_MAX);
@@ -62,14 +62,14 @@ final class LeaseEndpoint {
     }
 
     void show(ClientRequest request, Exchange exchange) throws BadRequestException {
-        time(request, exchange, false);
+        respondWithTtl(request, exchange, false);
     }
 
     void keepAlive(ClientRequest request, Exchange exchange) throws BadRequestException {
-        time(request, exchange, true);
+        respondWithTtl(request, exchange, true);
     }
 
-    private void time(ClientRequest request, Exchange exchange, boolean renew) throws BadRequestException {
+    private void respondWithTtl(ClientRequest request, Exchange exchange, boolean renew) throws BadRequestException {
         request.query();
         long id = id(request);
         proxy.atLeader(requests, request, exchange, () -> requests.lease(id, renew, exchange.reply((LeaseTime time) -> {

@@ -34,7 +34,7 @@ final class LiveFeed {
     private final Requests requests;
     private final EventExecutor loop;
     private final Set<LiveStream> streams = new LinkedHashSet<>();
-    private @Nullable Future<?> ticking;
+    private @Nullable Future<?> pollTask;
     private boolean awaitingFrame;
     private int quietPeriods;
 
@@ -43,14 +43,14 @@ final class LiveFeed {
         this.loop = loop;
     }
 
-    /// A new client receives the next frame.
+    /// Adds a client, and forces a frame in the next period even if nothing has changed.
     void join(LiveStream stream) {
         execute(() -> {
             streams.add(stream);
             quietPeriods = QUIET_PERIODS_MAX;
-            if (ticking == null) {
+            if (pollTask == null) {
                 requests.inspection().watch(true);
-                ticking = loop.scheduleAtFixedRate(this::poll, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+                pollTask = loop.scheduleAtFixedRate(this::poll, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
             }
         });
     }
@@ -58,9 +58,9 @@ final class LiveFeed {
     void leave(LiveStream stream) {
         execute(() -> {
             streams.remove(stream);
-            if (streams.isEmpty() && ticking != null) {
-                ticking.cancel(false);
-                ticking = null;
+            if (streams.isEmpty() && pollTask != null) {
+                pollTask.cancel(false);
+                pollTask = null;
                 requests.inspection().watch(false);
             }
         });

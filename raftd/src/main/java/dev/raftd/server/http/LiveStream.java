@@ -16,17 +16,17 @@ final class LiveStream implements ClientConnection.Streaming {
     private final ClientConnection.StreamOutput out;
     private final LiveFeed feed;
     private final HttpMetrics metrics;
-    private final Runnable ended;
+    private final Runnable onEnded;
     private final BlockingQueue<byte[]> queue = new ArrayBlockingQueue<>(QUEUE_MAX);
     private final AtomicLong dropped = new AtomicLong();
     private final WriteSignal signal;
 
-    LiveStream(ClientConnection.StreamOutput out, LiveFeed feed, HttpMetrics metrics, Runnable ended) {
+    LiveStream(ClientConnection.StreamOutput out, LiveFeed feed, HttpMetrics metrics, Runnable onEnded) {
         this.out = out;
         signal = new WriteSignal(out, this);
         this.feed = feed;
         this.metrics = metrics;
-        this.ended = ended;
+        this.onEnded = onEnded;
     }
 
     void start() {
@@ -35,7 +35,7 @@ final class LiveStream implements ClientConnection.Streaming {
         out.begin(Paths.EVENT_STREAM, this);
     }
 
-    /// Any thread, but only one at a time.
+    /// May be called on any thread, but only by one at a time.
     void offer(byte[] event) {
         while (!queue.offer(event)) {
             if (queue.poll() != null) {
@@ -50,9 +50,9 @@ final class LiveStream implements ClientConnection.Streaming {
     public void writable() {
         boolean wrote = false;
         for (byte[] event; out.isWritable() && (event = queue.poll()) != null; wrote = true) {
-            long before = dropped.getAndSet(0);
-            if (before > 0) {
-                out.write(("event: dropped\ndata: {\"frames\":" + before + "}\n\n").getBytes(StandardCharsets.US_ASCII));
+            long droppedFrames = dropped.getAndSet(0);
+            if (droppedFrames > 0) {
+                out.write(("event: dropped\ndata: {\"frames\":" + droppedFrames + "}\n\n").getBytes(StandardCharsets.US_ASCII));
             }
             out.write(event);
         }
@@ -63,7 +63,7 @@ final class LiveStream implements ClientConnection.Streaming {
 
     @Override
     public void closed() {
-        ended.run();
+        onEnded.run();
         feed.leave(this);
     }
 }

@@ -77,8 +77,8 @@ final class MembersEndpoint {
         atLeader(request, exchange, () -> requests.transfer(transfer.to(), exchange.reply(transferred)));
     }
 
-    private void atLeader(ClientRequest request, Exchange exchange, Runnable here) {
-        proxy.atLeader(requests, request, exchange, here);
+    private void atLeader(ClientRequest request, Exchange exchange, Runnable serveLocally) {
+        proxy.atLeader(requests, request, exchange, serveLocally);
     }
 
     private static long memberId(ClientRequest request) throws BadRequestException {
@@ -118,6 +118,6 @@ final class MembersEndpoint {
             // reported below like any other invalid URL
         }
         throw BadRequestException.invalid("peerUrl is " + (text == null ? "missing" : BadRequestException.quoted(text))
-                + "; it must be http://HOST:PORT, where the other members reach this one");
+                + "; it must be http://HOST:PORT, an address that the other members can reach");
     }
 }

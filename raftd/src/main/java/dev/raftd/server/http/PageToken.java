@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The position after a page of keys, short enough for a URL even if the keys are not.
 ///
-///     KEY                     the last key of the page without the listed prefix
+///     KEY                     the last key of the page, without the requested prefix
 ///     START.COUNT.REVISION    for a long key: its first bytes, and its position among the keys that start with them at that revision
 ///
 /// Keys are in Base64, because percent-encoding could triple their length.
@@ -57,13 +57,13 @@ record PageToken(Bytes start, long count, long revision) {
         }
         byte[] start = Arrays.copyOf(prefix.array(), prefix.size() + rest.length);
         System.arraycopy(rest, 0, start, prefix.size(), rest.length);
-        boolean counts = parts.group(2) != null;
-        return new PageToken(Bytes.of(start), counts ? Long.parseLong(parts.group(2)) : 0, counts ? Long.parseLong(parts.group(3)) : 0);
+        boolean hasCount = parts.group(2) != null;
+        return new PageToken(Bytes.of(start), hasCount ? Long.parseLong(parts.group(2)) : 0, hasCount ? Long.parseLong(parts.group(3)) : 0);
     }
 
     private static BadRequestException invalid(String text) {
         return BadRequestException.invalid(
-                "parameter page is " + BadRequestException.quoted(text) + "; use the value of the field next in the previous page");
+                "parameter page is " + BadRequestException.quoted(text) + "; use the value of \"next\" from the previous page");
     }
 
     /// The revision at which to read the next page.

@@ -46,7 +46,7 @@ final class Query {
         return switch (raw.getOrDefault(name, "false")) {
             case "", "true" -> true;
             case "false" -> false;
-            default -> throw wrong(name, "true or false");
+            default -> throw invalidValue(name, "true or false");
         };
     }
 
@@ -54,7 +54,7 @@ final class Query {
         return number(name, otherwise, min, Long.MAX_VALUE);
     }
 
-    /// The maximum number of requested items.
+    /// Parses a parameter that limits the number of items, from 1 to `max`.
     int limit(String name, int otherwise, int max) throws BadRequestException {
         return (int) number(name, otherwise, 1, max);
     }
@@ -73,10 +73,10 @@ final class Query {
         } catch (NumberFormatException e) {
             // a number of 19 digits may still be too large
         }
-        throw wrong(name, "a number from " + min + " to " + (max == Long.MAX_VALUE ? "2^63-1" : max));
+        throw invalidValue(name, "a number from " + min + " to " + (max == Long.MAX_VALUE ? "2^63-1" : max));
     }
 
-    private BadRequestException wrong(String name, String expected) {
+    private BadRequestException invalidValue(String name, String expected) {
         return BadRequestException.invalid("parameter " + name + " is " + BadRequestException.quoted(raw.getOrDefault(name, ""))
                 + "; it must be " + expected);
     }

@@ -25,7 +25,7 @@ final class ReadyStream implements ClientConnection.Streaming {
     private final BlockingQueue<ReadyTrace> queue;
     private final HttpMetrics metrics;
     private final long idleNanos;
-    private final Runnable ended;
+    private final Runnable onEnded;
     private final WriteSignal signal;
     /// Time of the last write to the client.
     private long sentNanos = System.nanoTime();
@@ -34,20 +34,20 @@ final class ReadyStream implements ClientConnection.Streaming {
 
     /// @param queueMax   maximum number of queued traces
     /// @param idleMillis interval at which an idle client receives a blank line
-    ReadyStream(ClientConnection.StreamOutput out, int queueMax, int idleMillis, HttpMetrics metrics, Runnable ended) {
+    ReadyStream(ClientConnection.StreamOutput out, int queueMax, int idleMillis, HttpMetrics metrics, Runnable onEnded) {
         this.out = out;
         signal = new WriteSignal(out, this);
         queue = new ArrayBlockingQueue<>(queueMax);
         idleNanos = TimeUnit.MILLISECONDS.toNanos(idleMillis);
         this.metrics = metrics;
-        this.ended = ended;
+        this.onEnded = onEnded;
     }
 
     void start(Requests requests) {
         out.begin(Paths.NDJSON, this);
         subscription = requests.inspection().followReadys(this::offer);
         if (closed) {
-            leave();
+            unsubscribe();
         }
     }
 
@@ -94,11 +94,11 @@ final class ReadyStream implements ClientConnection.Streaming {
     @Override
     public void closed() {
         closed = true;
-        ended.run();
-        leave();
+        onEnded.run();
+        unsubscribe();
     }
 
-    private void leave() {
+    private void unsubscribe() {
         try {
             if (subscription != null) {
                 subscription.close();

@@ -57,7 +57,7 @@ public final class RecentLogLines extends AppenderBase<ILoggingEvent> {
         }
     }
 
-    /// Empty if the process logs in another way.
+    /// The lines kept for this process; empty if this appender is not configured.
     static String ofThisProcess() {
         ILoggerFactory factory = LoggerFactory.getILoggerFactory();
         return factory instanceof LoggerContext context

@@ -3,22 +3,22 @@ package dev.raftd.server.http;
 import dev.raftd.recording.SavedRing;
 import java.util.Iterator;
 
-/// Sends the flight recording to one client. The ring is in memory; its pieces are encoded when the client is ready. Confined to the
-/// event loop.
+/// Sends the flight recording to one client. The recording is a ring buffer in memory; its pieces are encoded when the client is ready.
+/// Confined to the event loop.
 final class RecordingStream implements ClientConnection.Streaming {
     private static final String MEDIA_TYPE = "application/octet-stream";
 
     private final ClientConnection.StreamOutput out;
     private final SavedRing ring;
     private final Iterator<byte[]> pieces;
-    private final Runnable ended;
+    private final Runnable onEnded;
     private boolean closed;
 
-    RecordingStream(ClientConnection.StreamOutput out, SavedRing ring, Runnable ended) {
+    RecordingStream(ClientConnection.StreamOutput out, SavedRing ring, Runnable onEnded) {
         this.out = out;
         this.ring = ring;
         this.pieces = ring.pieces();
-        this.ended = ended;
+        this.onEnded = onEnded;
     }
 
     void start() {
@@ -40,6 +40,6 @@ final class RecordingStream implements ClientConnection.Streaming {
     @Override
     public void closed() {
         closed = true;
-        ended.run();
+        onEnded.run();
     }
 }

@@ -14,7 +14,8 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.util.List;
 
-/// Netty's decoder behind a [HeadScanner]. After the first error it emits a request whose result is the failure, and then nothing.
+/// Netty's decoder, with a [HeadScanner] that checks each head first. On the first error, it emits a failed request and discards all
+/// further input.
 final class RequestDecoder extends HttpRequestDecoder {
     private static final int CHUNK_BYTES_MAX = 64 << 10;
 
@@ -60,7 +61,7 @@ final class RequestDecoder extends HttpRequestDecoder {
         super.decode(ctx, in, out);
         scannedAhead -= inHead ? in.readerIndex() - before : 0;
         for (Object o : out.subList(decoded, out.size())) {
-            follow(o);
+            updateState(o);
         }
     }
 
@@ -82,7 +83,7 @@ final class RequestDecoder extends HttpRequestDecoder {
         }
     }
 
-    private void follow(Object o) {
+    private void updateState(Object o) {
         broken |= o instanceof HttpObject part && part.decoderResult().isFailure();
         if (o instanceof HttpRequest) {
             inHead = false;

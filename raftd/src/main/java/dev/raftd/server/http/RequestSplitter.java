@@ -35,7 +35,7 @@ final class RequestSplitter implements GrpcHandler {
         }
     }
 
-    /// The call of one request. Only a failure ends the client's call.
+    /// The call for a single request. Only a failure ends the client's call.
     private final class SplitCall extends ForwardingCall {
         SplitCall() {
             super(call);

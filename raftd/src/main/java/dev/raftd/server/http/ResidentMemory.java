@@ -18,7 +18,7 @@ final class ResidentMemory {
                 .callback(callback -> callback.call(bytes())).register(registry);
     }
 
-    /// From Linux's `/proc`, such as `VmRSS:  81234 kB`; 0 on other systems.
+    /// Parses a line such as `VmRSS:  81234 kB` from Linux's `/proc`. Returns 0 on other systems.
     private static double bytes() {
         try (BufferedReader status = new BufferedReader(new FileReader("/proc/self/status", StandardCharsets.US_ASCII))) {
             for (String line = status.readLine(); line != null; line = status.readLine()) {

@@ -22,11 +22,11 @@ final class ResponseOutput {
     private boolean reading;
     private boolean flushNeeded;
     private boolean inputEnded;
-    private int unwritten;
+    private int pendingWrites;
     /// When the client last read something, or when the current output started.
     private long sinceNanos;
     /// Number of bytes of the current write that the client had read at `sinceNanos`.
-    private long takenBytes;
+    private long progressBytes;
 
     ResponseOutput(ChannelHandlerContext ctx) {
         this.ctx = ctx;
@@ -66,7 +66,7 @@ final class ResponseOutput {
     }
 
     ChannelFuture writeWithoutFlush(Object part) {
-        if (unwritten++ == 0) {
+        if (pendingWrites++ == 0) {
             sinceNanos = System.nanoTime();
         }
         return ctx.write(part).addListener(written);
@@ -78,32 +78,32 @@ final class ResponseOutput {
     }
 
     private void written(ChannelFuture future) {
-        unwritten--;
+        pendingWrites--;
         sinceNanos = System.nanoTime();
-        takenBytes = 0;
+        progressBytes = 0;
     }
 
     /// Whether there is output that the client has not read.
     boolean hasUnreadOutput() {
-        return unwritten > 0;
+        return pendingWrites > 0;
     }
 
     /// Whether the client has stopped reading. A large write over a slow link may take a long time, but is not stuck.
     boolean isStuck(long nowNanos, int millis) {
-        if (unwritten == 0) {
+        if (pendingWrites == 0) {
             return false;
         }
         ChannelOutboundBuffer buffer = ctx.channel().unsafe().outboundBuffer();
         long progress = buffer == null ? 0 : buffer.currentProgress();
-        if (progress - takenBytes >= PROGRESS_BYTES_MIN) {
-            takenBytes = progress;
+        if (progress - progressBytes >= PROGRESS_BYTES_MIN) {
+            progressBytes = progress;
             sinceNanos = nowNanos;
         }
         return hasElapsed(sinceNanos, nowNanos, millis);
     }
 
     void closeWhenWritten() {
-        if (unwritten > 0) {
+        if (pendingWrites > 0) {
             ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(f -> linger());
         } else {
             ctx.close();

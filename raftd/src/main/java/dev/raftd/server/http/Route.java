@@ -13,7 +13,7 @@ record Route(HttpMethod method, String name, BodyKind body, Handler handler) {
         JSON,
         /// JSON, or the bytes of a value as `application/octet-stream`.
         JSON_OR_RAW,
-        /// JSON with any Content-Type, like in etcd's gateway.
+        /// JSON with any Content-Type, as in etcd's gateway.
         UNLABELLED_JSON
     }
 

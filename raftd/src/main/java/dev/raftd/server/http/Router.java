@@ -20,8 +20,8 @@ final class Router {
 
     private static final Set<HttpMethod> METHODS = Set.of(HttpMethod.GET, HttpMethod.PUT, HttpMethod.POST, HttpMethod.DELETE);
 
-    /// The routes that are available for diagnosis.
-    private static final Set<String> DIAGNOSIS = Set.of("health", "metrics", "status", "why", "incidents", "members");
+    /// The routes that stay available to connections beyond the limits.
+    private static final Set<String> DIAGNOSTIC_ROUTES = Set.of("health", "metrics", "status", "why", "incidents", "members");
 
     private final Map<String, List<Route>> routes = new HashMap<>();
 
@@ -68,8 +68,8 @@ final class Router {
     }
 
     /// Whether a connection beyond the limits may use the route.
-    static boolean isDiagnosis(Route route) {
-        return DIAGNOSIS.contains(route.name());
+    static boolean isDiagnostic(Route route) {
+        return DIAGNOSTIC_ROUTES.contains(route.name());
     }
 
     Route route(HttpMethod method, String target) throws BadRequestException {
@@ -93,7 +93,7 @@ final class Router {
         throw BadRequestException.methodNotAllowed(method, found.stream().map(r -> r.method().name()).collect(Collectors.joining(", ")));
     }
 
-    /// A key may contain slashes; a member's id may not.
+    /// Replaces the key or id in a path with its placeholder. A key may contain slashes; an id may not.
     private static String template(String path) {
         if (path.startsWith(Paths.KV + "/")) {
             return KEY;

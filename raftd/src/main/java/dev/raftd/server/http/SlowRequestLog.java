@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 final class SlowRequestLog {
     private static final Logger LOG = LoggerFactory.getLogger(SlowRequestLog.class);
     private static final String KEY_REQUESTS = "/etcdserverpb.KV/";
-    /// The event loops write these lines, which would delay them further when every request is slow.
+    /// Logging runs on the event loops, so without a limit it would slow them further when every request is slow.
     private static final int LINES_PER_SECOND_MAX = 10;
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -31,7 +31,7 @@ final class SlowRequestLog {
         }
     }
 
-    /// Returns false if this second's lines are used up.
+    /// Returns false if the limit for the current second is reached.
     private synchronized boolean countLine() {
         long nowNanos = System.nanoTime();
         if (nowNanos - secondStartNanos >= SECOND_NANOS) {

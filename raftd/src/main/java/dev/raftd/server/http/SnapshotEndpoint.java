@@ -27,7 +27,7 @@ final class SnapshotEndpoint {
 
     void save(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
-        if (!admits(exchange)) {
+        if (!tryStartDownload(exchange)) {
             return;
         }
         SnapshotPart part = SnapshotPart.parse(request.headers());
@@ -43,7 +43,7 @@ final class SnapshotEndpoint {
     /// A recording stays in memory until its client has received it, so it counts towards the limit of downloads.
     void record(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
-        if (!admits(exchange)) {
+        if (!tryStartDownload(exchange)) {
             return;
         }
         Reply<SavedRing> stream = exchange
@@ -51,7 +51,7 @@ final class SnapshotEndpoint {
         requests.inspection().recording(releaseOnFailure(stream));
     }
 
-    private boolean admits(Exchange exchange) {
+    private boolean tryStartDownload(Exchange exchange) {
         boolean admitted = downloads.tryAcquire();
         if (!admitted) {
             exchange.problem(ErrorCode.OVERLOADED,

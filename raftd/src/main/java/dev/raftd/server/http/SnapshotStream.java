@@ -27,18 +27,18 @@ final class SnapshotStream implements ClientConnection.Streaming {
     private final ClientConnection.StreamOutput out;
     private final Backup backup;
     private final Executor files;
-    private final Runnable ended;
+    private final Runnable onEnded;
     private long offset;
     private boolean reading;
     private boolean closed;
 
     /// @param offset position in the file at which the download starts
-    SnapshotStream(ClientConnection.StreamOutput out, Backup backup, long offset, Executor files, Runnable ended) {
+    SnapshotStream(ClientConnection.StreamOutput out, Backup backup, long offset, Executor files, Runnable onEnded) {
         this.out = out;
         this.backup = backup;
         this.offset = offset;
         this.files = files;
-        this.ended = ended;
+        this.onEnded = onEnded;
     }
 
     void start() {
@@ -104,7 +104,7 @@ final class SnapshotStream implements ClientConnection.Streaming {
     }
 
     private void release() {
-        ended.run();
+        onEnded.run();
         try {
             backup.close();
         } catch (IOException e) {

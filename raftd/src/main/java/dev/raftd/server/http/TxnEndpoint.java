@@ -42,7 +42,7 @@ final class TxnEndpoint {
     private final ObjectReader transactions = JsonBodies.reader(TxnRequest.class)
             .without(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
     private final ObjectReader compactions = JsonBodies.reader(CompactRequest.class);
-    private final ObjectWriter done = JsonBodies.writer(TxnResponse.class);
+    private final ObjectWriter txnResponses = JsonBodies.writer(TxnResponse.class);
     private final ObjectWriter deleted = JsonBodies.writer(DeleteResponse.class);
     private final ObjectWriter histories = JsonBodies.writer(HistoryResponse.class);
     private final ObjectWriter revisions = JsonBodies.writer(RevisionResponse.class);
@@ -87,7 +87,7 @@ final class TxnEndpoint {
                 bytes = store.sizeBytes(write, sizes.bufferedBytesMax());
             }
             if (bytes > sizes.bufferedBytesMax()) {
-                exchange.problem(ErrorCode.INVALID_ARGUMENT, "the keys that the transaction reads have more than "
+                exchange.problem(ErrorCode.INVALID_ARGUMENT, "the keys and values that the transaction reads exceed "
                         + sizes.bufferedBytesMax() + " bytes; read them in pages with GET " + Paths.KV);
             } else {
                 transaction(write, id, bytes, exchange);
@@ -97,7 +97,7 @@ final class TxnEndpoint {
 
     private void transaction(Write write, @Nullable RequestId id, long estimatedBytes, Exchange exchange) {
         requests.write(write, id, exchange.reply((CommandResult result) -> applied(exchange, result,
-                applied -> exchange.jsonOfApplied(done, estimatedBytes, new TxnResponse(applied.revision(), applied.succeeded(),
+                applied -> exchange.jsonOfApplied(txnResponses, estimatedBytes, new TxnResponse(applied.revision(), applied.succeeded(),
                         applied.results().stream().map(TxnEndpoint::result).toList())))));
     }
 
@@ -136,11 +136,11 @@ final class TxnEndpoint {
         if (given.size() != 1 || c.key() == null || c.key().isEmpty()) {
             throw BadRequestException
                     .invalid(
-                            "a condition is incomplete; give each a key and exactly one of exists, modRevision, createRevision, version, lease"
-                                    + " and value");
+                            "a condition is incomplete; it needs a key and exactly one of exists, modRevision, createRevision, version,"
+                                    + " lease and value");
         }
         if (c.exists() != null && c.relation() != null) {
-            throw BadRequestException.invalid("a condition with exists has no relation");
+            throw BadRequestException.invalid("a condition has both \"exists\" and \"relation\"; remove \"relation\"");
         }
         Compare.Relation relation = Boolean.TRUE.equals(c.exists()) ? Compare.Relation.GREATER : relation(c.relation());
         return new Compare(KeyRange.of(c.key()), relation, given.getFirst());
@@ -173,12 +173,12 @@ final class TxnEndpoint {
         if (step.txn() != null && put == null && get == null && delete == null) {
             return write(step.txn());
         }
-        boolean one = step.txn() == null && (put == null ? 0 : 1) + (get == null ? 0 : 1) + (delete == null ? 0 : 1) == 1;
+        boolean hasOneAction = step.txn() == null && (put == null ? 0 : 1) + (get == null ? 0 : 1) + (delete == null ? 0 : 1) == 1;
         Bytes key = put != null ? put : get != null ? get : delete;
         boolean prefix = Boolean.TRUE.equals(step.prefix());
-        if (!one || key == null || key.isEmpty() && !prefix || put != null && (step.value() == null || prefix)) {
+        if (!hasOneAction || key == null || key.isEmpty() && !prefix || put != null && (step.value() == null || prefix)) {
             throw BadRequestException
-                    .invalid("a step is incomplete; give each a key in exactly one of put (with a value), get and delete, or a txn");
+                    .invalid("a step is incomplete; it needs exactly one of put (with a value), get, delete and txn");
         }
         if (put != null) {
             return new Operation.Put(put, step.value(), LeaseIds.parse(step.lease(), 0), false);

@@ -49,7 +49,7 @@ final class WatchEndpoint {
         Query query = request.query("key", "prefix", "after", "previous");
         Bytes key = query.bytes("key");
         Bytes prefix = query.bytes("prefix");
-        if (key == null == (prefix == null) || key != null && key.isEmpty()) {
+        if ((key == null) == (prefix == null) || key != null && key.isEmpty()) {
             throw BadRequestException.invalid("give either key or prefix; an empty prefix watches all keys");
         }
         KeyRange keys = key != null ? KeyRange.of(key) : KeyRange.prefix(prefix);
@@ -58,7 +58,7 @@ final class WatchEndpoint {
         long after = seen != null && seen.matches("[0-9]{1,18}") ? Long.parseLong(seen) : query.number("after", -1, 0);
         WatchRequest watch = new WatchRequest(keys, after + 1, query.flag("previous"), true, true);
         if (requests.leader() == 0) {
-            exchange.problem(ErrorCode.NO_LEADER, "this member knows no leader, so it may not receive changes");
+            exchange.problem(ErrorCode.NO_LEADER, "this member has no leader, so a watch could miss changes");
             return;
         }
         if (!slots.tryAcquire()) {
@@ -69,7 +69,7 @@ final class WatchEndpoint {
         new WatchClient(exchange.stream(), accepted.contains(Paths.EVENT_STREAM)).start(watch);
     }
 
-    /// Changes as they are sent: as a line of JSON, and as a server-sent event.
+    /// Changes in both wire formats: a line of JSON, and a server-sent event.
     private record EncodedFrame(long revision, List<WatchEvent> events, byte[] line, byte[] event) {
         private static final EncodedFrame NONE = new EncodedFrame(0, List.of(), new byte[0], new byte[0]);
     }
@@ -85,7 +85,7 @@ final class WatchEndpoint {
 
     private byte[] encode(WatchFrame frame, boolean asEvent) {
         String json = new String(JsonBodies.bytes(frames, frame), StandardCharsets.UTF_8);
-        // the last frame of a watch has no id: a browser that ignores it receives it again, instead of silently missing changes
+        // a frame that reports a compaction has no id, so a browser that reconnects gets it again instead of silently missing changes
         String id = frame.compacted() == null ? "id: " + frame.revision() + "\n" : "";
         return (asEvent ? id + "data: " + json + "\n\n" : json + "\n").getBytes(StandardCharsets.UTF_8);
     }
@@ -93,7 +93,7 @@ final class WatchEndpoint {
     /// One client. Changes that it has not received yet are not buffered, but read from the store later.
     private final class WatchClient implements ClientConnection.Streaming, WatchReceiver {
         private final ClientConnection.StreamOutput out;
-        private final boolean events;
+        private final boolean asEvents;
         private final AtomicInteger pendingBytes = new AtomicInteger();
         /// Confined to the event loop.
         private int unreceivedBytes;
@@ -104,21 +104,21 @@ final class WatchEndpoint {
         /// The revision after which the watch starts, -1 to start with new changes.
         private long after = -1;
 
-        WatchClient(ClientConnection.StreamOutput out, boolean events) {
+        WatchClient(ClientConnection.StreamOutput out, boolean asEvents) {
             this.out = out;
-            this.events = events;
+            this.asEvents = asEvents;
         }
 
         void start(WatchRequest request) {
             after = request.fromRevision() - 1;
-            out.begin(events ? Paths.EVENT_STREAM : Paths.NDJSON, this);
+            out.begin(asEvents ? Paths.EVENT_STREAM : Paths.NDJSON, this);
             if (!closed) {
                 watch = watches.watch(request, this);
             }
         }
 
         private void send(WatchFrame frame) {
-            send(encode(frame, events), frame.compacted() != null);
+            send(encode(frame, asEvents), frame.compacted() != null);
         }
 
         private void send(byte[] line, boolean isLast) {
@@ -141,7 +141,7 @@ final class WatchEndpoint {
 
         @Override
         public void started(long revision) {
-            // a client that reconnects continues after this revision, so it must not cover changes that were not sent yet
+            // a client that reconnects continues after this revision, so it must not include changes that were not sent yet
             send(new WatchFrame(after < 0 ? revision : after, List.of(), null));
         }
 
@@ -164,7 +164,7 @@ final class WatchEndpoint {
         @Override
         public void changed(long revision, List<WatchEvent> changed) {
             EncodedFrame frame = encoded(revision, changed);
-            send(events ? frame.event : frame.line, false);
+            send(asEvents ? frame.event : frame.line, false);
         }
 
         @Override

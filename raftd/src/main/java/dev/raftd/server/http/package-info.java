@@ -25,11 +25,11 @@
 ///
 /// ## Decisions
 ///
-/// - *The page connects to every member.* A member that collected the state of the others could not show a member that it is cut off
-///   from. So the browser opens a stream to each member. Pages served by members may therefore read the inspection endpoints of other
-///   members, but change nothing.
-/// - *All viewers share one observation.* It is taken ten times a second, so one viewer costs the raft loop as much as sixteen. Slow
-///   viewers lose the oldest frames.
+/// - *The page connects to every member.* If one member collected the state of the others, it could not show those it cannot reach. So the
+///   browser opens a stream to each member. Pages served by members may therefore read the inspection endpoints of other members, but
+///   change nothing.
+/// - *All viewers share one sample of the state.* It is taken ten times a second, so sixteen viewers cost the raft loop no more than one.
+///   Slow viewers lose the oldest frames.
 @NullMarked
 package dev.raftd.server.http;
 

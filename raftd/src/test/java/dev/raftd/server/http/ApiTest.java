@@ -125,7 +125,7 @@ class ApiTest extends ServerTest {
         ask("PUT /v1/kv/" + "k".repeat(10_000), "{\"value\":\"new\"}");
         assertThat(ask("GET /v1/kv?limit=1&page=" + second.next()).body()).as("a new key does not shift the next page")
                 .contains("kkk2\"");
-        assertThat(ask("GET /v1/kv?page=a.1").body()).contains("use the value of the field next");
+        assertThat(ask("GET /v1/kv?page=a.1").body()).contains("from the previous page");
     }
 
     /// The keys of each page, up to the last one.

@@ -77,7 +77,7 @@ final class ErrorTextsTest extends ServerTest {
             GET /v1/kv?prefix=a&prefix=b         |                              | invalid_argument       | parameter prefix occurs more than once
             GET /v1/kv?limit=2147483648          |                              | invalid_argument       | parameter limit is "2147483648"; it must be a number from 1 to 1000
             GET /v1/kv?serializable=yes          |                              | invalid_argument       | parameter serializable is "yes"; it must be true or false
-            GET /v1/kv?page=$                    |                              | invalid_argument       | parameter page is "$"; use the value of the field next in the previous page
+            GET /v1/kv?page=$                    |                              | invalid_argument       | parameter page is "$"; use the value of "next" from the previous page
             GET /v1/kv/%zz                       |                              | invalid_argument       | a percent sign in the URL is not followed by two hexadecimal digits
             GET /v1/kv/                          |                              | key_empty              | the key is empty
             GET /v1/kv/absent                    |                              | key_not_found          | key "absent" does not exist at revision 1
@@ -85,7 +85,7 @@ final class ErrorTextsTest extends ServerTest {
             GET /v1/journey                      |                              | invalid_argument       | give exactly one of index=I, key=K and last=true
             GET /v1/record                       |                              | recording_off          | member 1 does not record events
             DELETE /v1/members/x                 |                              | invalid_argument       | member id "x" is invalid; it must be a number from 1 to 2^63-1
-            POST /v1/members                     | {"id":4,"peerUrl":"x","learner":true} | invalid_argument | peerUrl is "x"; it must be http://HOST:PORT, where the other members reach this one
+            POST /v1/members                     | {"id":4,"peerUrl":"x","learner":true} | invalid_argument | peerUrl is "x"; it must be http://HOST:PORT, an address that the other members can reach
             PUT /v1/kv/a                         | {"value":"1","x":1}          | malformed_json         | unknown field "x"; supported fields are value
             PUT /v1/kv/a                         | {"value":1}                  | malformed_json         | field "value" is missing or has the wrong type
             PUT /v1/kv/a                         | {}                           | malformed_json         | field "value" is missing or has the wrong type

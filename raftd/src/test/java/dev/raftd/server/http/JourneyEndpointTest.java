@@ -151,14 +151,14 @@ class JourneyEndpointTest extends ServerTest {
         secondRequests.journey = new JourneyPart(2, "follower", 8, 2, "EntryNormal", null, List.of(), List.of(), 0, List.of(), List.of(),
                 0);
         assertThat(journey("index=7").missing()).containsExactly(new JourneyMissing(2, "answered with another entry's journey"));
-        assertThat(missingWith("500 X", "null")).isEqualTo("answered with status 500 and without a reason");
+        assertThat(missingWith("500 X", "null")).isEqualTo("answered with status 500 but gave no reason");
         assertThat(missingWith("200 OK", "null")).startsWith("is not the member that answered");
         String part = JSON.writeValueAsString(SECOND);
         assertThat(missingWith("200 OK", part)).isEmpty();
         assertThat(missingWith("200 OK", part.replace("\"append-received\"", "null")))
-                .isEqualTo("answered with status 200 and without a journey");
+                .isEqualTo("answered with status 200 but sent no journey");
         assertThat(missingWith("200 OK", part.replace("\"EntryNormal\"", "null")))
-                .isEqualTo("answered with status 200 and without a journey");
+                .isEqualTo("answered with status 200 but sent no journey");
     }
 
     private String missingWith(String status, String body) throws Exception {
@@ -196,7 +196,7 @@ class JourneyEndpointTest extends ServerTest {
                 assertThat(requests.calls.poll(RawClient.WAIT_MILLIS, TimeUnit.MILLISECONDS)).startsWith("journey");
                 assertThat(requests.calls.poll(RawClient.WAIT_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo("members");
             }
-            assertThat(journey("index=7").missing().getFirst().reason()).startsWith("was not asked");
+            assertThat(journey("index=7").missing().getFirst().reason()).startsWith("was not queried");
         }
         for (RawClient client : clients) {
             Journey journey = JSON.readValue(client.response().body(), Journey.class);
