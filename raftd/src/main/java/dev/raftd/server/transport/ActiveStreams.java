@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps only the newest connection of each sender. Thread-safe.
 ///
-/// Connections are ordered by the sender's start counter, then by their number.
+/// Connections are ordered by the sender's start counter, then by the request number in their handshake.
 final class ActiveStreams {
     /// An accepted connection.
     static final class PeerStream {

@@ -1,6 +1,6 @@
 package dev.raftd.server.transport;
 
-/// Invalid data on a peer's stream, which no member of this cluster sends. Has no stack trace, because the cause is sufficient.
+/// A peer's stream contains data that a correct member would never send. Has no stack trace, because the cause is sufficient.
 final class BadFrameException extends Exception {
     private static final long serialVersionUID = 1L;
 

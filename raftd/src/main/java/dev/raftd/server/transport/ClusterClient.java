@@ -5,7 +5,7 @@ import dev.raftd.api.ApiJson;
 import dev.raftd.api.MembersResponse;
 import java.io.IOException;
 
-/// Requests the list of members from a member's peer port, which a joining member needs first.
+/// Requests the list of members from a member's peer port. A joining member needs this list before it can start.
 public final class ClusterClient {
     private static final ObjectReader MEMBERS = ApiJson.lenient().readerFor(MembersResponse.class);
 

@@ -5,7 +5,8 @@ import dev.raftd.server.statecheck.HashRequest;
 import dev.raftd.server.statecheck.HashResponse;
 import org.jspecify.annotations.Nullable;
 
-/// The member behind the peer port: answers queries of the transport and receives its notifications. Called on the transport's threads.
+/// The transport's view of the local member, which answers the transport's queries and receives its notifications. Called on the
+/// transport's threads.
 public interface ClusterView {
     /// The members, for a joining member; null if not known yet. Must not block.
     @Nullable
@@ -19,8 +20,8 @@ public interface ClusterView {
     /// that lags behind has an outdated list. Must not block.
     boolean isRemoved(long id);
 
-    /// Whether this member will still know of the removal after a crash. Only then may it inform the removed member, which may shut down.
-    /// Must not block.
+    /// Whether this member will still know of the removal after a crash. Only then may it inform the removed member, which shuts down in
+    /// response. Must not block.
     boolean isRemovedDurably(long id);
 
     /// Another member reports that this one was removed from the cluster. May be called repeatedly.

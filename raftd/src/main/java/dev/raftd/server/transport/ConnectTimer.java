@@ -13,14 +13,14 @@ import java.util.function.DoubleConsumer;
 /// member is busy, so this distinguishes a slow network from a slow member. Thread-safe.
 final class ConnectTimer {
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final double NANOS = 1e9;
-    private static final int KEPT = 5;
+    private static final double NANOS_PER_SECOND = 1e9;
+    private static final int SAMPLES = 5;
     private static final long UNKNOWN = -1;
 
     private final String host;
     private final int port;
     private final DoubleConsumer seconds;
-    private final long[] lastMillis = new long[KEPT];
+    private final long[] lastMillis = new long[SAMPLES];
     private int count;
     private final LossProbe loss = new LossProbe(this::measure, Thread::startVirtualThread, System.nanoTime());
     private volatile boolean running;
@@ -70,25 +70,25 @@ final class ConnectTimer {
         } catch (IOException e) {
             // a refused connection takes one round trip as well; a timeout counts as the maximum
         }
-        seconds.accept((System.nanoTime() - begunNanos) / NANOS);
+        seconds.accept((System.nanoTime() - begunNanos) / NANOS_PER_SECOND);
         return Math.min(PeerLink.millisSince(begunNanos), Evidence.Link.CONNECT_MILLIS_MAX);
     }
 
     synchronized void add(long millis) {
-        lastMillis[count++ % KEPT] = millis;
+        lastMillis[count++ % SAMPLES] = millis;
     }
 
-    /// The second longest of the last five times, so that a single lost packet does not count as a slow network. If the last two
-    /// connections timed out, the maximum. -1 if unknown.
+    /// The second longest of the last five times, so that a single lost packet does not count as a slow network. Returns the timeout if the
+    /// last two connections timed out, and -1 if there are too few samples.
     synchronized long millis() {
         if (count < 2) {
             return UNKNOWN;
         }
-        long recent = Math.min(lastMillis[(count - 1) % KEPT], lastMillis[(count - 2) % KEPT]);
+        long recent = Math.min(lastMillis[(count - 1) % SAMPLES], lastMillis[(count - 2) % SAMPLES]);
         if (recent >= Evidence.Link.CONNECT_MILLIS_MAX) {
             return recent;
         }
-        long[] sorted = Arrays.stream(lastMillis, 0, Math.min(count, KEPT)).filter(m -> m < Evidence.Link.CONNECT_MILLIS_MAX).sorted()
+        long[] sorted = Arrays.stream(lastMillis, 0, Math.min(count, SAMPLES)).filter(m -> m < Evidence.Link.CONNECT_MILLIS_MAX).sorted()
                 .toArray();
         return sorted.length < 2 ? UNKNOWN : sorted[sorted.length - 2];
     }

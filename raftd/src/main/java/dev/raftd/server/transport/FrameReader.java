@@ -71,7 +71,7 @@ final class FrameReader {
                 return;
             }
             int payload = start + HEADER_BYTES;
-            check(intAt(start + 4), payload, length);
+            verifyChecksum(intAt(start + 4), payload, length);
             start = payload + length;
             consumer.frame(buffer, payload, length);
         }
@@ -80,8 +80,8 @@ final class FrameReader {
         }
     }
 
-    /// The length has a check byte of its own. With only the payload's checksum, a corrupted length would be detected after that many bytes
-    /// have arrived, which may never happen.
+    /// The length has a check byte of its own. With only the payload's checksum, a corrupted length would only be detected after that many
+    /// bytes had arrived, which may never happen.
     private int length() throws BadFrameException {
         int word = intAt(start);
         int length = word & PAYLOAD_BYTES_MAX;
@@ -97,7 +97,7 @@ final class FrameReader {
         return ((length ^ length >> 8 ^ length >> 16 ^ 0xa5) & 0xff) << 24 | length;
     }
 
-    private void check(int expected, int offset, int length) throws BadFrameException {
+    private void verifyChecksum(int expected, int offset, int length) throws BadFrameException {
         crc.reset();
         crc.update(buffer, offset, length);
         if ((int) crc.getValue() != expected) {

@@ -13,10 +13,10 @@ import java.util.stream.Collectors;
 import okhttp3.Headers;
 import org.jspecify.annotations.Nullable;
 
-/// Identifies sender and receiver of a connection. Sent in the request's headers, before any frame.
+/// Identifies the sender and the receiver of a connection. Sent in the request's headers, before any frame.
 ///
 /// @param history the sender's incarnation and its previous starts
-/// @param number  number of this request in the sender's incarnation; increasing
+/// @param number  sequence number of this request within the sender's incarnation
 /// @param known   the receiver's incarnation as known to the sender, null if none
 record Handshake(int version, String clusterId, long from, long to, IncarnationHistory history, long number, @Nullable Incarnation known) {
     static final int VERSION = 1;
@@ -105,7 +105,7 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
 
     /// Why a handshake is rejected.
     ///
-    /// @param detail one sentence with the ids concerned
+    /// @param detail one sentence that names the ids involved
     record HandshakeRefusal(PeerRejection code, String detail) {}
 
     /// Why the sender is rejected; null if it is accepted. The cluster is checked first, because ids are meaningless across clusters.

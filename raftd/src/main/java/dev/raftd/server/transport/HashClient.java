@@ -33,7 +33,7 @@ public final class HashClient implements PeerHashes {
         return PeerClient.get(client, peerUrl, PeerPaths.HASHES, query, ANSWERS);
     }
 
-    /// Parses the query string of a request; null if it is invalid.
+    /// Parses the path and query of a request; null if it is invalid.
     static @Nullable HashRequest parse(String target) {
         Matcher m = TARGET.matcher(target);
         if (!m.matches()) {

@@ -39,7 +39,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
     /// URLs of the members in this member's own list, and of those that only other members have reported.
     private Map<Long, String> ownList = Map.of();
     private final Map<Long, String> reportedByPeers = new HashMap<>();
-    /// Replaced as a whole; only [#connect] writes it.
+    /// Replaced as a whole; only [#updateLinks] writes it.
     private volatile Map<Long, PeerLink> links = Map.of();
     private volatile PeerUrls peers;
     private boolean closed;
@@ -59,14 +59,14 @@ public final class HttpTransport implements Transport, AutoCloseable {
                         new SenderChecks(knownPeers, notices, this::heard, new UnknownPeerLookup(config, this::addReported))));
     }
 
-    /// Starts listening to peers. Messages can be sent before that.
+    /// Starts listening for peers. Messages can be sent before that.
     ///
     /// @return the bound port
     public int start() throws IOException {
         return listen(config.listenHost(), config.listenPort());
     }
 
-    /// Listens to peers at a further address.
+    /// Listens for peers on an additional address.
     ///
     /// @param port 0 for any free port
     /// @return the bound port
@@ -83,7 +83,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
     public synchronized void members(Map<Long, String> peerUrls) {
         ownList = Map.copyOf(peerUrls);
         reportedByPeers.keySet().removeIf(id -> ownList.containsKey(id) || view.isRemoved(id));
-        connect();
+        updateLinks();
     }
 
     /// Adds a member that this member's own list does not contain yet; see [UnknownPeerLookup].
@@ -92,12 +92,12 @@ public final class HttpTransport implements Transport, AutoCloseable {
             return;
         }
         reportedByPeers.put(id, url);
-        connect();
+        updateLinks();
     }
 
     /// Creates missing links and closes those of former members. A URL from the log may be invalid; then this member continues without that
     /// peer.
-    private void connect() {
+    private void updateLinks() {
         if (closed) {
             return;
         }

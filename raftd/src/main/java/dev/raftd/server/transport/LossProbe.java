@@ -8,19 +8,19 @@ import java.util.function.LongSupplier;
 
 /// Estimates the packet loss between this member and a peer. Thread-safe.
 ///
-/// TCP hides lost packets, but it repeats a lost connection request only after a second. So when messages arrive irregularly, this class
+/// TCP hides lost packets, but it retransmits a lost SYN only after a second. So when messages arrive irregularly, this class
 /// opens connections for a few seconds and counts those that take that long.
 final class LossProbe {
-    /// Linux waits at least this long before it sends lost data again.
+    /// Linux waits at least this long before it retransmits lost data.
     private static final long GAP_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(200);
     /// After a longer gap, the peer was disconnected or had nothing to send.
     private static final long GAP_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
     private static final long SERIES_NANOS = TimeUnit.SECONDS.toNanos(5);
-    /// Pause after a series that found no loss.
+    /// Pause after a series of probes that found no loss.
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int BURST_MAX = 4;
-    private static final long REPEATED_MILLIS_MIN = 950;
+    private static final long RETRANSMIT_MILLIS_MIN = 950;
     private static final int LOST_MIN = 3;
 
     private final LongSupplier connectMillis;
@@ -63,7 +63,7 @@ final class LossProbe {
     private void count(long millis, long startNanos) {
         if (millis < Evidence.Link.CONNECT_MILLIS_MAX) {
             attempts.add(1, startNanos);
-            lost.add(millis >= REPEATED_MILLIS_MIN ? 1 : 0, startNanos);
+            lost.add(millis >= RETRANSMIT_MILLIS_MIN ? 1 : 0, startNanos);
         }
     }
 

@@ -121,7 +121,7 @@ public final class MemoryPort {
 
     // receiving
 
-    /// Opens an incoming connection. May block for the disk.
+    /// Opens an incoming connection. May block on disk I/O.
     ///
     /// @param snapshotBytes size of the snapshot to be sent, -1 for a stream of messages
     /// @param close         called when a newer connection replaces this one, or the peer is not a member any more
@@ -232,7 +232,7 @@ public final class MemoryPort {
             }
         }
 
-        /// The sender has sent its whole snapshot.
+        /// Called when the sender has sent its whole snapshot.
         ///
         /// @return whether it was accepted
         public boolean finish() {
@@ -251,7 +251,7 @@ public final class MemoryPort {
             return receiver.received(m);
         }
 
-        /// The connection was closed.
+        /// Called when the connection was closed.
         public void abort() {
             Snapshots.Sink to = sink;
             sink = null;

@@ -37,7 +37,7 @@ final class PeerAdmission {
 
     /// Admits a new connection.
     ///
-    /// @return the connection to close in exchange, null if there is room; the new one itself if all others belong to members
+    /// @return the connection to close to make room, null if there is room; the new one itself if all others belong to members
     synchronized @Nullable Channel admit(Channel channel) {
         connections.put(channel, AdmissionState.PENDING);
         Channel replaced = null;
@@ -63,11 +63,11 @@ final class PeerAdmission {
                 unidentified.computeIfAbsent(address(channel), a -> new ArrayList<>()).add(channel);
             }
         });
-        List<Channel> most = List.of();
+        List<Channel> largestGroup = List.of();
         for (List<Channel> ofAddress : unidentified.values()) {
-            most = ofAddress.size() > most.size() ? ofAddress : most;
+            largestGroup = ofAddress.size() > largestGroup.size() ? ofAddress : largestGroup;
         }
-        return most.getFirst();
+        return largestGroup.getFirst();
     }
 
     private static Object address(Channel channel) {
@@ -75,12 +75,11 @@ final class PeerAdmission {
         return address == null ? "none" : address;
     }
 
-    /// A request was received.
     synchronized void requestReceived(Channel channel) {
         connections.replace(channel, AdmissionState.PENDING, AdmissionState.UNIDENTIFIED);
     }
 
-    /// The connection belongs to a member.
+    /// Marks the connection as a member's.
     synchronized void identified(Channel channel) {
         connections.replace(channel, AdmissionState.IDENTIFIED);
     }

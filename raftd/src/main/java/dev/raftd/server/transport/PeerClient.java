@@ -73,7 +73,7 @@ final class PeerClient {
         return client;
     }
 
-    /// The socket opened last.
+    /// The most recently opened socket.
     @Nullable
     Socket socket() {
         return sockets.last;

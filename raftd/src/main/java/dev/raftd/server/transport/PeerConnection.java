@@ -90,15 +90,16 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             server.metrics().refused("too_many_connections");
             replaced.close();
         }
-        ctx.executor().schedule(() -> expire(ctx), server.config().limits().admission().handshakeTimeoutMillis(), TimeUnit.MILLISECONDS);
+        ctx.executor().schedule(() -> closeIfNoRequest(ctx), server.config().limits().admission().handshakeTimeoutMillis(),
+                TimeUnit.MILLISECONDS);
     }
 
-    private void expire(ChannelHandlerContext ctx) {
+    private void closeIfNoRequest(ChannelHandlerContext ctx) {
         if (state != PeerConnectionState.HEAD) {
             return;
         }
         server.metrics().refused("handshake_timeout");
-        done(ctx);
+        close(ctx);
     }
 
     @Override
@@ -121,7 +122,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         try {
             if (message instanceof HttpObject o && o.decoderResult().isFailure()) {
-                broken(ctx);
+                handleInvalidHttp(ctx);
             } else {
                 read(ctx, message);
             }
@@ -139,12 +140,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// The data is not valid HTTP.
-    private void broken(ChannelHandlerContext ctx) {
+    private void handleInvalidHttp(ChannelHandlerContext ctx) {
         if (state == PeerConnectionState.HEAD) {
             refuse(ctx, PeerRejection.MALFORMED, "invalid HTTP request");
         } else if (state != PeerConnectionState.DONE) {
-            bad(ctx, new BadFrameException(FrameFault.TRUNCATED, "the request has invalid chunks"));
+            closeOnBadFrame(ctx, new BadFrameException(FrameFault.TRUNCATED, "the request has invalid chunks"));
         }
     }
 
@@ -172,7 +172,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// Stores what a member reports about its process, only for `raftctl why`: anyone can send this request.
+    /// Stores what a member reports about its process. Any client can send this request, so only `raftctl why` uses the report.
     private void notice(ChannelHandlerContext ctx, HttpRequest request) {
         ProcessNotice notice = ProcessNotice.of(request.headers());
         long from = ProcessNotice.from(request.headers());
@@ -185,7 +185,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         respond(ctx, HttpResponseStatus.OK, "application/json", Unpooled.EMPTY_BUFFER);
     }
 
-    private void open(ChannelHandlerContext ctx, HttpRequest request, ActiveStreams newest, PeerConnectionState next) {
+    private void open(ChannelHandlerContext ctx, HttpRequest request, ActiveStreams activeStreams, PeerConnectionState next) {
         Handshake h = Handshake.of(request.headers());
         SnapshotOffset offset = next == PeerConnectionState.SNAPSHOT ? SnapshotOffset.of(request.headers()) : SnapshotOffset.NONE;
         if (h == null || offset == null || !HttpUtil.isTransferEncodingChunked(request) || !HttpUtil.is100ContinueExpected(request)) {
@@ -203,7 +203,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         } else if (offset.name().sizeBytes() > server.config().limits().snapshots().bytesMax()) {
             refuse(ctx, PeerRejection.TOO_LARGE, "a snapshot of " + offset.name().sizeBytes() + " bytes exceeds the limit");
         } else {
-            checkIncarnation(ctx, h, verdict -> answerHandshake(ctx, h, verdict, newest, offset));
+            checkIncarnation(ctx, h, verdict -> answerHandshake(ctx, h, verdict, activeStreams, offset));
         }
     }
 
@@ -214,19 +214,20 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         if (verdict != HandshakeVerdict.ACCEPTED || known.isStored(h.from(), h.incarnation())) {
             answer.accept(verdict);
         } else {
-            await(ctx, () -> known.checkAndStore(h.from(), h.history(), h.known(), server.member().view()::isRemoved), answer, late -> {});
+            runBlocking(ctx, () -> known.checkAndStore(h.from(), h.history(), h.known(), server.member().view()::isRemoved), answer,
+                    _ -> {});
         }
     }
 
-    /// Runs work that blocks for the disk outside the event loop.
+    /// Runs blocking disk I/O outside the event loop.
     ///
-    /// @param late receives the result if the connection was closed meanwhile
-    private <T> void await(ChannelHandlerContext ctx, Callable<T> work, Consumer<T> done, Consumer<T> late) {
+    /// @param onAbandoned receives the result if the connection was closed meanwhile
+    private <T> void runBlocking(ChannelHandlerContext ctx, Callable<T> work, Consumer<T> done, Consumer<T> onAbandoned) {
         state = PeerConnectionState.PREPARING;
         Thread.ofVirtual().name("peer-handshake").start(() -> {
             try {
                 T result = work.call();
-                ctx.executor().execute(() -> (state == PeerConnectionState.PREPARING ? done : late).accept(result));
+                ctx.executor().execute(() -> (state == PeerConnectionState.PREPARING ? done : onAbandoned).accept(result));
             } catch (RejectedExecutionException e) {
                 LOG.debug("the peer port was closed before a peer was answered");
             } catch (InterruptedException e) {
@@ -237,27 +238,28 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         });
     }
 
-    private void answerHandshake(ChannelHandlerContext ctx, Handshake h, HandshakeVerdict verdict, ActiveStreams newest,
+    private void answerHandshake(ChannelHandlerContext ctx, Handshake h, HandshakeVerdict verdict, ActiveStreams activeStreams,
             SnapshotOffset offset) {
         switch (verdict) {
-            case ACCEPTED -> accept(ctx, h, newest, offset);
+            case ACCEPTED -> accept(ctx, h, activeStreams, offset);
             case SENDER_DATA_MISSING -> refuse(ctx, PeerRejection.DATA_MISSING,
                     MemberIds.member(h.from()) + " used a different data directory when " + MemberIds.member(h.to())
                             + " last heard from it");
             case SENDER_DATA_ROLLED_BACK -> refuse(ctx, PeerRejection.DATA_ROLLED_BACK,
-                    "the data directory of " + MemberIds.member(h.from()) + " is older than what " + MemberIds.member(h.to())
-                            + " has heard of it");
+                    "the data directory of " + MemberIds.member(h.from()) + " is older than it was when " + MemberIds.member(h.to())
+                            + " last heard from it");
             // Any client could claim this, so this member does not stop because of it. It stops only if the other member rejects its
             // connection for this reason.
             case OWN_DATA_MISSING, OWN_DATA_ROLLED_BACK -> refuse(ctx, PeerRejection.RECEIVER_LOST_DATA,
                     MemberIds.member(h.from()) + " remembers a different data directory for " + MemberIds.member(h.to())
                             + ", or a newer state of it");
-            case TOO_MANY -> refuse(ctx, PeerRejection.UNAVAILABLE, "this member already knows " + KnownPeers.MEMBERS_MAX + " others");
+            case TOO_MANY -> refuse(ctx, PeerRejection.UNAVAILABLE,
+                    "this member already knows " + KnownPeers.MEMBERS_MAX + " other members, which is the limit");
         }
     }
 
-    private void accept(ChannelHandlerContext ctx, Handshake h, ActiveStreams newest, SnapshotOffset offset) {
-        PeerStream opened = newest.open(h, ctx.channel()::close);
+    private void accept(ChannelHandlerContext ctx, Handshake h, ActiveStreams activeStreams, SnapshotOffset offset) {
+        PeerStream opened = activeStreams.open(h, ctx.channel()::close);
         if (opened == null) {
             refuse(ctx, PeerRejection.REPLAYED,
                     MemberIds.member(h.from()) + " has already sent this handshake or a newer one");
@@ -271,8 +273,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         SnapshotName name = offset.name();
-        await(ctx, () -> new ExistingPart(server.streams().partials().claim(name)), existing -> resume(ctx, opened, offset, existing),
-                late -> Thread.ofVirtual().start(() -> server.streams().partials().releaseUnchanged(name, late.partial())));
+        runBlocking(ctx, () -> new ExistingPart(server.streams().partials().claim(name)), existing -> resume(ctx, opened, offset, existing),
+                claimed -> Thread.ofVirtual().start(() -> server.streams().partials().releaseUnchanged(name, claimed.partial())));
     }
 
     private void resume(ChannelHandlerContext ctx, PeerStream opened, SnapshotOffset offset, ExistingPart existing) {
@@ -343,7 +345,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
                 end(ctx, reader);
             }
         } catch (BadFrameException e) {
-            bad(ctx, e);
+            closeOnBadFrame(ctx, e);
         }
     }
 
@@ -384,12 +386,12 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void bad(ChannelHandlerContext ctx, BadFrameException e) {
+    private void closeOnBadFrame(ChannelHandlerContext ctx, BadFrameException e) {
         server.metrics().badFrame(e, ctx.channel().remoteAddress());
         if (snapshot != null) {
             snapshot.abort();
         }
-        done(ctx);
+        close(ctx);
     }
 
     /// Responds after a stream or snapshot has ended.
@@ -481,7 +483,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void done(ChannelHandlerContext ctx) {
+    private void close(ChannelHandlerContext ctx) {
         state = PeerConnectionState.DONE;
         ctx.close();
     }
@@ -492,6 +494,6 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         if (!(cause instanceof IOException)) {
             server.metrics().failed(cause, ctx.channel().remoteAddress());
         }
-        done(ctx);
+        close(ctx);
     }
 }

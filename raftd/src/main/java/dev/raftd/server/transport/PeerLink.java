@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
     private static final String CONNECTING = "connecting";
-    /// How long a broken connection counts as recent.
+    /// The period over which broken connections are counted.
     private static final int BREAKS_SECONDS = 60;
 
     private final PeerLinkContext context;
@@ -44,7 +44,7 @@ final class PeerLink {
     private volatile long heardNanos = System.nanoTime();
     /// Confined to the link's thread.
     private boolean up;
-    private boolean reported;
+    private boolean reportedUnreachable;
     /// For diagnostics: the last change between up and down, and the last dropped message.
     private volatile LinkStatus status = new LinkStatus(System.nanoTime(), CONNECTING, "");
     private volatile long droppedNanos;
@@ -66,7 +66,7 @@ final class PeerLink {
         Thread.ofPlatform().daemon().name("peer-" + context.name()).start(this::run);
     }
 
-    /// Measures connections to the peer from now on.
+    /// Starts to measure how long it takes to connect to the peer.
     void startTimer() {
         timer.start(context.name());
     }
@@ -93,10 +93,10 @@ final class PeerLink {
         }
     }
 
-    /// Any thread.
+    /// The state of this link, for diagnostics. Thread-safe.
     ///
     /// @param exit     how the peer's process ended; null if it sent no notice or has connected since
-    /// @param shortage what the peer lacks; null if it sent no notice in the last 15 seconds
+    /// @param shortage the resource that the peer is short of; null if it sent no notice in the last 15 seconds
     Evidence.Link evidence(Evidence.@Nullable Exit exit, Evidence.@Nullable Shortage shortage) {
         LinkStatus now = status;
         boolean connected = now.cause.isEmpty();
@@ -150,7 +150,7 @@ final class PeerLink {
                     return;
                 }
                 markDisconnected(ending);
-                down(ending.detail);
+                dropQueueAndReport(ending.detail);
                 closed.await(pauseMillis, TimeUnit.MILLISECONDS);
                 pauseMillis = up
                         ? context.limits().link().backoffMillisMin()
@@ -174,12 +174,12 @@ final class PeerLink {
         status = new LinkStatus(wasUp ? System.nanoTime() : before.sinceNanos, ending.cause, ending.detail);
     }
 
-    private void down(String why) {
+    private void dropQueueAndReport(String why) {
         context.metrics().droppedOut(queue.refuse());
-        if (reported && !up) {
+        if (reportedUnreachable && !up) {
             return;
         }
-        reported = true;
+        reportedUnreachable = true;
         LOG.info("disconnected from peer {} at {}: {}", context.name(), context.url(), why);
         context.receiver().unreachable(context.peer());
     }
@@ -221,7 +221,7 @@ final class PeerLink {
     private void becameConnected() {
         up = true;
         status = new LinkStatus(System.nanoTime(), "", "");
-        reported = false;
+        reportedUnreachable = false;
         heardNanos = System.nanoTime();
         LOG.info("connected to peer {} at {}", context.name(), context.url());
     }

@@ -25,8 +25,8 @@ record PeerLinkContext(long peer, HttpUrl url, TransportLimits limits, LongFunct
                 .build();
     }
 
-    /// Why the peer rejected the request, for the log. Codes that make this member stop are trusted only if a peer port sent them: another
-    /// server may listen on that address, and its status codes have other meanings.
+    /// Why the peer rejected the request, for the log. Also notifies the member of rejections that make it stop. These are taken from
+    /// raftd's own header and not from the HTTP status, because an unrelated server may listen on that address.
     String refusal(Response response) {
         String cause = response.header(PeerPaths.REFUSAL, "");
         if (PeerRejection.MEMBER_REMOVED.code().equals(cause)) {

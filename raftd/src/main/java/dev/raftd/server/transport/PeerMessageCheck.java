@@ -12,7 +12,7 @@ import java.io.IOException;
 /// Validates messages from peers. Messages of a correct member always pass; the core relies on these properties.
 final class PeerMessageCheck {
     /// Upper bound for terms and indexes, so that adding to them never overflows. The codec rejects negative values.
-    private static final long LIMIT = 1L << 62;
+    private static final long TERM_AND_INDEX_LIMIT = 1L << 62;
     /// The elements of smaller frames are not counted, because they cannot decode to much data.
     private static final int COUNTED_BYTES_MIN = 4 << 10;
     /// Minimum size of an encoded entry: tag and length, and the fields type, term and index, which are always written.
@@ -28,7 +28,7 @@ final class PeerMessageCheck {
         /// On the stream, sent by its original sender.
         STREAM,
         /// On the stream, possibly forwarded by a follower with the original sender's id: proposals, reads and leadership transfers from
-        /// members that took the follower for the leader.
+        /// members that mistook the follower for the leader.
         RELAYED,
         /// As the first frame of a snapshot.
         SNAPSHOT,
@@ -50,7 +50,7 @@ final class PeerMessageCheck {
     }
 
     /// Counts the elements of a frame before it is decoded, because decoding allocates memory for each of them, however small. Rejects
-    /// frames with more elements than a member writes.
+    /// frames with more elements than a correct member could send.
     static void checkElementCount(byte[] array, int offset, int length) throws BadFrameException {
         if (length < COUNTED_BYTES_MIN) {
             return;
@@ -88,12 +88,12 @@ final class PeerMessageCheck {
         if (route == MessageRoute.LOCAL || route == MessageRoute.SNAPSHOT) {
             throw new BadFrameException(FrameFault.TYPE, m.type() + " is not allowed on the stream");
         }
-        addresses(m, peer, peers, route);
+        checkHeader(m, peer, peers, route);
         if (!m.responses().isEmpty() || m.snapshot() != null && !m.snapshot().equals(Snapshot.EMPTY)) {
-            throw shape(m, "has fields that its type does not use");
+            throw malformed(m, "has fields that its type does not use");
         }
         if (m.type() == MessageType.MSG_APP) {
-            entries(m);
+            checkEntries(m);
         }
     }
 
@@ -103,17 +103,17 @@ final class PeerMessageCheck {
         if (route != MessageRoute.SNAPSHOT) {
             throw new BadFrameException(FrameFault.TYPE, m.type() + " cannot start a snapshot");
         }
-        addresses(m, peer, peers, route);
+        checkHeader(m, peer, peers, route);
         Snapshot s = m.snapshot();
         if (s == null || s.isEmpty() || s.data().length > 0 || !m.responses().isEmpty()) {
-            throw shape(m, "does not identify a snapshot");
+            throw malformed(m, "does not identify a snapshot");
         }
         if (s.metadata().confState().voters().isEmpty()) {
-            throw shape(m, "identifies a snapshot without voters");
+            throw malformed(m, "identifies a snapshot without voters");
         }
     }
 
-    private static void addresses(Message m, long peer, PeerUrls peers, MessageRoute route) throws BadFrameException {
+    private static void checkHeader(Message m, long peer, PeerUrls peers, MessageRoute route) throws BadFrameException {
         if (m.to() != peers.self()) {
             throw new BadFrameException(FrameFault.RECEIVER, m.type() + " to " + Long.toUnsignedString(m.to()));
         }
@@ -121,29 +121,30 @@ final class PeerMessageCheck {
         if (m.from() != peer && !relayed) {
             throw new BadFrameException(FrameFault.SENDER, m.type() + " from " + Long.toUnsignedString(m.from()));
         }
-        boolean inRange = m.term() < LIMIT && m.logTerm() < LIMIT && m.index() < LIMIT && m.commit() < LIMIT && m.rejectHint() < LIMIT;
+        boolean inRange = m.term() < TERM_AND_INDEX_LIMIT && m.logTerm() < TERM_AND_INDEX_LIMIT && m.index() < TERM_AND_INDEX_LIMIT
+                && m.commit() < TERM_AND_INDEX_LIMIT && m.rejectHint() < TERM_AND_INDEX_LIMIT;
         if (!inRange) {
-            throw shape(m, "has a term or index out of range");
+            throw malformed(m, "has a term or index out of range");
         }
     }
 
     /// Entries must continue from the given index without a gap. Their terms must not decrease or exceed the sender's.
-    private static void entries(Message m) throws BadFrameException {
+    private static void checkEntries(Message m) throws BadFrameException {
         long index = m.index();
         long term = m.logTerm();
         for (Entry e : m.entries()) {
             if (e.index() != index + 1 || e.term() < term) {
-                throw shape(m, "has entry " + e.term() + "/" + e.index() + " after " + term + "/" + index);
+                throw malformed(m, "has entry " + e.term() + "/" + e.index() + " after " + term + "/" + index);
             }
             index = e.index();
             term = e.term();
         }
         if (term > m.term()) {
-            throw shape(m, "of term " + m.term() + " has an entry of term " + term);
+            throw malformed(m, "of term " + m.term() + " has an entry of term " + term);
         }
     }
 
-    private static BadFrameException shape(Message m, String what) {
+    private static BadFrameException malformed(Message m, String what) {
         return new BadFrameException(FrameFault.SHAPE, m.type() + " " + what);
     }
 }

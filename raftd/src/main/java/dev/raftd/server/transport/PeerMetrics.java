@@ -13,7 +13,7 @@ import java.util.function.DoubleConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts events of the peer port, and logs each kind of error with a limited rate. Thread-safe.
+/// Counts events of the peer port, and rate-limits the logging of each kind of error. Thread-safe.
 final class PeerMetrics {
     private static final Logger LOG = LoggerFactory.getLogger(PeerMetrics.class);
     static final long LOG_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
@@ -37,7 +37,7 @@ final class PeerMetrics {
         refused = counter(registry, "raftd_peer_refused", "Connections and requests rejected on the peer port", "cause");
         badFrames = counter(registry, "raftd_peer_bad_frames", "Invalid frames, each of which closed its connection", "cause");
         dropped = counter(registry, "raftd_peer_dropped_messages",
-                "Dropped messages: out, queue full or peer disconnected; in, mailbox full",
+                "Dropped messages (out: queue full or peer disconnected; in: mailbox full)",
                 "direction");
         snapshots = counter(registry, "raftd_peer_snapshots", "Snapshots sent and received, by result", "direction", "result");
         roundTrips = Histogram.builder().name("raftd_peer_round_trip_duration_seconds")
@@ -68,7 +68,7 @@ final class PeerMetrics {
 
     void refused(PeerRejection cause, Object remote, String detail) {
         refused.labelValues(cause.code()).inc();
-        if (due(refusalsLogged.get(cause))) {
+        if (mayLog(refusalsLogged.get(cause))) {
             LOG.warn("rejected a request to the peer port from {}: {}: {}", remote, cause.code(), detail);
         }
     }
@@ -80,7 +80,7 @@ final class PeerMetrics {
 
     void badFrame(BadFrameException e, Object remote) {
         badFrames.labelValues(e.reason().name().toLowerCase(Locale.ROOT)).inc();
-        if (due(badFramesLogged.get(e.reason()))) {
+        if (mayLog(badFramesLogged.get(e.reason()))) {
             LOG.warn("closed a connection to the peer port from {}: {}", remote, e.getMessage());
         }
     }
@@ -109,17 +109,17 @@ final class PeerMetrics {
 
     /// A received snapshot is invalid, or its file could not be written.
     void notStored(long peer, String why) {
-        if (due(notStoredLogged)) {
+        if (mayLog(notStoredLogged)) {
             LOG.warn("cannot store the snapshot from peer {}: {}", Long.toUnsignedString(peer), why);
         }
     }
 
-    /// An internal error.
+    /// Logs an internal error.
     void failed(Throwable cause, Object remote) {
         LOG.error("closed a connection to the peer port from {}", remote, cause);
     }
 
-    private static boolean due(AtomicLong last) {
+    private static boolean mayLog(AtomicLong last) {
         long now = System.nanoTime();
         long then = last.get();
         return now - then >= LOG_NANOS_MIN && last.compareAndSet(then, now);

@@ -4,9 +4,9 @@ import dev.raftd.api.Evidence;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// What other members reported about their processes: how they ended, until they connect again, and what they lack. Thread-safe.
+/// Keeps the last [ProcessNotice] of each peer. A notice of an exit is kept until the peer connects again. Thread-safe.
 final class PeerNotices {
-    /// A member repeats its notice every second while it lacks something, or less often if it lacks processor time.
+    /// A member repeats its notice every second during a shortage, or less often if it is short of CPU time.
     private static final long SHORTAGE_MILLIS_MAX = 15_000;
 
     private record ReceivedNotice(ProcessNotice notice, long atNanos) {}

@@ -5,16 +5,16 @@ import dev.raftd.api.Problem;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// Why a request to the peer port is rejected. The name is the label of its counter and, in lower case, the Problem's code.
+/// Why a request to the peer port is rejected. The name in lower case is both the metric's label and the Problem's code.
 enum PeerRejection {
     /// The request is not valid HTTP, or a handshake header is missing or invalid.
     MALFORMED(400, "send a valid request"),
     /// The sender uses another protocol version.
     WRONG_VERSION(400, "run the same version on all members"),
     /// The sender belongs to another cluster.
-    WRONG_CLUSTER(409, "check the peer URLs, which belong to another cluster"),
+    WRONG_CLUSTER(409, "check the peer URLs: this one belongs to another cluster"),
     /// The request is for another member.
-    WRONG_RECEIVER(409, "check the peer URLs, which belong to another member"),
+    WRONG_RECEIVER(409, "check the peer URLs: this one belongs to another member"),
     /// The sender uses this member's id.
     OWN_ID(409, "use a unique id for each member"),
     /// The sender is not a known member.

@@ -35,7 +35,7 @@ final class PeerServer {
     /// The active streams and transfers.
     record PeerStreams(ActiveStreams messages, ActiveStreams snapshots, PartialSnapshots partials) {}
 
-    /// Checks and records of the senders.
+    /// The objects that check senders and keep track of them.
     ///
     /// @param notices what members reported about their processes
     /// @param heard   called when data arrives from a peer

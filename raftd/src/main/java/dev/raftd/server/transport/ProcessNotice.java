@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// they use it only for `raftctl why`.
 ///
 /// @param status  the exit status; null while the process runs
-/// @param code    of the reason, in lower case
+/// @param code    the code of the reason, in lower case
 /// @param message one sentence and the next step
 public record ProcessNotice(@Nullable Integer status, String code, String message) {
     private static final int CONNECT_MILLIS = 200;

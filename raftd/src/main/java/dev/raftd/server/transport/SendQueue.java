@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/// Messages queued for one peer. Limited in messages and bytes; rejects everything while the peer is disconnected. Thread-safe.
+/// Messages queued for one peer. Limits their number and total size; rejects everything while the peer is disconnected. Thread-safe.
 final class SendQueue {
     /// @param bytes the size of the encoded message
     record QueuedMessage(Message message, int bytes) {}

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Identifies a snapshot file during a transfer. Another connection may resume the transfer only if all values are equal.
 ///
-/// @param checksum of the whole file, verified by the sender
+/// @param checksum the checksum of the whole file, verified by the sender
 record SnapshotName(long index, long term, long sizeBytes, int checksum) {
     private static final Pattern TEXT = Pattern.compile("(\\d{1,18})/(\\d{1,18})/(\\d{1,18})/([0-9a-f]{8})");
 

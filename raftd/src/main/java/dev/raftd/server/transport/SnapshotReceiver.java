@@ -54,13 +54,13 @@ final class SnapshotReceiver {
 
     void frame(byte[] array, int offset, int length) throws BadFrameException {
         if (!opened) {
-            opened(PeerConnection.decode(array, offset, length));
+            startWriting(PeerConnection.decode(array, offset, length));
         } else {
-            arrived(Arrays.copyOfRange(array, offset, offset + length));
+            addChunk(Arrays.copyOfRange(array, offset, offset + length));
         }
     }
 
-    private void opened(Message m) throws BadFrameException {
+    private void startWriting(Message m) throws BadFrameException {
         PeerMessageCheck.snapshot(m, stream.peer(), server.peers().get());
         SnapshotMetadata metadata = Objects.requireNonNull(m.snapshot()).metadata();
         if (metadata.index() != name.index() || metadata.term() != name.term()
@@ -71,7 +71,7 @@ final class SnapshotReceiver {
         Thread.ofVirtual().name("snapshot-from-" + Long.toUnsignedString(stream.peer())).start(() -> run(m, metadata));
     }
 
-    private void arrived(byte[] chunk) throws BadFrameException {
+    private void addChunk(byte[] chunk) throws BadFrameException {
         arrivedBytes += chunk.length;
         if (arrivedBytes > name.sizeBytes()) {
             throw new BadFrameException(FrameFault.SNAPSHOT_SIZE,
@@ -82,7 +82,8 @@ final class SnapshotReceiver {
 
     void end() throws BadFrameException {
         if (arrivedBytes != name.sizeBytes()) {
-            throw new BadFrameException(FrameFault.SNAPSHOT_SIZE, "a snapshot ends after " + arrivedBytes + " of " + name.sizeBytes());
+            throw new BadFrameException(FrameFault.SNAPSHOT_SIZE,
+                    "a snapshot ends after " + arrivedBytes + " of " + name.sizeBytes() + " bytes");
         }
         chunks.end(END);
     }
@@ -137,7 +138,7 @@ final class SnapshotReceiver {
         return chunk == null ? ABORT : chunk;
     }
 
-    /// Releases the snapshot, and keeps the part if the connection broke, so that another one can resume.
+    /// Releases the snapshot, and keeps the part if the connection broke, so that another connection can resume.
     private void release(@Nullable Partial partial, boolean broken) {
         if (partial == null || !broken || partial.receivedBytes() == 0) {
             if (partial != null) {

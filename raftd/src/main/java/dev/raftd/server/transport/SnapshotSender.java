@@ -54,10 +54,9 @@ final class SnapshotSender {
         Thread.ofVirtual().name("peer-" + context.name() + "-snapshot").start(() -> run(m));
     }
 
-    /// The running transfer.
     private record RunningTransfer(SnapshotName name, SnapshotBody body, long sinceNanos) {}
 
-    /// The progress of the running transfer, null if there is none. Any thread.
+    /// The progress of the running transfer, null if there is none. Thread-safe.
     Evidence.@Nullable SnapshotProgress progress() {
         RunningTransfer now = sending;
         return now == null
@@ -92,8 +91,8 @@ final class SnapshotSender {
             if (source == null) {
                 return false;
             }
-            Message named = m.toBuilder().snapshot(new Snapshot(new byte[0], snapshot.metadata())).build();
-            return transfer(named, source,
+            Message withoutData = m.toBuilder().snapshot(new Snapshot(new byte[0], snapshot.metadata())).build();
+            return transfer(withoutData, source,
                     new SnapshotName(snapshot.metadata().index(), snapshot.metadata().term(), source.sizeBytes(), source.checksum()));
         } catch (IOException e) {
             LOG.warn("cannot read the snapshot for peer {}: {}", context.name(), e.getMessage());

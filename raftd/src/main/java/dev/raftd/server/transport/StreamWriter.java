@@ -91,8 +91,8 @@ final class StreamWriter implements Closeable {
         }
     }
 
-    /// Writes what the senders leave behind. Returns when the socket is closed, or when the peer sends anything, which it only does to end
-    /// the connection. Writing alone would notice the end late, after losing messages.
+    /// Writes the messages that senders did not write themselves. Returns when the socket is closed, or when the peer sends anything, which
+    /// it only does to end the connection. Without this check, the end would only be noticed when a write fails, after messages were lost.
     void run() throws IOException {
         try {
             SelectionKey key = channel.register(selector, 0);

@@ -38,7 +38,7 @@ public record TransportConfig(long id, String clusterId, String listenHost, int 
                 new LinkLimits(5_000, 3_000, 50, 1_000), new SnapshotLimits(8L << 30, 1 << 20, Long.MAX_VALUE, 60_000, 600_000));
 
         public TransportLimits {
-            positive(frameBytesMax);
+            requirePositive(frameBytesMax);
             if (frameBytesMax > FrameReader.PAYLOAD_BYTES_MAX) {
                 throw new IllegalArgumentException("frameBytesMax must fit into three bytes");
             }
@@ -57,7 +57,7 @@ public record TransportConfig(long id, String clusterId, String listenHost, int 
     /// Maximum number and size of queued messages per peer.
     public record QueueLimits(int messagesMax, long bytesMax) {
         public QueueLimits {
-            positive(messagesMax, bytesMax);
+            requirePositive(messagesMax, bytesMax);
         }
     }
 
@@ -69,7 +69,7 @@ public record TransportConfig(long id, String clusterId, String listenHost, int 
     /// @param connectionsMax         maximum number of accepted connections
     public record AdmissionLimits(int connectTimeoutMillis, int handshakeTimeoutMillis, int pendingHandshakesMax, int connectionsMax) {
         public AdmissionLimits {
-            positive(connectTimeoutMillis, handshakeTimeoutMillis, pendingHandshakesMax, connectionsMax);
+            requirePositive(connectTimeoutMillis, handshakeTimeoutMillis, pendingHandshakesMax, connectionsMax);
         }
     }
 
@@ -81,7 +81,7 @@ public record TransportConfig(long id, String clusterId, String listenHost, int 
     /// @param backoffMillisMax   maximum pause
     public record LinkLimits(int writeTimeoutMillis, int silenceMillis, int backoffMillisMin, int backoffMillisMax) {
         public LinkLimits {
-            positive(writeTimeoutMillis, silenceMillis, backoffMillisMin);
+            requirePositive(writeTimeoutMillis, silenceMillis, backoffMillisMin);
             if (backoffMillisMax < backoffMillisMin) {
                 throw new IllegalArgumentException("backoffMillisMax must not be less than backoffMillisMin");
             }
@@ -94,14 +94,14 @@ public record TransportConfig(long id, String clusterId, String listenHost, int 
     /// @param chunkBytes     size of the chunks of a sent file
     /// @param bytesPerSecond maximum rate for sending a file
     /// @param timeoutMillis  timeout for the next chunk, and for the receiver to make the snapshot durable
-    /// @param resumeMillis     how long to keep a partially received snapshot for its sender to resume
+    /// @param resumeMillis   how long to keep a partially received snapshot for its sender to resume
     public record SnapshotLimits(long bytesMax, int chunkBytes, long bytesPerSecond, int timeoutMillis, int resumeMillis) {
         public SnapshotLimits {
-            positive(bytesMax, chunkBytes, bytesPerSecond, timeoutMillis, resumeMillis);
+            requirePositive(bytesMax, chunkBytes, bytesPerSecond, timeoutMillis, resumeMillis);
         }
     }
 
-    private static void positive(long... values) {
+    private static void requirePositive(long... values) {
         for (long v : values) {
             if (v <= 0) {
                 throw new IllegalArgumentException("limits must be positive");

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /// Looks up unknown senders by asking the known members.
 ///
 /// A member that is far behind does not know recently added members, one of which may be the leader and the only one that can send it the
-/// missing entries. It does not trust the unknown sender, but it trusts a known member that lists the sender. Thread-safe.
+/// missing entries. The member does not trust the unknown sender, but it trusts a known member that lists the sender. Thread-safe.
 final class UnknownPeerLookup {
     private static final Logger LOG = LoggerFactory.getLogger(UnknownPeerLookup.class);
     private static final int ANSWER_MILLIS_MAX = 2_000;

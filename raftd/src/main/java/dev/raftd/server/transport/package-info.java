@@ -2,7 +2,7 @@
 ///
 ///     HttpTransport ── send ──> PeerLink: bounded queue ─> StreamWriter ─> POST /raft/v1/stream   ──> the peer's PeerServer
 ///                                  └── MsgSnap ─> virtual thread, checksummed chunks ─> POST /raft/v1/snapshot
-///     PeerServer ─> ForwardingDetector ── requests that a follower forwards to the leader ──> ForwardedConnections: the client port's handlers
+///     PeerServer ─> ForwardingDetector ── requests that a follower forwards to the leader ──> ForwardedConnections: client port handlers
 ///                     v
 ///                   PeerConnection ─> Handshake ─> FrameReader ─> PeerMessageCheck ─> MessageReceiver.received
 ///                                          └──── SnapshotReceiver (virtual thread) ─> Snapshots ─> MessageReceiver.received
@@ -24,13 +24,13 @@
 ///    and counted, and their receiver is reported as unreachable.
 /// 5. A partially received snapshot is kept for a while, so that a sender of the same file can resume. A file is verified completely before
 ///    it is sent, and again before the member installs it.
-/// 6. A removed member receives 410 `member_removed`. An unknown member is rejected until a known member lists it. If all members it knew
-///    have been replaced, a member cannot find the cluster any more and must be replaced, too.
+/// 6. A removed member receives 410 `member_removed`. An unknown member is rejected until a known member lists it. If all the peers that a
+///    member knows have been replaced, it cannot find the cluster and must be replaced, too.
 ///
 /// The transport does not interpret entries, makes no Raft decisions and never resends a message.
 ///
-/// Threads: one event loop reads from all peers. Senders write small messages themselves; a platform thread per peer connects and writes the
-/// rest. Virtual threads transfer snapshots and store new incarnations. [HttpTransport] is thread-safe and does not block its callers,
+/// Threads: one event loop reads from all peers. Senders write small messages themselves; a platform thread per peer connects and writes
+/// the rest. Virtual threads transfer snapshots and store new incarnations. [HttpTransport] is thread-safe and does not block its callers,
 /// except when it is started or closed.
 ///
 /// ## Decisions
