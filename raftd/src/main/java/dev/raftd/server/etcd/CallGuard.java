@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Rejects calls that a learner does not serve. If there is no leader, also rejects calls that require one (metadata `hasleader`),
-/// and after three election timeouts ends their open streams.
+/// and ends open streams that require one after three election timeouts.
 final class CallGuard {
     private static final String NEEDS_LEADER = "hasleader";
     /// Learners serve ranges only if they are serializable; [KvService] checks that.

@@ -10,7 +10,7 @@ import dev.raftd.server.reply.Result;
 final class CallReply {
     private CallReply() {}
 
-    /// Creates the response for a value. May throw a status.
+    /// Creates the response for a value. May throw an exception that ends the call with its status.
     @FunctionalInterface
     interface ValueReply<T> {
         void answer(T value) throws GrpcException;

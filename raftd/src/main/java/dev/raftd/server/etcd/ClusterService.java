@@ -123,7 +123,7 @@ final class ClusterService {
         }
     }
 
-    /// etcd refuses everything but a scheme, a host and a port.
+    /// As in etcd, a peer URL must consist of only a scheme, a host and a port.
     private static boolean isPeerUrl(String text) {
         try {
             URI url = new URI(text);
@@ -142,7 +142,7 @@ final class ClusterService {
 
     private void update(EtcdApi.MemberUpdateRequest request, GrpcCall call) {
         CallReply.run(call, () -> {
-            long id = id(request.getID());
+            long id = requireValidId(request.getID());
             requests.members(CallReply.of(call, before -> {
                 if (before.members().stream().noneMatch(m -> m.id() == id)) {
                     throw EtcdErrors.exception(EtcdErrors.MEMBER_NOT_FOUND);
@@ -156,13 +156,13 @@ final class ClusterService {
     }
 
     private void remove(EtcdApi.MemberRemoveRequest request, GrpcCall call) {
-        CallReply.run(call, () -> change(call, new MemberChange.Remove(id(request.getID())),
+        CallReply.run(call, () -> change(call, new MemberChange.Remove(requireValidId(request.getID())),
                 (header, members) -> EtcdApi.MemberRemoveResponse.newBuilder().setHeader(header).addAllMembers(members).build()));
     }
 
     private void promote(EtcdApi.MemberPromoteRequest request, GrpcCall call) {
         CallReply.run(call, () -> {
-            long id = id(request.getID());
+            long id = requireValidId(request.getID());
             requests.members(CallReply.of(call, before -> {
                 if (before.members().stream().anyMatch(m -> m.id() == id && !m.learner())) {
                     throw EtcdErrors.exception(EtcdErrors.NOT_LEARNER);
@@ -180,7 +180,7 @@ final class ClusterService {
         });
     }
 
-    private static long id(long id) throws GrpcException {
+    private static long requireValidId(long id) throws GrpcException {
         if (id <= 0) {
             throw EtcdErrors.exception(EtcdErrors.MEMBER_NOT_FOUND);
         }

@@ -4,29 +4,29 @@ import dev.raftd.server.kv.StoreView;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// The hash of the last compacted revision, of the state before the compaction. As in etcd, `HashKV` returns it for this revision, so that a
-/// client gets the same hash before and after a compaction.
+/// The hash of the last compacted revision, computed from the state before the compaction. As in etcd, `HashKV` returns it for this
+/// revision, so that a client gets the same hash before and after a compaction.
 ///
-/// The hash is computed on request, because a starting member may repeat thousands of compactions within a second.
+/// The hash is computed on request, because a starting member may replay thousands of compactions within a second.
 ///
 /// Stores above [#STORE_BYTES_MAX] are not kept, because their old versions take too much memory. For them, `HashKV` hashes the remaining
-/// versions. All members decide alike, because their stores have the same size, so their hashes stay comparable.
+/// versions. All members make the same choice, because their stores have the same size, so their hashes stay comparable.
 final class CompactionHash {
     static final long STORE_BYTES_MAX = 16 << 20;
 
-    /// @param compactRevision the revision of the compaction before, 0 for none
+    /// @param compactRevision the revision of the previous compaction, 0 for none
     record RevisionHash(int hash, long revision, long compactRevision) {}
 
     /// @param before the state before the compaction
     private record StoreCompaction(StoreView before, long revision) {}
 
-    /// The last compaction, null if there was none, or its hash is or was computed.
+    /// The last compaction until its hash is first requested; null if there is none.
     private final AtomicReference<@Nullable StoreCompaction> last = new AtomicReference<>();
     private volatile @Nullable RevisionHash computed;
 
     /// Called before a compaction, on the raft loop.
     ///
-    /// @param before the state before the compaction; closed here
+    /// @param before the state before the compaction; this class closes it
     void compacting(StoreView before, long revision) {
         boolean isSmall = before.usage().bytes() <= STORE_BYTES_MAX;
         StoreCompaction replaced = last.getAndSet(isSmall ? new StoreCompaction(before, revision) : null);

@@ -118,7 +118,7 @@ final class ElectionService {
         });
     }
 
-    /// As in etcd, a client that does not lead any more may resign.
+    /// As in etcd, a client may resign even if it is no longer the leader.
     private void resign(EtcdApi.ResignRequest request, GrpcCall call) {
         if (!request.hasLeader()) {
             call.end(LEADER_MISSING);
@@ -145,7 +145,8 @@ final class ElectionService {
         return EtcdApi.LeaderResponse.newBuilder().setHeader(headers.at(revision)).setKv(Messages.keyValue(leader)).build();
     }
 
-    /// Reports the leader and each change of it. Confined to tasks run by [Watches#execute].
+    /// Reports the current leader and every change. The watch is confined to tasks run by [Watches#execute], the reported revisions to the
+    /// call's event loop.
     private final class Observer implements GrpcHandler, WatchReceiver {
         private final GrpcCall call;
         private Bytes name = Bytes.EMPTY;

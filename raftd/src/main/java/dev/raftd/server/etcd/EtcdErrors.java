@@ -88,7 +88,7 @@ final class EtcdErrors {
         return switch (failure.code()) {
             case LEADER_URL_UNKNOWN -> NO_LEADER;
             case LEADER_CHANGED -> LEADER_CHANGED;
-            // a request waits for a leader until its timeout, and etcd names only the timeout
+            // a request waits for a leader until its timeout, and etcd reports only the timeout
             case NO_LEADER, TIMEOUT, CHANGE_OUTCOME_UNKNOWN, REQUEST_TIMEOUT -> TIMED_OUT;
             case NO_QUORUM -> UNHEALTHY;
             case OVERLOADED -> TOO_MANY_REQUESTS;

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// etcd's hash of all key-values up to a revision: the same history gives the same number in etcd.
+/// Hashes all key-values up to a revision, with the same result as etcd for the same history.
 ///
 /// It is a CRC-32C over the word `key` and then, in the order of revisions, 17 bytes of revision and the encoded key-value of each
 /// version. A tombstone has a `t` after its revision. Versions at or below the compacted revision count only if they are still current at
-/// the revision of the hash, unless no key exists at that revision.
+/// the revision of the hash. If no key exists at that revision, they all count.
 final class HashKv {
     private static final int REVISION_BYTES = 17;
     static final Comparator<KeyVersion> BY_REVISION = Comparator.comparingLong(KeyVersion::modRevision).thenComparingInt(KeyVersion::sub);

@@ -22,11 +22,11 @@ record Headers(long clusterId, long memberId, LongSupplier term, LongSupplier re
             try {
                 CodedInputStream in = CodedInputStream.newInstance(response);
                 in.skipField(in.readTag());
-                int rest = in.getTotalBytesRead();
-                byte[] rewritten = new byte[CodedOutputStream.computeMessageSize(1, header) + response.length - rest];
+                int headerEnd = in.getTotalBytesRead();
+                byte[] rewritten = new byte[CodedOutputStream.computeMessageSize(1, header) + response.length - headerEnd];
                 CodedOutputStream out = CodedOutputStream.newInstance(rewritten);
                 out.writeMessage(1, header);
-                out.write(response, rest, response.length - rest);
+                out.write(response, headerEnd, response.length - headerEnd);
                 return rewritten;
             } catch (IOException e) {
                 throw new IllegalArgumentException("the leader's response has no header", e);

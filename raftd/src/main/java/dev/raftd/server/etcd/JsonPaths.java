@@ -40,9 +40,9 @@ final class JsonPaths {
         unary(path, method, "AuthStatus");
     }
 
-    /// Older clients use the prefix of the API's beta.
+    /// Adds a path under `/v3/`, and under `/v3beta/` for older clients.
     ///
-    /// @param messages the common part of the names of request and response
+    /// @param messages the name of the message types without the suffix `Request` or `Response`
     private void add(String path, String grpcMethod, String messages, boolean streaming) {
         JsonMethod method = new JsonMethod("/" + grpcMethod, empty(messages + "Request"), empty(messages + "Response"), streaming);
         all.put("/v3/" + path, method);

@@ -118,7 +118,7 @@ final class KvService {
         CallReply.run(call, () -> {
             Write write = Write.of(Messages.delete(request));
             limits.requireSize(request);
-            writeSized(call, write, applied -> {
+            writeIfResponseFits(call, write, applied -> {
                 OperationResult.Deleted result = (OperationResult.Deleted) applied.results().getFirst();
                 return Messages.deleted(headers.at(applied.revision()), result);
             });
@@ -141,18 +141,18 @@ final class KvService {
                 }));
             } else {
                 limits.requireSize(request);
-                writeSized(call, write, this::transaction);
+                writeIfResponseFits(call, write, this::transaction);
             }
         });
     }
 
     /// Rejects a write whose response would be too large.
-    private void writeSized(GrpcCall call, Write transaction, KvResponse response) {
+    private void writeIfResponseFits(GrpcCall call, Write transaction, KvResponse response) {
         if (!transaction.readsRanges()) {
             write(call, transaction, response);
             return;
         }
-        // check the size of the response before the write is proposed, because a write in the log takes effect
+        // check the size of the response before the write is proposed, because it cannot be rejected once it is in the log
         requests.read(true, CallReply.of(call, view -> {
             try (view) {
                 requireSize(view.sizeBytes(transaction, RESPONSE_BYTES_MAX));

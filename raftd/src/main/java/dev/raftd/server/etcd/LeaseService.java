@@ -58,7 +58,7 @@ final class LeaseService {
 
     /// For a lease that does not exist, the response has a TTL of 0, as in etcd.
     private void keepAlive(EtcdApi.LeaseKeepAliveRequest request, GrpcCall call) {
-        // taken before the renewal, so that a lease is never confirmed at a revision in which it was already revoked
+        // create the header before the renewal, so that a lease is never confirmed at a revision in which it was already revoked
         EtcdApi.ResponseHeader header = headers.now();
         requests.lease(request.getID(), true, CallReply.of(call, time -> call.respond(EtcdApi.LeaseKeepAliveResponse.newBuilder()
                 .setHeader(header)

@@ -114,15 +114,15 @@ final class MaintenanceService {
             case GET, UNRECOGNIZED -> requests.read(true, CallReply.of(call, view -> {
                 try (view) {
                     List<StoreAlarm> raised = view.alarms();
-                    requests.inspection().status(CallReply.of(call, s -> respond(call, request.getAlarm(), members(s, raised))));
+                    requests.inspection().status(CallReply.of(call, s -> respond(call, request.getAlarm(), activeAlarms(s, raised))));
                 }
             }));
-            case ACTIVATE -> set(request, true, call);
-            case DEACTIVATE -> set(request, false, call);
+            case ACTIVATE -> setAlarm(request, true, call);
+            case DEACTIVATE -> setAlarm(request, false, call);
         }
     }
 
-    private void set(EtcdApi.AlarmRequest request, boolean active, GrpcCall call) {
+    private void setAlarm(EtcdApi.AlarmRequest request, boolean active, GrpcCall call) {
         StoreAlarm.AlarmCause cause = switch (request.getAlarm()) {
             case NOSPACE -> StoreAlarm.AlarmCause.NO_SPACE;
             case CORRUPT -> StoreAlarm.AlarmCause.CORRUPT;
@@ -154,7 +154,7 @@ final class MaintenanceService {
     }
 
     /// Lists a NOSPACE alarm of the store once, although each member also reports it as its own.
-    private static List<EtcdApi.AlarmMember> members(StatusResponse s, List<StoreAlarm> raised) {
+    private static List<EtcdApi.AlarmMember> activeAlarms(StatusResponse s, List<StoreAlarm> raised) {
         boolean noSpace = raised.stream().anyMatch(alarm -> alarm.cause() == StoreAlarm.AlarmCause.NO_SPACE);
         Stream<EtcdApi.AlarmMember> own = s.alarms().stream().map(a -> switch (a.code()) {
             case "no_space", "store_full" -> noSpace ? EtcdApi.AlarmType.NONE : EtcdApi.AlarmType.NOSPACE;
@@ -187,18 +187,18 @@ final class MaintenanceService {
     }
 
     @FunctionalInterface
-    private interface Hashed {
+    private interface HashConsumer {
         void answer(StoreView view, RevisionHash hash);
     }
 
     /// @param revision 0 for the current one
-    private void withHash(GrpcCall call, long revision, Hashed hashed) {
+    private void withHash(GrpcCall call, long revision, HashConsumer consumer) {
         requests.read(true, CallReply.of(call, view -> background.execute(() -> {
             hashing.lock();
             try (view) {
                 CallReply.run(call, () -> {
                     requireReadable(view, revision);
-                    hashed.answer(view, hash(view, revision));
+                    consumer.answer(view, hash(view, revision));
                 });
             } finally {
                 hashing.unlock();
@@ -206,7 +206,8 @@ final class MaintenanceService {
         })));
     }
 
-    /// The current revision is always hashed again: a member that restarted after a compaction has lost its hash, and would return another.
+    /// A request for the current revision (0) never uses [CompactionHash]: a member that restarted after the compaction no longer has that
+    /// hash, so members would disagree.
     private RevisionHash hash(StoreView view, long requested) {
         RevisionHash compacted = requested == 0 ? null : compactionHash.at(requested);
         long revision = requested == 0 ? view.revision() : requested;
@@ -220,7 +221,7 @@ final class MaintenanceService {
         }
     }
 
-    /// etcd can be downgraded by one minor version, raftd by none.
+    /// etcd can be downgraded by one minor version; raftd does not support downgrades.
     static GrpcStatus downgradeRefusal(EtcdApi.DowngradeRequest request) {
         if (request.getAction() == EtcdApi.DowngradeRequest.DowngradeAction.CANCEL) {
             return EtcdErrors.NO_DOWNGRADE;

@@ -123,7 +123,7 @@ final class Messages {
         if (operand != null && relation != null) {
             return new Compare(keys, relation, operand);
         }
-        // an existing key has a version above 0, a missing key has version 0
+        // express the fixed result as a version comparison; as with any value comparison, a missing key (version 0) must fail it
         boolean holds = relation == null || relation == Compare.Relation.EQUAL;
         long above = !holds ? Long.MAX_VALUE : operand instanceof Compare.Value ? 0 : -1;
         return new Compare(keys, Compare.Relation.GREATER, new Compare.VersionOperand(above));
@@ -205,7 +205,7 @@ final class Messages {
         return response.build();
     }
 
-    /// The headers of single operations only contain the revision.
+    /// The headers of individual operations contain only the revision.
     private static EtcdApi.ResponseOp response(OperationResult result) {
         EtcdApi.ResponseOp.Builder op = EtcdApi.ResponseOp.newBuilder();
         return (switch (result) {

@@ -62,10 +62,10 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
 
     /// Called when the client has become the owner.
     @FunctionalInterface
-    interface Owned {
+    interface OwnershipCallback {
         /// @param own      the client's key, which is now the oldest one
         /// @param revision the store's revision at which this was determined
-        void owned(KeyValue own, long revision);
+        void acquired(KeyValue own, long revision);
     }
 
     /// Grants a lease to a client that specified none.
@@ -105,8 +105,8 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
     /// Creates a key for the client and waits until it is the oldest one.
     ///
     /// @return the waiting client; the caller cancels it if the client disconnects
-    QueuedClient join(GrpcCall call, Bytes name, long lease, Bytes value, Owned owned) {
-        QueuedClient queued = new QueuedClient(call, name, key(name, lease), owned);
+    QueuedClient join(GrpcCall call, Bytes name, long lease, Bytes value, OwnershipCallback callback) {
+        QueuedClient queued = new QueuedClient(call, name, key(name, lease), callback);
         Bytes key = queued.key;
         Operation put = new Operation.Put(key, value, lease, false);
         // if the client is already waiting or is the owner, it keeps its place and only changes its value
@@ -123,21 +123,21 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
         private final GrpcCall call;
         private final Bytes name;
         private final Bytes key;
-        private final Owned owned;
-        private long created;
+        private final OwnershipCallback callback;
+        private long createRevision;
         private @Nullable Watch watch;
         private boolean cancelled;
 
-        private QueuedClient(GrpcCall call, Bytes name, Bytes key, Owned owned) {
+        private QueuedClient(GrpcCall call, Bytes name, Bytes key, OwnershipCallback callback) {
             this.call = call;
             this.name = name;
             this.key = key;
-            this.owned = owned;
+            this.callback = callback;
         }
 
         private void created(WriteResult.Applied applied) {
             OperationResult result = applied.results().getLast();
-            created = result instanceof OperationResult.PutResult put
+            createRevision = result instanceof OperationResult.PutResult put
                     ? put.createRevision()
                     : ((RangeResult) result).kvs().getFirst().createRevision();
             checkTurn();
@@ -148,17 +148,17 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
             requests.read(false, CallReply.of(call, view -> {
                 try (view) {
                     KeyValue own = view.get(key);
-                    if (own == null || own.createRevision() != created) {
+                    if (own == null || own.createRevision() != createRevision) {
                         throw new GrpcException(GrpcStatus.GrpcCode.UNKNOWN, "mutex: session is expired");
                     }
                     RangeQuery before = RangeQuery.of(queueKeys(name))
-                            .filter(new RangeQuery.Filter(0, 0, 0, created - 1))
+                            .filter(new RangeQuery.Filter(0, 0, 0, createRevision - 1))
                             .order(new RangeQuery.RangeOrder(RangeQuery.Target.CREATE_REVISION, true))
                             .limit(1)
                             .keysOnly();
                     List<KeyValue> blocking = view.range(before).kvs();
                     if (blocking.isEmpty()) {
-                        owned.owned(own, view.revision());
+                        callback.acquired(own, view.revision());
                     } else {
                         await(blocking.getFirst().key(), view.revision() + 1);
                     }

@@ -31,7 +31,7 @@ final class SnapshotCall implements GrpcHandler {
     private @Nullable StoreView view;
     private @Nullable BoltWriter file;
     private long sentBytes;
-    private boolean working;
+    private boolean backgroundTaskRunning;
     private boolean ended;
 
     SnapshotCall(GrpcCall call, Requests requests, Executor background, Semaphore permits) {
@@ -54,7 +54,7 @@ final class SnapshotCall implements GrpcHandler {
                 throw EtcdErrors.exception(EtcdErrors.TOO_MANY_REQUESTS);
             }
             view = opened;
-            working = true;
+            backgroundTaskRunning = true;
             background.execute(() -> open(opened));
         }));
     }
@@ -63,7 +63,7 @@ final class SnapshotCall implements GrpcHandler {
         BoltWriter created = EtcdDatabase.of(opened);
         call.execute(() -> {
             file = created;
-            working = false;
+            backgroundTaskRunning = false;
             writable();
         });
     }
@@ -73,8 +73,8 @@ final class SnapshotCall implements GrpcHandler {
         BoltWriter from = file;
         if (ended) {
             close();
-        } else if (from != null && !working && call.isWritable()) {
-            working = true;
+        } else if (from != null && !backgroundTaskRunning && call.isWritable()) {
+            backgroundTaskRunning = true;
             background.execute(() -> createPiece(from));
         }
     }
@@ -88,7 +88,7 @@ final class SnapshotCall implements GrpcHandler {
     }
 
     private void send(BoltWriter from, byte[] piece) {
-        working = false;
+        backgroundTaskRunning = false;
         if (ended) {
             close();
             return;
@@ -117,7 +117,7 @@ final class SnapshotCall implements GrpcHandler {
     @Override
     public void cancelled() {
         ended = true;
-        if (!working) {
+        if (!backgroundTaskRunning) {
             close();
         }
     }

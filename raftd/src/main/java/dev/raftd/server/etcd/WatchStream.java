@@ -24,19 +24,19 @@ import org.jspecify.annotations.Nullable;
 /// Requests are handled by [Watches#execute], never while events are being delivered. Responses are therefore sent in the order of the
 /// requests, and no event of a watch is sent before the response that created it.
 final class WatchStream implements GrpcHandler {
-    /// Maximum size of sent events that the client has not received. Above it, watches pause, and continue from the store later.
+    /// Maximum size of sent events that the client has not received. Above it, watches pause, and later catch up from the store.
     private static final int PENDING_BYTES_MAX = 1 << 20;
     /// Events of several revisions are combined into one message up to this size.
     private static final int MESSAGE_BYTES = 1 << 20;
-    private static final int REFUSED = -1;
+    private static final int REFUSED_ID = -1;
     /// The id that represents all watches of the stream.
-    private static final int ALL = -1;
+    private static final int ALL_WATCHES_ID = -1;
 
     private final GrpcCall call;
     private final Watches watches;
     private final Headers headers;
     private final EventMessages messages;
-    private final Consumer<WatchStream> ended;
+    private final Consumer<WatchStream> onEnded;
     private final AtomicInteger pendingBytes = new AtomicInteger();
     /// Size of the data that the client has not received yet. Confined to the call's event loop.
     private int unreceivedBytes;
@@ -46,13 +46,13 @@ final class WatchStream implements GrpcHandler {
     private long nextId;
 
     /// @param messages shared by all streams
-    /// @param ended    called once when the call has ended
-    WatchStream(GrpcCall call, Watches watches, Headers headers, EventMessages messages, Consumer<WatchStream> ended) {
+    /// @param onEnded  called once when the call has ended
+    WatchStream(GrpcCall call, Watches watches, Headers headers, EventMessages messages, Consumer<WatchStream> onEnded) {
         this.call = call;
         this.watches = watches;
         this.headers = headers;
         this.messages = messages;
-        this.ended = ended;
+        this.onEnded = onEnded;
     }
 
     // requests
@@ -64,7 +64,7 @@ final class WatchStream implements GrpcHandler {
             switch (request.getRequestUnionCase()) {
                 case CREATE_REQUEST -> create(request.getCreateRequest());
                 case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
-                case PROGRESS_REQUEST -> watches.progress(active(), revision -> send(response(ALL, revision)));
+                case PROGRESS_REQUEST -> watches.progress(active(), revision -> send(response(ALL_WATCHES_ID, revision)));
                 case REQUESTUNION_NOT_SET -> {
                     // ignored, as in etcd
                 }
@@ -76,7 +76,7 @@ final class WatchStream implements GrpcHandler {
         KeyRange keys = keys(request.getKey(), request.getRangeEnd());
         String refusal = refusal(request, keys);
         if (refusal != null) {
-            send(response(REFUSED, headers.revision().getAsLong()).setCreated(true).setCanceled(true).setCancelReason(refusal));
+            send(response(REFUSED_ID, headers.revision().getAsLong()).setCreated(true).setCanceled(true).setCancelReason(refusal));
             return;
         }
         long id = request.getWatchId();
@@ -138,7 +138,7 @@ final class WatchStream implements GrpcHandler {
 
     @Override
     public void cancelled() {
-        ended.accept(this);
+        onEnded.accept(this);
         watches.execute(() -> {
             running.values().forEach(RunningWatch::cancel);
             running.clear();
@@ -177,17 +177,17 @@ final class WatchStream implements GrpcHandler {
     /// One watch of the stream.
     private final class RunningWatch implements WatchReceiver {
         private final long id;
-        private final boolean fragments;
-        private final boolean notifies;
+        private final boolean acceptsFragments;
+        private final boolean wantsProgress;
         private @Nullable Watch watch;
         private boolean idle = true;
         /// Whether a compaction ended the watch. As in etcd, it keeps its id until the client cancels it.
         private boolean compacted;
 
-        RunningWatch(long id, boolean fragments, boolean notifies) {
+        RunningWatch(long id, boolean acceptsFragments, boolean wantsProgress) {
             this.id = id;
-            this.fragments = fragments;
-            this.notifies = notifies;
+            this.acceptsFragments = acceptsFragments;
+            this.wantsProgress = wantsProgress;
         }
 
         Watch started() {
@@ -203,7 +203,7 @@ final class WatchStream implements GrpcHandler {
         }
 
         void reportProgress() {
-            if (notifies && idle) {
+            if (wantsProgress && idle) {
                 watches.progress(List.of(started()), revision -> send(response(id, revision)));
             }
             idle = true;
@@ -225,16 +225,16 @@ final class WatchStream implements GrpcHandler {
         public void changed(long revision, List<WatchEvent> events) {
             idle = false;
             EtcdApi.WatchResponse.Builder response = response(id, revision);
-            long at = 0;
+            long lastRevision = 0;
             int bytes = 0;
             for (EtcdApi.Event message : messages.of(events)) {
                 long modRevision = message.getKv().getModRevision();
-                if (bytes >= MESSAGE_BYTES && (fragments || modRevision != at)) {
-                    send(fragments ? response.setFragment(true) : response.setHeader(headers.at(at)));
+                if (bytes >= MESSAGE_BYTES && (acceptsFragments || modRevision != lastRevision)) {
+                    send(acceptsFragments ? response.setFragment(true) : response.setHeader(headers.at(lastRevision)));
                     response = response(id, revision);
                     bytes = 0;
                 }
-                at = modRevision;
+                lastRevision = modRevision;
                 bytes += message.getSerializedSize();
                 response.addEvents(message);
             }
