@@ -7,12 +7,12 @@ import java.util.List;
 
 /// Restarts a member with the same id, but with an empty data directory or an older copy of it.
 ///
-/// Other members detect this only if they know the lost incarnation and did not lose data themselves. Therefore it only happens to members
-/// of a minority, after all others know their incarnations.
+/// Other members detect this only if they know the lost incarnation and did not lose data themselves. The fault is therefore limited to a
+/// minority of the members, and occurs only when all others know the member's incarnation.
 final class DataLosses {
     private final World world;
-    /// Whether the run empties a directory instead of restoring an old copy. A run has only one data loss, and emptying would always win
-    /// because it happens immediately.
+    /// Whether the run empties a directory instead of restoring an old copy. Drawn once per run: a run has only one data loss, and an
+    /// immediate emptying would always come before a delayed restore.
     private final boolean empties;
 
     DataLosses(World world) {

@@ -21,7 +21,7 @@ final class DurabilityRules {
         long ownVoteTerm;
         /// The last committed entry that was durable before the power failure.
         long durableCommitIndex;
-        /// The number of the disk operation after which everything was known to be durable.
+        /// The disk's operation count when the log was last found durable; avoids repeating the check.
         long cleanSinceOperation = -1;
     }
 
@@ -40,12 +40,11 @@ final class DurabilityRules {
         return promisesByMember.computeIfAbsent(member, id -> new Promises());
     }
 
-    /// Whether the whole log is durable.
-    private boolean isClean(SimProcess process) {
-        return dirty(process) == null;
+    private boolean isLogDurable(SimProcess process) {
+        return unsyncedFile(process) == null;
     }
 
-    private @Nullable String dirty(SimProcess process) {
+    private @Nullable String unsyncedFile(SimProcess process) {
         SimDisk disk = process.node().disk();
         Promises promises = promises(process.id());
         SimDisk wal = disk.subdirectory("wal");
@@ -61,50 +60,50 @@ final class DurabilityRules {
         switch (m.type()) {
             case MSG_VOTE_RESP -> {
                 if (!m.reject()) {
-                    vote(process, m);
+                    checkVote(process, m);
                 }
             }
             case MSG_APP_RESP -> {
                 if (!m.reject()) {
-                    acknowledgement(process, m);
+                    checkAcknowledgement(process, m);
                 }
             }
-            case MSG_HEARTBEAT_RESP -> term(process, m);
-            case MSG_READ_INDEX -> readIndex(process, m);
+            case MSG_HEARTBEAT_RESP -> checkTerm(process, m);
+            case MSG_READ_INDEX -> checkReadIndexId(process, m);
             default -> {}
         }
     }
 
-    private void vote(SimProcess process, Message m) {
+    private void checkVote(SimProcess process, Message m) {
         Long known = votes.putIfAbsent(process.id() + " " + m.term(), m.to());
         world.check(known == null || known == m.to(), Rule.ONE_VOTE, "member %d votes for %d and %d in term %d", process.id(), known,
                 m.to(),
                 m.term());
         HardState state = process.log().initialState().hardState();
-        boolean isDurable = isClean(process) && (state.term() > m.term() || state.term() == m.term() && state.vote() == m.to());
+        boolean isDurable = isLogDurable(process) && (state.term() > m.term() || state.term() == m.term() && state.vote() == m.to());
         world.check(isDurable, Rule.PROMISE_DURABLE, "member %d votes for %d in term %d, but its disk contains %s; not synced: %s",
-                process.id(), m.to(), m.term(), state, dirty(process));
+                process.id(), m.to(), m.term(), state, unsyncedFile(process));
         Promises promises = promises(process.id());
         promises.term = Math.max(promises.term, m.term());
         promises.voteTerm = m.term();
         promises.vote = m.to();
     }
 
-    private void acknowledgement(SimProcess process, Message m) {
+    private void checkAcknowledgement(SimProcess process, Message m) {
         SegmentedLog log = process.log();
         HardState state = log.initialState().hardState();
-        boolean isDurable = isClean(process) && (state.term() > m.term() || state.term() == m.term() && log.lastIndex() >= m.index());
+        boolean isDurable = isLogDurable(process) && (state.term() > m.term() || state.term() == m.term() && log.lastIndex() >= m.index());
         if (!isDurable) {
             world.violated(Rule.PROMISE_DURABLE, "member " + process.id() + " acknowledges up to " + m.index() + " in term " + m.term()
-                    + ", but its disk has entries up to " + log.lastIndex() + ", " + state + "; not synced: " + dirty(process));
+                    + ", but its disk has entries up to " + log.lastIndex() + ", " + state + "; not synced: " + unsyncedFile(process));
         }
         Promises promises = promises(process.id());
         promises.term = Math.max(promises.term, m.term());
-        durableNow(process);
+        recordDurableLog(process);
     }
 
     /// A member that has reported a term must not be in an older one after a crash.
-    private void term(SimProcess process, Message m) {
+    private void checkTerm(SimProcess process, Message m) {
         HardState state = process.log().initialState().hardState();
         world.check(state.term() >= m.term(), Rule.PROMISE_DURABLE, "member %d responds in term %d, but its disk contains %s", process.id(),
                 m.term(),
@@ -113,7 +112,7 @@ final class DurabilityRules {
         promises.term = Math.max(promises.term, m.term());
     }
 
-    private void readIndex(SimProcess process, Message m) {
+    private void checkReadIndexId(SimProcess process, Message m) {
         if (m.from() != 0 && m.from() != process.id() || m.entries().isEmpty()) {
             return;
         }
@@ -126,12 +125,12 @@ final class DurabilityRules {
     }
 
     void afterWriting(SimProcess process) {
-        if (isClean(process)) {
+        if (isLogDurable(process)) {
             HardState state = process.log().initialState().hardState();
             if (state.vote() == process.id()) {
                 promises(process.id()).ownVoteTerm = state.term();
             }
-            durableNow(process);
+            recordDurableLog(process);
         }
     }
 
@@ -141,7 +140,7 @@ final class DurabilityRules {
     }
 
     /// Records that the whole log is durable.
-    private void durableNow(SimProcess process) {
+    private void recordDurableLog(SimProcess process) {
         if (process.hasLostData()) {
             // only what it acknowledged before the data loss counts
             return;

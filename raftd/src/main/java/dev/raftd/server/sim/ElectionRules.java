@@ -38,14 +38,14 @@ final class ElectionRules {
     private record Candidacy(long candidate, long term) {}
 
     private final World world;
-    private final DurabilityRules promises;
+    private final DurabilityRules durability;
     private final Map<SimProcess, LeadingProcess> leading = new HashMap<>();
     private final Map<Candidacy, Set<Long>> preVotes = new HashMap<>();
     private final Map<Candidacy, Set<Long>> votes = new HashMap<>();
 
-    ElectionRules(World world, DurabilityRules promises) {
+    ElectionRules(World world, DurabilityRules durability) {
         this.world = world;
-        this.promises = promises;
+        this.durability = durability;
     }
 
     void sending(SimProcess process, Message m) {
@@ -83,14 +83,13 @@ final class ElectionRules {
     /// could elect it twice in the same term.
     private void requireVotes(SimProcess process, long term) {
         Set<Long> granted = votes.getOrDefault(new Candidacy(process.id(), term), Set.of());
-        boolean votedForItself = promises.votedForItself(process.id(), term);
+        boolean votedForItself = durability.votedForItself(process.id(), term);
         ConfState conf = process.turns().conf();
         world.check(votedForItself && Quorums.isQuorum(conf, id -> id == process.id() || granted.contains(id)), Rule.ELECTED,
                 "member %d leads in term %d, but only %s%s of %s voted for it", process.id(), term, granted,
                 votedForItself ? " and itself" : "", conf);
     }
 
-    /// A message arrived.
     void received(SimProcess process, long from) {
         LeadingProcess leader = leading.get(process);
         if (leader != null) {

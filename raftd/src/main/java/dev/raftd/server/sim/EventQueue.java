@@ -81,12 +81,12 @@ final class EventQueue {
         ScheduledAction last = event(--size);
         heap[size] = null;
         if (size > 0) {
-            sink(last);
+            siftDown(last);
         }
         return first;
     }
 
-    private void sink(ScheduledAction event) {
+    private void siftDown(ScheduledAction event) {
         int i = 0;
         while (2 * i + 1 < size) {
             int child = 2 * i + 1;

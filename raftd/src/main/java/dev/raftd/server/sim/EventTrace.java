@@ -16,19 +16,19 @@ final class EventTrace {
 
     private record TraceLine(long number, long nanos, long node, String text) {}
 
-    private final boolean on;
+    private final boolean enabled;
     private final EventQueue events;
     private final TreeMap<Long, ArrayDeque<TraceLine>> lines = new TreeMap<>();
     private long number;
 
-    EventTrace(boolean on, EventQueue events) {
-        this.on = on;
+    EventTrace(boolean enabled, EventQueue events) {
+        this.enabled = enabled;
         this.events = events;
     }
 
     /// @param node 0 for events that do not belong to a member
     void line(long node, String text) {
-        if (!on) {
+        if (!enabled) {
             return;
         }
         ArrayDeque<TraceLine> ownLines = lines.computeIfAbsent(node, id -> new ArrayDeque<>());
@@ -75,7 +75,7 @@ final class EventTrace {
 
     /// Records the core's log lines.
     Logger logger(long node) {
-        if (!on) {
+        if (!enabled) {
             return Logger.SILENT;
         }
         return new Logger() {

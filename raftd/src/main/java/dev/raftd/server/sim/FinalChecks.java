@@ -24,10 +24,10 @@ final class FinalChecks {
         this.world = world;
     }
 
-    /// @param quiet whether all work has completed
-    void run(boolean quiet) {
+    /// @param allWorkDone whether the recovery phase ran, so that no work is in progress
+    void run(boolean allWorkDone) {
         world.records.check();
-        if (quiet) {
+        if (allWorkDone) {
             for (SimProcess process : world.running()) {
                 requireNoTemporaryFiles(process, "wal");
                 requireNoTemporaryFiles(process, "snap");

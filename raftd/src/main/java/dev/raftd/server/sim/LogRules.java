@@ -36,12 +36,12 @@ final class LogRules {
     private final TreeMap<Long, ObservedLog> durable = new TreeMap<>();
     private final Map<Long, Long> leaders = new HashMap<>();
     /// The hash of the log up to an entry, by index and term.
-    private final LongMap prefixes = new LongMap();
+    private final LongMap prefixHashes = new LongMap();
     private final ObservedLog committed = new ObservedLog();
 
     LogRules(World world) {
         this.world = world;
-        prefixes.put(key(0, 0), 1);
+        prefixHashes.put(key(0, 0), 1);
     }
 
     private static long key(long index, long term) {
@@ -97,7 +97,7 @@ final class LogRules {
         if (!isOrdered) {
             world.violated(Rule.COMMITTED_STAYS, "member " + process.id() + ": " + log);
         }
-        if (status.term() != observed.term || status.state() == StateType.LEADER != observed.wasLeader) {
+        if (status.term() != observed.term || (status.state() == StateType.LEADER) != observed.wasLeader) {
             world.events.note(status.term() << 8 | status.state().ordinal());
         }
         observed.term = status.term();
@@ -134,14 +134,14 @@ final class LogRules {
     }
 
     private void add(SimProcess process, ObservedProcess observed, Entry e) {
-        long before = prefixes.get(key(e.index() - 1, observed.log.term(e.index() - 1)), 0);
+        long before = prefixHashes.get(key(e.index() - 1, observed.log.term(e.index() - 1)), 0);
         long hash = SeededRandom.mix(SeededRandom.mix(before, e.term() << 2 | e.type().ordinal()), Arrays.hashCode(e.data())) | 1;
-        long known = prefixes.get(key(e.index(), e.term()), hash);
+        long known = prefixHashes.get(key(e.index(), e.term()), hash);
         if (before == 0 || known != hash) {
             world.violated(Rule.LOG_MATCHING, "member " + process.id() + " has a different entry " + e.term() + "/" + e.index()
                     + " than other members, or a different one before it");
         }
-        prefixes.put(key(e.index(), e.term()), hash);
+        prefixHashes.put(key(e.index(), e.term()), hash);
         observed.log.append(e.term());
         if (e.term() == observed.term && process.isLeader()) {
             world.leases.proposed(process, e);
@@ -237,12 +237,8 @@ final class LogRules {
         }
     }
 
-    /// The member that led in a term.
+    /// The leader of a term; 0 if there was none.
     long leader(long term) {
         return leaders.getOrDefault(term, 0L);
-    }
-
-    int elections() {
-        return leaders.size();
     }
 }

@@ -43,7 +43,7 @@ final class MemberFault {
 
     /// @param leader the current leader, which is the other end if a single link fails
     static MemberFault draw(World world, SimNode node, long leader, SeededRandom random) {
-        // a leader with a slow disk or slow links may remain the leader, so it does not get these faults
+        // the leader gets no slow disk or slow links, because it could remain the leader and slow down the healthy members
         MemberFaultKind drawn = random.pick(node.id() == leader ? KINDS.subList(KINDS.indexOf(MemberFaultKind.DEAF), KINDS.size()) : KINDS);
         MemberFaultKind kind = drawn == MemberFaultKind.FLAPPING_LINK && node.id() == leader ? MemberFaultKind.FLAPPING_MEMBER : drawn;
         return new MemberFault(world, kind, node, leader, random);

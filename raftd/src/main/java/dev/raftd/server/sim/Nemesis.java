@@ -119,7 +119,7 @@ final class Nemesis {
         }
     }
 
-    /// Usually suspends a leader while it waits for responses, for about as long as an election takes.
+    /// Suspends a process. A leader is usually sent a read first, so that it is suspended while it waits for responses.
     private void pause(SimNode node, long nanos, SeededRandom random) {
         world.coverage.hit("PAUSE " + role(node));
         SimProcess process = node.process();

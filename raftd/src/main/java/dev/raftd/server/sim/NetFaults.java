@@ -55,7 +55,7 @@ final class NetFaults {
                 SimProcess leader = world.leader();
                 world.net.isolate(leader == null ? ids.getFirst() : leader.id(), nanos);
             }
-            // two halves that can both communicate with only one member
+            // two halves that are cut off from each other, and one member that reaches both
             default -> split(ids.subList(1, ids.size()), (ids.size() - 1) / 2, nanos);
         }
     }

@@ -33,7 +33,7 @@ final class ObservedLog {
         put(newBase, term);
     }
 
-    /// Compacted entries still count as present.
+    /// Drops the entries after an index, but never those up to the base.
     void dropAbove(long index) {
         last = Math.min(last, Math.max(index, base));
     }

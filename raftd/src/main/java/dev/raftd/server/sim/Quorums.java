@@ -9,14 +9,14 @@ import java.util.function.LongPredicate;
 final class Quorums {
     private Quorums() {}
 
-    static boolean isQuorum(ConfState conf, LongPredicate has) {
-        return isMajority(conf.voters(), has) && (conf.votersOutgoing().isEmpty() || isMajority(conf.votersOutgoing(), has));
+    static boolean isQuorum(ConfState conf, LongPredicate inSet) {
+        return isMajority(conf.voters(), inSet) && (conf.votersOutgoing().isEmpty() || isMajority(conf.votersOutgoing(), inSet));
     }
 
-    private static boolean isMajority(List<Long> voters, LongPredicate has) {
+    private static boolean isMajority(List<Long> voters, LongPredicate inSet) {
         int count = 0;
         for (long id : voters) {
-            count += has.test(id) ? 1 : 0;
+            count += inSet.test(id) ? 1 : 0;
         }
         return 2 * count > voters.size();
     }

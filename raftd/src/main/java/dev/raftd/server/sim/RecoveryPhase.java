@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// The last phase of a run. First, a quorum is healed and must serve requests. Then all members are healed and must become equal. Finally,
+/// The last phase of a run. First, a quorum is healed and must serve requests. Then all members are healed and must converge. Finally,
 /// one member gets a fault that must not affect the others.
 final class RecoveryPhase {
     private static final int TIMEOUT_ELECTIONS = 60;
@@ -64,10 +64,10 @@ final class RecoveryPhase {
                 world.net.isolate(node.id(), Long.MAX_VALUE / 4);
             }
         }
-        phase("quorum", quorum, 4);
+        healAndVerify("quorum", quorum, 4);
         if (!world.events.isStopped()) {
             world.net.heal();
-            phase("all", nodes, 10);
+            healAndVerify("all", nodes, 10);
         }
         if (!world.events.isStopped()) {
             testMemberFault(nodes);
@@ -77,7 +77,7 @@ final class RecoveryPhase {
             compactNewChanges();
             awaitWatchers();
         }
-        settle();
+        awaitIdle();
         return true;
     }
 
@@ -117,8 +117,8 @@ final class RecoveryPhase {
         world.check(problem.isEmpty(), Rule.WATCH, "%s", problem);
     }
 
-    /// Waits until no member writes: leaders occasionally write to expire leases and to compact.
-    private void settle() {
+    /// Waits until no member writes: a leader occasionally writes on its own, to expire leases and to compact.
+    private void awaitIdle() {
         long timeout = TIMEOUT_ELECTIONS * world.parameters.electionNanos();
         world.events.run(world.events.nowNanos() + timeout, () -> !world.running().stream().allMatch(RecoveryPhase::isIdle));
     }
@@ -147,17 +147,17 @@ final class RecoveryPhase {
     }
 
     /// @param stableElections number of election timeouts during which no member may campaign
-    private void phase(String name, List<SimNode> nodes, int stableElections) {
+    private void healAndVerify(String name, List<SimNode> nodes, int stableElections) {
         nemesis.heal(nodes);
         world.events.after(world.parameters.electionNanos() * 2, () -> nemesis.heal(nodes));
-        String problem = await(() -> problem(nodes));
+        String problem = await(() -> findLeadershipProblem(nodes));
         if (!problem.isEmpty()) {
             world.violated(Rule.LIVENESS, "phase '" + name + "': " + problem + " after " + TIMEOUT_ELECTIONS + " election timeouts");
             return;
         }
         nodes.forEach(SimNode::recovered);
         clients.forEach(SimClient::retire);
-        probe(name, nodes);
+        requireWritesCommit(name, nodes);
         requireStableLeader(name, nodes, stableElections * world.parameters.electionNanos());
     }
 
@@ -175,18 +175,18 @@ final class RecoveryPhase {
         List<SimNode> others = healthy.stream().filter(node -> node != fault.node()).toList();
         fault.begin();
         if (fault.node() == leader.node()) {
-            probe(fault.toString(), others);
+            requireWritesCommit(fault.toString(), others);
         } else {
             requireServing(fault, others, leader.turns().status().term());
         }
         fault.end();
         if (!world.events.isStopped()) {
             world.net.heal();
-            phase("again", nodes, 4);
+            healAndVerify("again", nodes, 4);
         }
     }
 
-    /// The leader must remain, and most writes must be acknowledged; a few messages may be dropped because of short queues.
+    /// The leader must not change, and most writes must be acknowledged; a few messages may be dropped because of short queues.
     private void requireServing(MemberFault fault, List<SimNode> others, long term) {
         TreeMap<Long, Integer> acknowledged = new TreeMap<>();
         for (int i = 0; i < FAULT_ELECTIONS && !world.events.isStopped(); i++) {
@@ -237,7 +237,7 @@ final class RecoveryPhase {
         return members;
     }
 
-    /// A member that was away while all members it knew were replaced. It cannot find the cluster any more and must be replaced, too.
+    /// Whether all the peers that a member knows were replaced while it was away. Such a member cannot find the cluster any more.
     private boolean hasOutdatedMembership(SimProcess process, Set<Long> members) {
         boolean outdated = members.size() > 1 && Collections.disjoint(process.transport().known(), members);
         if (outdated) {
@@ -246,7 +246,7 @@ final class RecoveryPhase {
         return outdated;
     }
 
-    private String problem(List<SimNode> nodes) {
+    private String findLeadershipProblem(List<SimNode> nodes) {
         for (SimNode node : nodes) {
             if (node.process() == null && node.state() == SimNode.MachineState.DOWN) {
                 return "member " + node.id() + " is not up";
@@ -266,12 +266,12 @@ final class RecoveryPhase {
     }
 
     /// New writes must commit through every member. A write that is lost when the leader changes is retried.
-    private void probe(String name, List<SimNode> nodes) {
+    private void requireWritesCommit(String name, List<SimNode> nodes) {
         Set<Long> acknowledged = new TreeSet<>();
         String problem = await(() -> {
             List<SimProcess> members = members(nodes);
             members.removeIf(member -> acknowledged.contains(member.id()));
-            // no writes through members that lag behind: they could cause snapshots and truncate the log that these members need
+            // skip members that lag behind, because more writes could cause snapshots and truncate the log that these members need
             members.stream().filter(this::isUpToDate).forEach(member -> write(name, member, () -> acknowledged.add(member.id())));
             int waiting = clients.stream().mapToInt(SimClient::waiting).sum();
             return !members.isEmpty()

@@ -34,13 +34,13 @@ enum Rule {
     LEASE,
     /// Commands have the same results as in a simple model of the store, and each one that changes keys creates one revision.
     STORE,
-    /// A watch reports every change of its keys once and in order, and no progress beyond a change that it has not reported.
+    /// A watch reports every change of its keys once and in order, and never reports progress beyond an unreported change.
     WATCH,
     /// A write that is retried in a session is applied once.
     SESSION,
     /// Configurations change one at a time, and the quorums of consecutive ones overlap.
     CONFIGURATION,
-    /// Corrupted or foreign data is never accepted as a message.
+    /// Corrupted or replayed data is never accepted as a message.
     BYTES,
     /// The id of a read index request is never reused.
     READ_ID,

@@ -6,21 +6,21 @@ import dev.raftd.raftpb.Message;
 final class Rules {
     private final World world;
     final LogRules logs;
-    final DurabilityRules promises;
+    final DurabilityRules durability;
     final StoreRules stores;
     private final ElectionRules elections;
 
     Rules(World world) {
         this.world = world;
         logs = new LogRules(world);
-        promises = new DurabilityRules(world, logs);
+        durability = new DurabilityRules(world, logs);
         stores = new StoreRules(world);
-        elections = new ElectionRules(world, promises);
+        elections = new ElectionRules(world, durability);
     }
 
     /// A process has read its disk, but cannot communicate yet.
     void recovered(SimProcess process) {
-        promises.recovered(process);
+        durability.recovered(process);
     }
 
     /// A process has started.
@@ -39,15 +39,15 @@ final class Rules {
         }
     }
 
-    /// Called before each turn of the log writer, which may sync several times and report each sync to the loop.
+    /// Called before each disk write, because one turn of the log writer may sync several times and report each sync to the loop.
     void beforeWriting(SimProcess process) {
-        promises.afterWriting(process);
+        durability.afterWriting(process);
     }
 
     void afterWriting(SimProcess process) {
-        promises.afterWriting(process);
+        durability.afterWriting(process);
         SimDisk disk = process.node().disk();
-        // each segment of the log is open
+        // the log keeps all of its segments open
         if (disk.openFiles() > process.log().stats().segments() + 50) {
             world.violated(Rule.RESOURCES, "member " + process.id() + " has " + disk.openFiles() + " files open");
         }
@@ -65,11 +65,11 @@ final class Rules {
     }
 
     void sending(SimProcess process, Message m) {
-        promises.sending(process, m);
+        durability.sending(process, m);
         elections.sending(process, m);
     }
 
     void powerCut(SimNode node) {
-        promises.powerCut(node);
+        durability.powerCut(node);
     }
 }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /// The parameters of a run, drawn from its seed: size of the cluster, limits, enabled faults and their frequency.
 ///
 /// @param drawn          the kinds of faults that the seed selects
-/// @param on             those of them that are not disabled by options
+/// @param on             the drawn kinds that the options do not disable
 /// @param delayNanos     minimum delay of a message
 /// @param jitterNanos    average additional delay
 /// @param noisePpm       probability of continuous faults, in parts per million
@@ -64,7 +64,7 @@ record RunParameters(int members, int clients, int keys, long thinkNanos, long t
                 on.add(kind);
             }
         }
-        // the members that may be damaged are chosen among the initial ones
+        // these faults pick a minority of the initial members, which is only valid if the membership stays the same
         if (on.contains(FaultKind.MEMBERS)) {
             on.remove(FaultKind.DAMAGE);
             on.remove(FaultKind.DATA_LOST);
@@ -104,7 +104,7 @@ record RunParameters(int members, int clients, int keys, long thinkNanos, long t
         return plan;
     }
 
-    /// @param electionsMax maximum for the average interval between two faults of this kind, in election timeouts
+    /// @param electionsMax upper bound for the average interval between two faults of this kind, in election timeouts
     private void addFaults(List<PlannedFault> all, FaultKind kind, int electionsMax, SeededRandom random) {
         long meanNanos = random.scaled(electionNanos() / 2, electionNanos() * electionsMax);
         long endNanos = electionNanos() * ELECTIONS_MAX;

@@ -46,7 +46,7 @@ final class SeededRandom {
         return low + random.nextLong(high - low + 1);
     }
 
-    /// Like [#between], but logarithmically distributed.
+    /// Like [#between], but each order of magnitude is about equally likely.
     long scaled(long low, long high) {
         int bits = 64 - Long.numberOfLeadingZeros(Math.max(1, high / Math.max(1, low)));
         long top = Math.min(high, Math.max(1, low) << below(bits + 1));

@@ -23,8 +23,8 @@ public final class Shrinker {
         best = options;
     }
 
-    /// Returns the options of the smallest run found while `keepRunning` returned true that violates the same invariant; the original
-    /// options if there is none.
+    /// Returns the options of the smallest run that violates the same invariant, or the original options if there is no smaller one. The
+    /// search stops when `keepRunning` returns false.
     ///
     /// @param options the options with which the seed violates the invariant
     public static SimOptions shrink(long seed, SimOptions options, String invariant, BooleanSupplier keepRunning) {

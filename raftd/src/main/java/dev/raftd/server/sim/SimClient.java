@@ -23,7 +23,7 @@ final class SimClient {
     private static final int CLIENTS_MAX = 1_000_000;
 
     /// One operation, which may take several attempts.
-    private static final class ClientRequestPlan {
+    private static final class ClientOperation {
         final @Nullable KeyWrite command;
         final boolean serializable;
         final List<Bytes> keys;
@@ -31,11 +31,11 @@ final class SimClient {
         final long acknowledgedBefore;
         final int operation;
         int attempts;
-        /// An attempt may have been applied, or may still be.
+        /// Whether an attempt may have been applied, or may be applied later.
         boolean mayBeApplied;
         boolean isDone;
 
-        ClientRequestPlan(@Nullable KeyWrite command, boolean serializable, List<Bytes> keys, @Nullable Bytes idempotencyKey,
+        ClientOperation(@Nullable KeyWrite command, boolean serializable, List<Bytes> keys, @Nullable Bytes idempotencyKey,
                 long acknowledgedBefore,
                 int operation) {
             this.command = command;
@@ -90,12 +90,12 @@ final class SimClient {
             boolean serializable = random.percent(20);
             List<Bytes> keys = kind < 25 ? List.of(key) : allKeys();
             int operation = world.records.begin(processId, ClientRecords.read(keys, serializable));
-            attempt(new ClientRequestPlan(null, serializable, keys, null, before, operation));
+            attempt(new ClientOperation(null, serializable, keys, null, before, operation));
         } else {
             Bytes idempotencyKey = random.percent(50) ? Bytes.utf8("i" + id + "-" + operationCount) : null;
             KeyWrite command = command(kind, key);
             int operation = world.records.begin(processId, new OperationRequest.WriteRequest(command, idempotencyKey));
-            attempt(new ClientRequestPlan(command, false, List.of(), idempotencyKey, before, operation));
+            attempt(new ClientOperation(command, false, List.of(), idempotencyKey, before, operation));
         }
     }
 
@@ -122,17 +122,17 @@ final class SimClient {
 
     // requests
 
-    private void attempt(ClientRequestPlan plan) {
-        plan.attempts++;
+    private void attempt(ClientOperation op) {
+        op.attempts++;
         waiting++;
-        if (target == 0 || plan.attempts > 1 || random.percent(10)) {
+        if (target == 0 || op.attempts > 1 || random.percent(10)) {
             target = random.pick(List.copyOf(world.nodes.keySet()));
         }
         long member = target;
         boolean[] answered = new boolean[1];
-        world.events.after(delay(), () -> arrive(plan, member, answered));
+        world.events.after(delay(), () -> arrive(op, member, answered));
         long timeout = 2 * world.parameters.limits().requestTimeoutTicks() * world.parameters.tickMillis() * RunParameters.MILLIS;
-        world.events.after(random.percent(5) ? random.between(1, timeout) : 2 * timeout, () -> once(answered, () -> unknown(plan)));
+        world.events.after(random.percent(5) ? random.between(1, timeout) : 2 * timeout, () -> once(answered, () -> unknown(op)));
     }
 
     private long delay() {
@@ -147,23 +147,23 @@ final class SimClient {
         }
     }
 
-    private void arrive(ClientRequestPlan plan, long member, boolean[] answered) {
+    private void arrive(ClientOperation op, long member, boolean[] answered) {
         SimProcess process = world.node(member).process();
         if (process == null || !process.isServing()) {
-            once(answered, () -> rejected(plan, null));
+            once(answered, () -> rejected(op, null));
             return;
         }
         if (process.node().isPaused()) {
-            world.events.at(process.node().pausedUntilNanos(), () -> arrive(plan, member, answered));
+            world.events.at(process.node().pausedUntilNanos(), () -> arrive(op, member, answered));
             return;
         }
-        KeyWrite command = plan.command;
+        KeyWrite command = op.command;
         if (command == null) {
-            process.requests().read(plan.serializable,
-                    answer -> world.events.after(delay(), () -> readAnswered(plan, process, answered, answer)));
+            process.requests().read(op.serializable,
+                    answer -> world.events.after(delay(), () -> readAnswered(op, process, answered, answer)));
         } else {
-            RequestId id = plan.idempotencyKey == null ? null : new RequestId.IdempotencyKey(plan.idempotencyKey);
-            process.requests().write(command, id, answer -> reply(process, answered, () -> written(plan, answer)));
+            RequestId id = op.idempotencyKey == null ? null : new RequestId.IdempotencyKey(op.idempotencyKey);
+            process.requests().write(command, id, answer -> reply(process, answered, () -> written(op, answer)));
         }
         process.wakeLoop();
     }
@@ -177,73 +177,73 @@ final class SimClient {
     // responses
 
     /// Closes the store even if the client has given up or the process has ended.
-    private void readAnswered(ClientRequestPlan plan, SimProcess process, boolean[] answered, Result<StoreView> answer) {
+    private void readAnswered(ClientOperation op, SimProcess process, boolean[] answered, Result<StoreView> answer) {
         if (process.isAlive()) {
-            once(answered, () -> read(plan, answer));
+            once(answered, () -> read(op, answer));
         }
         if (answer instanceof Result.Ok<StoreView>(StoreView store)) {
             store.close();
         }
     }
 
-    private void read(ClientRequestPlan plan, Result<StoreView> answer) {
+    private void read(ClientOperation op, Result<StoreView> answer) {
         switch (answer) {
             case Result.Ok<StoreView>(StoreView store) -> {
-                world.rules.stores.read(store, plan.acknowledgedBefore, plan.serializable, plan.keys);
-                KeyValue kv = store.get(plan.keys.getFirst());
+                world.rules.stores.read(store, op.acknowledgedBefore, op.serializable, op.keys);
+                KeyValue kv = store.get(op.keys.getFirst());
                 lastRevision = kv == null ? 0 : kv.modRevision();
-                world.coverage.hit(plan.serializable ? "serializable read" : "linearizable read");
-                done(plan, operation -> world.records.readCompleted(operation, plan.keys, store));
+                world.coverage.hit(op.serializable ? "serializable read" : "linearizable read");
+                done(op, operation -> world.records.readCompleted(operation, op.keys, store));
             }
-            case Result.Failed<StoreView> failed -> rejected(plan, failed.failure());
+            case Result.Failed<StoreView> failed -> rejected(op, failed.failure());
         }
     }
 
-    private void written(ClientRequestPlan plan, Result<WriteResponse> answer) {
+    private void written(ClientOperation op, Result<WriteResponse> answer) {
         switch (answer) {
             case Result.Ok<WriteResponse> ok -> {
-                world.rules.stores.written(ok.value(), plan.acknowledgedBefore, false);
+                world.rules.stores.written(ok.value(), op.acknowledgedBefore);
                 lastRevision = ok.value().revision();
                 world.coverage.hit("write acknowledged");
-                done(plan, operation -> world.records.writeCompleted(operation, ok.value()));
+                done(op, operation -> world.records.writeCompleted(operation, ok.value()));
             }
             case Result.Failed<WriteResponse> failed -> {
                 if (failed.failure().outcome() == Outcome.UNKNOWN) {
-                    unknown(plan);
+                    unknown(op);
                 } else {
-                    rejected(plan, failed.failure());
+                    rejected(op, failed.failure());
                 }
             }
         }
     }
 
-    /// This attempt definitely had no effect.
-    private void rejected(ClientRequestPlan plan, @Nullable Failure failure) {
+    /// Handles an attempt that definitely had no effect.
+    private void rejected(ClientOperation op, @Nullable Failure failure) {
         boolean isFinal = failure != null && (failure.code() == ErrorCode.COMPARE_FAILED || failure.code() == ErrorCode.INVALID_ARGUMENT);
         if (isFinal) {
             world.coverage.hit("write rejected by the store");
-            reportNotApplied(plan);
-            done(plan, failure.code() == ErrorCode.COMPARE_FAILED ? world.records::compareFailed : world.records::notApplied);
+            reportNotApplied(op);
+            done(op, failure.code() == ErrorCode.COMPARE_FAILED ? world.records::compareFailed : world.records::notApplied);
         } else {
-            retry(plan);
+            retry(op);
         }
     }
 
-    private void unknown(ClientRequestPlan plan) {
-        plan.mayBeApplied |= plan.command != null;
-        world.coverage.hit(plan.command == null ? "read timed out" : "write with unknown outcome");
-        retry(plan);
+    private void unknown(ClientOperation op) {
+        op.mayBeApplied |= op.command != null;
+        world.coverage.hit(op.command == null ? "read timed out" : "write with unknown outcome");
+        retry(op);
     }
 
     /// Repeats the operation only if it cannot be applied twice.
-    private void retry(ClientRequestPlan plan) {
-        boolean isRepeatable = !plan.mayBeApplied || plan.idempotencyKey != null;
-        if (isRepeatable && plan.attempts < ATTEMPTS_MAX && !retired) {
+    private void retry(ClientOperation op) {
+        boolean isRepeatable = !op.mayBeApplied || op.idempotencyKey != null;
+        if (isRepeatable && op.attempts < ATTEMPTS_MAX && !retired) {
             world.coverage.hit("request repeated");
-            world.events.after(world.parameters.tickMillis() * RunParameters.MILLIS, () -> attempt(plan));
+            world.events.after(world.parameters.tickMillis() * RunParameters.MILLIS, () -> attempt(op));
         } else {
-            reportNotApplied(plan);
-            done(plan, plan.mayBeApplied ? this::recordUnknown : world.records::notApplied);
+            reportNotApplied(op);
+            done(op, op.mayBeApplied ? this::recordUnknown : world.records::notApplied);
         }
     }
 
@@ -252,16 +252,16 @@ final class SimClient {
         processId += CLIENTS_MAX;
     }
 
-    private void reportNotApplied(ClientRequestPlan plan) {
-        if (!plan.mayBeApplied && plan.command != null && plan.command.value() != null) {
-            world.rules.stores.notApplied(plan.command.value());
+    private void reportNotApplied(ClientOperation op) {
+        if (!op.mayBeApplied && op.command != null && op.command.value() != null) {
+            world.rules.stores.notApplied(op.command.value());
         }
     }
 
-    private void done(ClientRequestPlan plan, IntConsumer record) {
-        if (!plan.isDone) {
-            plan.isDone = true;
-            record.accept(plan.operation);
+    private void done(ClientOperation op, IntConsumer record) {
+        if (!op.isDone) {
+            op.isDone = true;
+            record.accept(op.operation);
             begin();
         }
     }

@@ -20,7 +20,7 @@ final class SimConnection {
     private final Runnable onDelivered;
     private final Runnable onBroken;
     private final Deque<byte[]> inFlight = new ArrayDeque<>();
-    private int arrivals;
+    private int scheduledArrivals;
     private boolean broken;
     private boolean corrupted;
     private boolean feeding;
@@ -59,7 +59,7 @@ final class SimConnection {
             return;
         }
         inFlight.add(frame);
-        arrivals++;
+        scheduledArrivals++;
         path.travel(this::arrive);
     }
 
@@ -69,7 +69,7 @@ final class SimConnection {
             world.events.at(to.node().pausedUntilNanos() + path.random.below(CATCH_UP_NANOS), this::arrive);
             return;
         }
-        arrivals--;
+        scheduledArrivals--;
         byte[] frame = next();
         if (frame == null || broken) {
             return;
@@ -79,8 +79,8 @@ final class SimConnection {
             return;
         }
         deliver(frame);
-        if (arrivals < inFlight.size()) {
-            arrivals++;
+        if (scheduledArrivals < inFlight.size()) {
+            scheduledArrivals++;
             path.travel(this::arrive);
         }
         onDelivered.run();
@@ -123,12 +123,12 @@ final class SimConnection {
         String error = to.transport().feed(this, inbound, bytes);
         feeding = false;
         if (error != null) {
-            world.trace.line(to.id(), "closes the connection of n" + inbound.peer() + ": " + error);
+            world.trace.line(to.id(), "closes the connection from member " + inbound.peer() + ": " + error);
             fail();
         }
     }
 
-    /// Breaks the connection in the middle of a frame, of which a part still arrives.
+    /// Breaks the connection in the middle of a frame, so that only the first part of the frame arrives.
     void reset() {
         byte[] frame = inFlight.poll();
         if (frame != null && frame.length > 1 && to.isAlive() && !broken && !feeding && !to.node().isPaused()) {

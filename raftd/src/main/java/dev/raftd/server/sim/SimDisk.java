@@ -15,10 +15,10 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A disk in memory that can lose unsynced data, sector by sector and name by name, and fails on demand.
+/// An in-memory disk that fails on demand, and can lose individual unsynced sectors and directory entries in a crash.
 ///
-/// Operations that change something or make it durable are counted across all directories. A crash or fault can be scheduled for a specific
-/// operation, or a [Device] decides.
+/// Operations that change something or make it durable are counted across all directories. A crash or fault is either scheduled for a
+/// specific operation or injected by a [Device].
 public final class SimDisk implements Disk {
     /// Thrown when the machine or the process has ended. It is an [Error], so that the code under test does not catch it accidentally.
     public static final class Crash extends Error {
@@ -170,8 +170,8 @@ public final class SimDisk implements Disk {
         return machine.openFiles;
     }
 
-    /// Returns a file whose name is not durable, or else the last file if its data is not; null if everything is durable. In earlier files
-    /// of a log, unsynced data can only follow the last record, so it does not matter.
+    /// Returns a matching file whose name is not durable, or else the last matching file if it has unsynced data, or else null. In earlier
+    /// files of a log, unsynced data can only follow the last record, so it does not matter.
     @Nullable
     String dirty(Predicate<String> name) {
         Map.Entry<String, SimFile> last = null;

@@ -25,13 +25,13 @@ final class SimExpiries {
 
     private final World world;
     private final SimProcess leader;
-    private final boolean isReplaced;
+    private final boolean grantsAgain;
     private boolean over;
 
     SimExpiries(World world, SimProcess leader) {
         this.world = world;
         this.leader = leader;
-        isReplaced = world.parameters.limits().uncommittedBytes() > FILL_BYTES_MAX || world.random.fork("expiries").percent(50);
+        grantsAgain = world.parameters.limits().uncommittedBytes() > FILL_BYTES_MAX || world.random.fork("expiries").percent(50);
     }
 
     void begin() {
@@ -61,7 +61,7 @@ final class SimExpiries {
             return;
         }
         world.net.isolate(leader.id(), ticksNanos(CUT_TICKS));
-        if (isReplaced) {
+        if (grantsAgain) {
             world.coverage.hit("lease granted again as it expires");
             write(new Command.RevokeLease(LEASE));
             write(new Command.GrantLease(LEASE, LONG_SECONDS));

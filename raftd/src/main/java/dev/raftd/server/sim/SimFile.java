@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/// A simulated file: its contents as processes see them, its durable contents, and the pending operations between them.
+/// A simulated file: its contents as processes see them, its durable contents, and the writes that are not synced yet.
 public final class SimFile {
     static final int SECTOR = 512;
     private static final byte[] EMPTY = {};
@@ -150,18 +150,18 @@ public final class SimFile {
     SimFile crash(SplittableRandom random) {
         int draw = random.nextInt(5);
         if (draw == 0 || pending.isEmpty()) {
-            return survived(Arrays.copyOf(durable, durableSize));
+            return withContent(Arrays.copyOf(durable, durableSize));
         }
         if (draw == 1) {
             SimFile all = new SimFile(Arrays.copyOf(durable, durableSize));
             all.pending.addAll(pending);
             all.sync();
-            return survived(Arrays.copyOf(all.durable, all.durableSize));
+            return withContent(Arrays.copyOf(all.durable, all.durableSize));
         }
-        return survived(mixed(random));
+        return withContent(partiallyWritten(random));
     }
 
-    private SimFile survived(byte[] content) {
+    private SimFile withContent(byte[] content) {
         SimFile file = new SimFile();
         file.live = content;
         file.liveSize = content.length;
@@ -171,7 +171,7 @@ public final class SimFile {
         return file;
     }
 
-    private byte[] mixed(SplittableRandom random) {
+    private byte[] partiallyWritten(SplittableRandom random) {
         int size = durableSize;
         int sizesKept = random.nextInt(pending.size() + 1);
         byte[] content = durable;
@@ -179,13 +179,13 @@ public final class SimFile {
             Pending p = pending.get(i);
             size = i < sizesKept ? p.sizeAfter(size) : size;
             if (p.bytes != null) {
-                content = scatter(content, p.offset, p.bytes, random);
+                content = tornWrite(content, p.offset, p.bytes, random);
             }
         }
         return Arrays.copyOf(content, size);
     }
 
-    private static byte[] scatter(byte[] content, int offset, byte[] bytes, SplittableRandom random) {
+    private static byte[] tornWrite(byte[] content, int offset, byte[] bytes, SplittableRandom random) {
         int end = offset + bytes.length;
         byte[] target = Arrays.copyOf(content, Math.max(content.length, (end + SECTOR - 1) / SECTOR * SECTOR));
         for (int sector = offset / SECTOR * SECTOR; sector < end; sector += SECTOR) {

@@ -59,7 +59,7 @@ final class SimLeases {
     private final SeededRandom random;
     /// The latest lease with each id.
     private final TreeMap<Long, LeaseLifetime> current = new TreeMap<>();
-    /// The lease before that with the same id.
+    /// The previous lease with each id.
     private final TreeMap<Long, LeaseLifetime> previous = new TreeMap<>();
 
     SimLeases(World world) {
@@ -134,14 +134,14 @@ final class SimLeases {
     private void checkRenewal(long id, SimProcess process, long sentNanos, boolean isRenewed) {
         LeaseLifetime newest = current.get(id);
         LeaseLifetime former = previous.get(id);
-        boolean currentLived = newest != null && newest.endedNanos >= sentNanos;
-        boolean previousLived = former != null && former.endedNanos >= sentNanos;
+        boolean currentWasAlive = newest != null && newest.endedNanos >= sentNanos;
+        boolean previousWasAlive = former != null && former.endedNanos >= sentNanos;
         if (isRenewed) {
             world.coverage.hit("lease renewed");
-            world.check(currentLived || previousLived, Rule.LEASE, "member %d renewed lease %d, which had ended", process.id(), id);
-            if (newest != null && currentLived && !previousLived) {
+            world.check(currentWasAlive || previousWasAlive, Rule.LEASE, "member %d renewed lease %d, which had ended", process.id(), id);
+            if (newest != null && currentWasAlive && !previousWasAlive) {
                 newest.renewedNanos = Math.max(newest.renewedNanos, sentNanos);
-                requireFullTime(newest);
+                requireFullTtl(newest);
             }
         } else if (newest != null && newest.isAlive() && newest.grantedNanos < sentNanos) {
             world.check(isExpired(newest, world.events.nowNanos(), process.node().clockRate()), Rule.LEASE,
@@ -153,7 +153,7 @@ final class SimLeases {
         return nowNanos - lifetime.renewedNanos >= lifetime.ttlSeconds * SECOND_NANOS / clockRate * 1000;
     }
 
-    private void requireFullTime(LeaseLifetime lifetime) {
+    private void requireFullTtl(LeaseLifetime lifetime) {
         boolean isExpired = !lifetime.isAlive() && lifetime.leaderClockRate > 0;
         world.check(!isExpired || isExpired(lifetime, lifetime.endedNanos, lifetime.leaderClockRate), Rule.LEASE,
                 "lease %d with a TTL of %d s was renewed at %d ns, but expired at %d ns", lifetime.id, lifetime.ttlSeconds,
@@ -188,7 +188,7 @@ final class SimLeases {
         if (lifetime != null && lifetime.isAlive()) {
             lifetime.endedNanos = world.events.nowNanos();
             lifetime.leaderClockRate = leaderClockRate;
-            requireFullTime(lifetime);
+            requireFullTtl(lifetime);
         }
     }
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A process's outgoing connection to one peer: a bounded queue, and a connection that is replaced when it breaks, like the daemon's link.
 final class SimLink {
-    private static final int WINDOW = 32;
+    private static final int FRAMES_IN_FLIGHT_MAX = 32;
     private static final int BACKOFF_DOUBLINGS_MAX = 4;
 
     private enum SimLinkState {
@@ -45,7 +45,6 @@ final class SimLink {
         return connection;
     }
 
-    /// The previous connection.
     @Nullable
     SimConnection previous() {
         return previous;
@@ -71,7 +70,7 @@ final class SimLink {
         if (state != SimLinkState.UP || current == null || current.isBroken()) {
             return;
         }
-        while (!queue.isEmpty() && current.inFlight() < WINDOW) {
+        while (!queue.isEmpty() && current.inFlight() < FRAMES_IN_FLIGHT_MAX) {
             current.send(port.frame(queue.remove()));
         }
         checkSilence();
@@ -148,7 +147,7 @@ final class SimLink {
             from.run(() -> from.transport().dataRolledBack(peer));
         }
         world.coverage.hit("connection rejected: " + opening.refusal());
-        world.trace.line(from.id(), "is rejected by n" + peer + ": " + opening.refusal());
+        world.trace.line(from.id(), "is rejected by member " + peer + ": " + opening.refusal());
         disconnected(number);
     }
 
@@ -158,7 +157,7 @@ final class SimLink {
             return;
         }
         state = SimLinkState.UP;
-        world.trace.line(from.id(), "connected to n" + peer);
+        world.trace.line(from.id(), "connected to member " + peer);
         connection = created;
         failures = 0;
         silentSinceNanos = world.events.nowNanos();
@@ -171,7 +170,7 @@ final class SimLink {
             return;
         }
         state = SimLinkState.DOWN;
-        world.trace.line(from.id(), "has no connection to n" + peer);
+        world.trace.line(from.id(), "has no connection to member " + peer);
         previous = connection == null ? previous : connection;
         connection = null;
         queue.clear();

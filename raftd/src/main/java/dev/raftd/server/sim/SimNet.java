@@ -73,7 +73,7 @@ final class SimNet {
 
         /// Whether a continuous fault affects the current frame.
         boolean isHit(FaultKind noise) {
-            return !calm && world.parameters.has(noise) && random.perMillion(world.parameters.noisePpm());
+            return !noiseEnded && world.parameters.has(noise) && random.perMillion(world.parameters.noisePpm());
         }
 
         Path back() {
@@ -90,7 +90,7 @@ final class SimNet {
 
     private final World world;
     private final Map<Long, Path> paths = new LinkedHashMap<>();
-    private boolean calm;
+    private boolean noiseEnded;
 
     SimNet(World world) {
         this.world = world;
@@ -107,7 +107,7 @@ final class SimNet {
 
     /// Ends the loss, duplication and reordering of frames.
     void calm() {
-        calm = true;
+        noiseEnded = true;
     }
 
     void heal() {

@@ -7,12 +7,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A member's machine, whose disk and clock outlive its processes.
 final class SimNode {
-    /// The state of the machine.
     enum MachineState {
         DOWN,
         STARTING,
         UP,
-        /// It does not restart automatically.
+        /// Down, and never restarted.
         HALTED
     }
 
@@ -179,7 +178,6 @@ final class SimNode {
         disk = disk.killProcess();
     }
 
-    /// Cuts the power.
     void cutPower(SeededRandom random) {
         if (state == MachineState.HALTED) {
             return;
@@ -202,14 +200,13 @@ final class SimNode {
         world.trace.line(id, "stays down: " + why);
         state = MachineState.HALTED;
         kill();
-        state = MachineState.HALTED;
     }
 
     boolean hasLostData() {
         return dataLostInRun != Integer.MAX_VALUE;
     }
 
-    /// The first run without the data.
+    /// The number of the first run after the data loss.
     int dataLostInRun() {
         return dataLostInRun;
     }

@@ -73,10 +73,6 @@ final class SimProcess {
         return node.id();
     }
 
-    int run() {
-        return run;
-    }
-
     boolean isAlive() {
         return alive;
     }
@@ -147,7 +143,7 @@ final class SimProcess {
                 new Replica.ReplicaEnvironment(receiver -> transport(receiver, files),
                         this::background, this::fatal, this::localNanos, PeerProbe.NONE, this::removed));
         replica = created;
-        Watches watchService = new Watches(created::store, this::watchTasks);
+        Watches watchService = new Watches(created::store, this::queueWatchTask);
         created.listen(watchService);
         watches = watchService;
         turns = new ReplicaTurns(created);
@@ -302,7 +298,7 @@ final class SimProcess {
         world.events.after(1_000 + random.below(200_000), () -> run(task));
     }
 
-    private void watchTasks(Runnable task) {
+    private void queueWatchTask(Runnable task) {
         watchTasks.add(task);
         if (watchTasks.size() == 1) {
             scheduleWatchTask();
@@ -333,9 +329,9 @@ final class SimProcess {
     /// Runs a task, or postpones it until the end of a pause.
     ///
     /// @return whether the task ran
-    private boolean tryRun(Runnable again, Runnable task) {
+    private boolean tryRun(Runnable retry, Runnable task) {
         if (alive && node.isPaused()) {
-            world.events.at(node.pausedUntilNanos(), again);
+            world.events.at(node.pausedUntilNanos(), retry);
             return false;
         }
         if (!alive) {

@@ -13,7 +13,7 @@ import java.util.List;
 /// acknowledged a write. Clients rarely send a read in this short time. Occasionally, this class also reads from other members.
 final class SimReader {
     private static final int READS_PER_ELECTION = 8;
-    /// The lowest process id in the records of its writes, above those of all clients.
+    /// Its writes are recorded with process ids from this one on, above those of all clients.
     private static final long PROCESS_ID_MIN = 1L << 40;
 
     private final World world;
@@ -60,7 +60,7 @@ final class SimReader {
         leader.requests().write(put, null, (Result<WriteResponse> answer) -> {
             if (answer instanceof Result.Ok<WriteResponse> ok) {
                 afterThisTurn(() -> {
-                    world.rules.stores.written(ok.value(), before, false);
+                    world.rules.stores.written(ok.value(), before);
                     world.records.writeCompleted(operation, ok.value());
                     acknowledged.run();
                 });

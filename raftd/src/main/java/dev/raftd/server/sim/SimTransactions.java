@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// A client that tests what single puts do not cover: transfers between accounts, whose sum must stay the same; a set of keys that
-/// must exist completely or not at all; compactions; and a counter that it increments in a session, repeating each write until it is
-/// answered.
+/// must exist completely or not at all; compactions; and a counter that is incremented in a session, where each write is retried until it
+/// is answered.
 ///
 /// It uses separate keys, so the other clients' histories are not affected. [#check] verifies the invariants.
 final class SimTransactions {
@@ -127,7 +127,7 @@ final class SimTransactions {
         requests.write(new Write(List.of(), operations, List.of()), null, response -> {});
     }
 
-    /// Puts each value of the counter once in the session, repeating the write if necessary.
+    /// Writes the counter's next value in the session, which must apply it once however often it is retried.
     private void increment() {
         if (incrementing) {
             return;

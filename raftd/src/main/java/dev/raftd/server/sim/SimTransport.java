@@ -32,7 +32,7 @@ final class SimTransport implements Transport, ClusterView {
     private final MemoryPort port;
     private final TreeMap<Long, SimLink> links = new TreeMap<>();
     private final List<SimConnection> accepted = new ArrayList<>();
-    private final TreeMap<Long, String> confirmed = new TreeMap<>();
+    private final TreeMap<Long, String> reportedByPeers = new TreeMap<>();
     private Map<Long, String> memberUrls = Map.of();
     private @Nullable SimConnection feeding;
     private final TreeSet<Long> unknownSenders = new TreeSet<>();
@@ -56,12 +56,12 @@ final class SimTransport implements Transport, ClusterView {
     @Override
     public void members(Map<Long, String> peerUrls) {
         memberUrls = Map.copyOf(peerUrls);
-        confirmed.keySet().removeIf(id -> memberUrls.containsKey(id) || replica.isRemoved(id));
+        reportedByPeers.keySet().removeIf(id -> memberUrls.containsKey(id) || replica.isRemoved(id));
         connect();
     }
 
     private void connect() {
-        TreeMap<Long, String> all = new TreeMap<>(confirmed);
+        TreeMap<Long, String> all = new TreeMap<>(reportedByPeers);
         all.putAll(memberUrls);
         port.members(all);
         links.entrySet().removeIf(e -> {
@@ -118,7 +118,7 @@ final class SimTransport implements Transport, ClusterView {
     /// The members that this one can ask about an unknown sender.
     Set<Long> known() {
         Set<Long> known = new TreeSet<>(memberUrls.keySet());
-        known.addAll(confirmed.keySet());
+        known.addAll(reportedByPeers.keySet());
         known.remove(process.id());
         return known;
     }
@@ -136,13 +136,13 @@ final class SimTransport implements Transport, ClusterView {
     // receiving
 
     /// Handles incoming connections, one at a time, because the sender's incarnation must be stored before a connection is accepted.
-    void open(MemoryPort.Hello hello, long snapshotBytes, Runnable hangUp, Consumer<MemoryPort.OpenedConnection> opened) {
+    void open(MemoryPort.Hello hello, long snapshotBytes, Runnable disconnect, Consumer<MemoryPort.OpenedConnection> opened) {
         waitingConnections.add(() -> {
-            MemoryPort.OpenedConnection made = port.open(hello, snapshotBytes, hangUp);
-            if (made.isUnknownMember()) {
+            MemoryPort.OpenedConnection result = port.open(hello, snapshotBytes, disconnect);
+            if (result.isUnknownMember()) {
                 queryMembers(hello.from());
             }
-            opened.accept(made);
+            opened.accept(result);
         });
         if (!opening) {
             opening = true;
@@ -225,7 +225,7 @@ final class SimTransport implements Transport, ClusterView {
     private void confirm(long id, String url) {
         if (!memberUrls.containsKey(id) && !replica.isRemoved(id)) {
             world.coverage.hit("unknown member confirmed");
-            confirmed.put(id, url);
+            reportedByPeers.put(id, url);
             connect();
         }
     }
@@ -263,8 +263,8 @@ final class SimTransport implements Transport, ClusterView {
     }
 
     @Override
-    public @Nullable HashResponse hashes(HashRequest question) {
-        return replica.answer(question);
+    public @Nullable HashResponse hashes(HashRequest request) {
+        return replica.answer(request);
     }
 
     @Override

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 final class SimWatcher {
     private static final List<KeyRange> RANGES = List.of(KeyRange.ALL, KeyRange.prefix(Bytes.utf8("k")), KeyRange.of(Bytes.utf8("k0")),
             SimTransactions.KEYS, SimLeases.KEYS);
-    /// Some connections repeat up to this many revisions.
+    /// Some connections start up to this many revisions before the last one received.
     private static final int REPEATED_REVISIONS = 30;
 
     private final World world;
     private final SeededRandom random;
     private final KeyRange keys;
     /// The first revision that it has not received; 0 before the first connection.
-    private long next;
+    private long nextRevision;
     private @Nullable Connection connection;
 
     SimWatcher(World world, int number) {
@@ -63,7 +63,9 @@ final class SimWatcher {
         SimProcess leader = world.leader();
         List<SimProcess> running = world.haveFaultsEnded() && leader != null ? List.of(leader) : world.running();
         if (!running.isEmpty()) {
-            long from = next == 0 || random.percent(70) ? next : Math.max(1, next - random.below(REPEATED_REVISIONS));
+            long from = nextRevision == 0 || random.percent(70)
+                    ? nextRevision
+                    : Math.max(1, nextRevision - random.below(REPEATED_REVISIONS));
             Connection created = new Connection(random.pick(running), from);
             created.watch = created.process.watches().watch(new WatchRequest(keys, from, random.percent(50), true, true), created);
             connection = created;
@@ -76,24 +78,26 @@ final class SimWatcher {
         if (current == null || !current.isServed() || current.process != world.leader()) {
             connect();
         }
-        List<StoreModel.ModelVersion> missing = next == 0 ? List.of() : world.rules.stores.expected().changes(next, Long.MAX_VALUE, keys);
+        List<StoreModel.ModelVersion> missing = nextRevision == 0
+                ? List.of()
+                : world.rules.stores.expected().changes(nextRevision, Long.MAX_VALUE, keys);
         return missing.isEmpty() ? "" : "a watch of " + keys + " lacks " + missing.getFirst();
     }
 
     /// A watch at one member, from its start to its end.
     private final class Connection implements WatchReceiver {
         private final SimProcess process;
-        private long expected;
+        private long expectedRevision;
         private @Nullable Watch watch;
         private boolean isBusy;
         /// Whether it has received all changes that its member applied, so that a compaction must not end it.
         private boolean keepsUp;
         private boolean isClosed;
 
-        /// @param expected first revision to be reported; 0 until the member reports its revision
-        Connection(SimProcess process, long expected) {
+        /// @param expectedRevision first revision to be reported; 0 until the member reports its revision
+        Connection(SimProcess process, long expectedRevision) {
             this.process = process;
-            this.expected = expected;
+            this.expectedRevision = expectedRevision;
         }
 
         Watch watch() {
@@ -113,16 +117,16 @@ final class SimWatcher {
 
         @Override
         public void started(long revision) {
-            keepsUp = !isBusy && (expected == 0 || expected > revision);
-            if (expected == 0) {
+            keepsUp = !isBusy && (expectedRevision == 0 || expectedRevision > revision);
+            if (expectedRevision == 0) {
                 received(revision);
             }
         }
 
         private void received(long revision) {
-            expected = Math.max(expected, revision + 1);
+            expectedRevision = Math.max(expectedRevision, revision + 1);
             if (!isClosed) {
-                next = Math.max(next, expected);
+                nextRevision = Math.max(nextRevision, expectedRevision);
             }
         }
 
@@ -132,14 +136,14 @@ final class SimWatcher {
                 return;
             }
             world.coverage.hit("watch reports changes");
-            List<StoreModel.ModelVersion> expectedChanges = world.rules.stores.expected().changes(expected, revision, keys);
+            List<StoreModel.ModelVersion> expectedChanges = world.rules.stores.expected().changes(expectedRevision, revision, keys);
             boolean same = expectedChanges.size() == events.size();
             for (int i = 0; same && i < expectedChanges.size(); i++) {
                 same = expectedChanges.get(i).equals(version(events.get(i).version()));
             }
             if (!same) {
                 world.violated(Rule.WATCH, "member " + process.id() + " reports " + events.stream().map(WatchEvent::version).toList()
-                        + " from revision " + expected + " to " + revision + " instead of " + expectedChanges);
+                        + " from revision " + expectedRevision + " to " + revision + " instead of " + expectedChanges);
             }
             received(revision);
         }
@@ -152,13 +156,13 @@ final class SimWatcher {
         @Override
         public void compacted(long compacted) {
             world.coverage.hit("watch ended by a compaction");
-            world.check(expected < compacted, Rule.WATCH,
-                    "member %d ends a watch at revision %d, but the compacted revision is %d", process.id(), expected, compacted);
+            world.check(expectedRevision < compacted, Rule.WATCH,
+                    "member %d ends a watch at revision %d, but the compacted revision is %d", process.id(), expectedRevision, compacted);
             world.check(!keepsUp || process.transport().hasReceivedSnapshot(), Rule.WATCH,
-                    "member %d ends a watch that kept up until revision %d; the compacted revision is %d", process.id(), expected,
+                    "member %d ends a watch that kept up until revision %d; the compacted revision is %d", process.id(), expectedRevision,
                     compacted);
             isClosed = true;
-            next = Math.max(next, compacted);
+            nextRevision = Math.max(nextRevision, compacted);
         }
 
         void reached(long revision) {
@@ -166,7 +170,7 @@ final class SimWatcher {
                 return;
             }
             world.coverage.hit("watch reports progress");
-            List<StoreModel.ModelVersion> expectedChanges = world.rules.stores.expected().changes(expected, revision, keys);
+            List<StoreModel.ModelVersion> expectedChanges = world.rules.stores.expected().changes(expectedRevision, revision, keys);
             if (!expectedChanges.isEmpty()) {
                 world.violated(Rule.WATCH,
                         "member " + process.id() + " reports progress to revision " + revision + " before " + expectedChanges);

@@ -70,13 +70,13 @@ final class StoreRules {
 
     private StoreState publish() {
         StoreState published = model.publish();
-        int place = (int) (published.appliedIndex() % VIEWS_MAX);
-        StoreView before = views[place];
+        int slot = (int) (published.appliedIndex() % VIEWS_MAX);
+        StoreView before = views[slot];
         if (before != null) {
             before.close();
         }
         StoreView now = model.view();
-        views[place] = now;
+        views[slot] = now;
         if (expected.isComparisonDue()) {
             expected.compare(now);
         }
@@ -131,7 +131,7 @@ final class StoreRules {
         return view != null && view.appliedIndex() == index ? view : null;
     }
 
-    /// @param whole whether to compare the complete store in any case, instead of at some indexes only
+    /// @param whole whether to always compare the complete store, instead of only at some indexes
     void check(SimProcess process, boolean whole) {
         long index = process.turns().store().appliedIndex();
         long before = lastChecked.getOrDefault(process, -1L);
@@ -145,7 +145,7 @@ final class StoreRules {
             world.transactions.check(process, store);
             world.leases.check(process, store);
         }
-        configuration(process, index);
+        checkConfiguration(process, index);
     }
 
     private void compare(SimProcess process, StoreView store, boolean whole) {
@@ -177,7 +177,7 @@ final class StoreRules {
                 && a.leases().stream().allMatch(lease -> a.leaseKeys(lease.id()).equals(b.leaseKeys(lease.id())));
     }
 
-    private void configuration(SimProcess process, long index) {
+    private void checkConfiguration(SimProcess process, long index) {
         ConfState conf = process.turns().conf();
         ConfState known = confs.putIfAbsent(index, conf);
         if (known != null && !known.equals(conf)) {
@@ -208,12 +208,12 @@ final class StoreRules {
     /// Called when a client receives a success response for a write.
     ///
     /// @param before the acknowledged index when the request was sent
-    void written(WriteResponse response, long before, boolean isRepeated) {
+    void written(WriteResponse response, long before) {
         long term = world.rules.logs.committed().term(response.index());
         world.check(term == response.term(), Rule.ACKNOWLEDGED, "a write at %d/%d is acknowledged, but the committed entry has term %d",
                 response.term(),
                 response.index(), term);
-        world.check(isRepeated || response.index() > before, Rule.ACKNOWLEDGED,
+        world.check(response.index() > before, Rule.ACKNOWLEDGED,
                 "a write at index %d is acknowledged, but index %d was acknowledged before it started",
                 response.index(), before);
         acknowledged = Math.max(acknowledged, response.index());

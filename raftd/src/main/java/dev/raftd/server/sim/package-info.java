@@ -9,13 +9,13 @@
 ///        │       └── SimTransport ── MemoryPort: frames, handshakes, checks: as in raftd ── SimLink ── SimConnection ── SimNet
 ///        └── SimNode ── SimDisk: crash copies, failed syncs, full disk, damage
 ///     Rules: LogRules, DurabilityRules, StoreRules, ElectionRules, ClientRecords ──> Violation
-///     end of the run: RecoveryPhase (liveness of a quorum, of all, and with a MemberFault) ── FinalChecks (histories, reopened disks)
+///     end of the run: RecoveryPhase (heals a quorum, heals all, adds a MemberFault) ── FinalChecks (histories, reopened disks)
 ///
 /// 1. A run is fully determined by its seed and its [SimOptions], on every machine and in every JVM.
 /// 2. A sync takes virtual time within its call; meanwhile all other events continue, including other threads of the same process
 ///    ([EventQueue#sleep]).
 /// 3. Faults are planned before the run, and each has its own random numbers. Omitting one does not change the others: see [Shrinker].
-/// 4. Messages that a process has sent can arrive after its end; unsynced data can be lost in a power failure.
+/// 4. Messages that a process has sent can arrive after it has ended; unsynced data can be lost in a power failure.
 /// 5. A process may stop only because of its own injected faults; anything else is a violation.
 /// 6. No part of a fault takes effect after the fault phase ([World#faultAfter]), so that the recovery phase is undisturbed.
 ///
