@@ -34,7 +34,7 @@ public record History(List<RecordedOperation> operations) {
         for (RecordedOperation o : operations) {
             if (o.request() instanceof OperationRequest.WriteRequest w && w.command().value() != null
                     && !puts.add(new PutValue(w.command().key(), w.command().value()))) {
-                throw new IllegalArgumentException("the same value is put twice, so a read cannot be assigned to one of them: " + o);
+                throw new IllegalArgumentException("the same value is put twice, so a read cannot be matched to its put: " + o);
             }
         }
     }

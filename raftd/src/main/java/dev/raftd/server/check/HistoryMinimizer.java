@@ -25,7 +25,7 @@ final class HistoryMinimizer {
         return minimizer.text();
     }
 
-    private boolean stillIllegal(KeyHistory smaller) {
+    private boolean keepIfIllegal(KeyHistory smaller) {
         tries++;
         if (new KeySearch(smaller).run(stepsMax) != KeySearch.SearchResult.ILLEGAL) {
             return false;
@@ -41,7 +41,7 @@ final class HistoryMinimizer {
         int high = ends.length - 1;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (stillIllegal(whole.until(ends[middle]))) {
+            if (keepIfIllegal(whole.until(ends[middle]))) {
                 high = middle;
             } else {
                 low = middle + 1;
@@ -56,7 +56,7 @@ final class HistoryMinimizer {
             for (int from = 0; from < reads.size() && tries < TRIES_MAX; from += chunk) {
                 List<KeyOperation> some = reads.subList(from, Math.min(reads.size(), from + chunk));
                 List<RecordedOperation> sources = some.stream().map(KeyOperation::source).toList();
-                stillIllegal(smallest.without(smallest.operations().stream().filter(o -> sources.contains(o.source())).toList()));
+                keepIfIllegal(smallest.without(smallest.operations().stream().filter(o -> sources.contains(o.source())).toList()));
             }
         }
     }
@@ -73,11 +73,11 @@ final class HistoryMinimizer {
         lines.add("  " + wrong.source());
         lines.add("given these operations:");
         if (all.size() > LINES_MAX) {
-            lines.add("  ... " + (all.size() - LINES_MAX) + " before");
+            lines.add("  ... " + (all.size() - LINES_MAX) + " earlier operations");
         }
         for (KeyOperation o : all.subList(Math.max(0, all.size() - LINES_MAX), all.size())) {
             if (o != wrong) {
-                lines.add("  " + o.source() + (o.isAnswered() || o.source().ret() == RecordedOperation.NEVER ? "" : " (later)"));
+                lines.add("  " + o.source() + (o.isAnswered() || o.source().ret() == RecordedOperation.NEVER ? "" : " (returned later)"));
             }
         }
         return String.join("\n", lines);

@@ -22,7 +22,7 @@ public final class HistoryRecorder {
     /// After [OperationOutcome.Unknown], the client must continue as a new process.
     public void end(int operation, OperationOutcome outcome, long ret) {
         if (ended.get(operation) != null) {
-            throw new IllegalStateException("ended twice: " + ended.get(operation) + " and " + outcome);
+            throw new IllegalStateException("an operation ended twice: " + ended.get(operation) + " and " + outcome);
         }
         ended.set(operation, close(started.get(operation), outcome, ret));
     }

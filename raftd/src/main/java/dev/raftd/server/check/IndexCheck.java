@@ -13,7 +13,7 @@ import java.util.TreeSet;
 /// 2. A read returns the replay's state at its index.
 /// 3. Real time: an operation that was called after another one returned comes later in the order. `a.ret < b.call` implies `index(a) <
 ///    index(b)` for a write b, and `index(a) <= index(b)` for a linearizable read b.
-/// 4. Writes that were definitely rejected are not in the log. Every write in the log was requested, at least as often as it occurs.
+/// 4. Writes that were definitely rejected are not in the log. Every write occurs in the log at most as often as it was requested.
 ///
 /// If the log is available, it resolves unknown outcomes. Without it, keys with unknown writes are only checked for stale reads, and each
 /// such write may account for one skipped revision.

@@ -43,14 +43,14 @@ abstract class IndexReplay {
     /// Whether a read may return this value, for a key with unknown writes.
     abstract boolean mayBe(Bytes key, @Nullable KeyValue found);
 
-    /// Checks the reads below `index`, whose state is the model's current one.
-    final void readBefore(long index) {
+    /// Checks the remaining reads below `index` against the model's current state.
+    final void checkReadsBefore(long index) {
         for (; readsSeen < reads.length && operations.get(reads[readsSeen]).index() < index; readsSeen++) {
-            read(operations.get(reads[readsSeen]));
+            checkRead(operations.get(reads[readsSeen]));
         }
     }
 
-    private void read(RecordedOperation o) {
+    private void checkRead(RecordedOperation o) {
         switch (o.request()) {
             case OperationRequest.WriteRequest r -> {}
             case OperationRequest.Get r -> {
@@ -61,7 +61,7 @@ abstract class IndexReplay {
             }
             case OperationRequest.RangeRead r -> {
                 if (o.outcome() instanceof OperationOutcome.Ranged result) {
-                    range(o, r, result);
+                    checkRange(o, r, result);
                     compareRevision(o, result.revision());
                 }
             }
@@ -69,16 +69,16 @@ abstract class IndexReplay {
     }
 
     /// A key that is missing in the result must not exist.
-    private void range(RecordedOperation o, OperationRequest.RangeRead r, OperationOutcome.Ranged result) {
-        Map<Bytes, @Nullable KeyValue> shown = new TreeMap<>();
+    private void checkRange(RecordedOperation o, OperationRequest.RangeRead r, OperationOutcome.Ranged result) {
+        Map<Bytes, @Nullable KeyValue> returned = new TreeMap<>();
         Bytes last = result.more() ? result.kvs().getLast().key() : null;
         for (KeyValue kv : model.range(r, Integer.MAX_VALUE)) {
             if (last == null || kv.key().compareTo(last) <= 0) {
-                shown.put(kv.key(), null);
+                returned.put(kv.key(), null);
             }
         }
-        result.kvs().forEach(kv -> shown.put(kv.key(), kv));
-        shown.forEach((key, kv) -> compare(o, key, kv));
+        result.kvs().forEach(kv -> returned.put(kv.key(), kv));
+        returned.forEach((key, kv) -> compare(o, key, kv));
         if (result.kvs().size() > r.limit() || !inOrder(result.kvs()) || result.kvs().stream().anyMatch(kv -> !covers(r, kv.key()))) {
             findings.add("a range returns keys outside the request, or in the wrong order: [" + o + "]");
         }

@@ -37,7 +37,7 @@ record KeyHistory(Bytes key, List<KeyOperation> operations) {
             }
         }
         List<KeyHistory> all = new ArrayList<>();
-        parts.forEach((key, of) -> all.add(new KeyHistory(key, numbered(of))));
+        parts.forEach((key, operations) -> all.add(new KeyHistory(key, numbered(operations))));
         return all;
     }
 
@@ -76,7 +76,8 @@ record KeyHistory(Bytes key, List<KeyOperation> operations) {
         }
     }
 
-    /// This loses the information that all keys were read at the same moment, which [IndexCheck] verifies.
+    /// Splits a range into one read per key. This loses the information that all keys were read at the same moment, which [IndexCheck]
+    /// verifies.
     private static void split(RecordedOperation o, OperationRequest.RangeRead r, OperationOutcome.Ranged result,
             TreeMap<Bytes, List<PartialOperation>> parts) {
         Map<Bytes, KeyValue> found = new HashMap<>();
@@ -135,7 +136,7 @@ record KeyHistory(Bytes key, List<KeyOperation> operations) {
         for (KeyOperation o : raw) {
             all.add(switch (o.kind()) {
                 case KeyOperation.WriteEffect w -> write(o, w, all.size(), time, seen);
-                case KeyOperation.ReadEffect r -> new KeyOperation(o.source(), all.size(), r, o.ret(), 0, put(r.found(), puts));
+                case KeyOperation.ReadEffect r -> new KeyOperation(o.source(), all.size(), r, o.ret(), 0, putNumber(r.found(), puts));
             });
         }
         return all;
@@ -146,10 +147,11 @@ record KeyHistory(Bytes key, List<KeyOperation> operations) {
             return new KeyOperation(o.source(), number, w, o.ret(), revision(w), KeyState.ABSENT);
         }
         Bytes value = w.command().value();
-        ObservedValue by = value == null ? NEVER_SEEN : seen.getOrDefault(value, NEVER_SEEN);
+        ObservedValue observed = value == null ? NEVER_SEEN : seen.getOrDefault(value, NEVER_SEEN);
         // the write was applied before the read that saw its value returned
-        long ret = Math.max(o.call(), by.ret);
-        return new KeyOperation(o.source(), number, new KeyOperation.WriteEffect(w.command(), null), ret, by.revision, KeyState.ABSENT);
+        long ret = Math.max(o.call(), observed.ret);
+        return new KeyOperation(o.source(), number, new KeyOperation.WriteEffect(w.command(), null), ret, observed.revision,
+                KeyState.ABSENT);
     }
 
     private static long revision(KeyOperation.WriteEffect w) {
@@ -158,7 +160,7 @@ record KeyHistory(Bytes key, List<KeyOperation> operations) {
                 : 0;
     }
 
-    private static int put(@Nullable KeyValue found, Map<Bytes, Integer> puts) {
+    private static int putNumber(@Nullable KeyValue found, Map<Bytes, Integer> puts) {
         return found == null ? KeyState.ABSENT : puts.getOrDefault(found.value(), KeyState.ABSENT);
     }
 }

@@ -56,8 +56,8 @@ record KeyOperation(RecordedOperation source, int number, KeyEffect kind, long r
 
     private @Nullable KeyState read(KeyState before, ReadEffect r) {
         KeyValue kv = r.found;
-        long floor = kv == null ? before.floorRevision() : kv.modRevision();
-        if (r.storeRevision != OperationOutcome.NO_REVISION && r.storeRevision < floor) {
+        long minRevision = kv == null ? before.floorRevision() : kv.modRevision();
+        if (r.storeRevision != OperationOutcome.NO_REVISION && r.storeRevision < minRevision) {
             return null;
         }
         if (kv == null) {
@@ -104,7 +104,7 @@ record KeyOperation(RecordedOperation source, int number, KeyEffect kind, long r
         return modRevision != ifRevision && before.mayHave(modRevision) ? before.withModRevision(modRevision) : null;
     }
 
-    /// Identifies unknown operations that are interchangeable because nothing distinguishes them.
+    /// Unknown writes with equal conditions are interchangeable in the search.
     WriteCondition condition() {
         return switch (kind) {
             case ReadEffect r -> throw mismatch();

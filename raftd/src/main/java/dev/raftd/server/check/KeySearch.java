@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///    also one with this operation here.
 /// 3. Unknown operations are not in the list. They are tried only if no completed one works, in the order of their calls, and only one of
 ///    several equivalent ones.
-/// 4. The cache stores the set of applied operations as a bit set, without the leading full words and the trailing unused ones.
+/// 4. The cache stores the set of applied operations as a bit set, without its leading all-one words and trailing all-zero words.
 final class KeySearch {
     enum SearchResult {
         LEGAL,
@@ -68,32 +68,32 @@ final class KeySearch {
         }
     }
 
-    /// The state before the first operation.
-    private static final KeyOperation NOTHING = new KeyOperation(
+    /// A placeholder operation for the head of the list.
+    private static final KeyOperation SENTINEL = new KeyOperation(
             new RecordedOperation(0, new OperationRequest.Get(Bytes.EMPTY, false), 0, 0, new OperationOutcome.NotApplied()), 0,
             new KeyOperation.ReadEffect(null, 0), 0, 0,
             KeyState.ABSENT);
 
-    private final CallMark head = new CallMark(NOTHING, true, Long.MIN_VALUE);
+    private final CallMark head = new CallMark(SENTINEL, true, Long.MIN_VALUE);
     private final List<KeyOperation> unknown = new ArrayList<>();
     // for each unknown operation, the previous equivalent one, -1 if there is none
-    private final int[] twin;
+    private final int[] previousEquivalent;
     private final ArrayDeque<Placed> placed = new ArrayDeque<>();
     private final Set<Visited> visited = new HashSet<>();
-    private final long[] set;
-    private long setHash;
+    private final long[] placedBits;
+    private long placedHash;
     // the operations with known revisions, in this order, and how many of them are applied
     private final int[] byRevision;
     private int placedByRevision;
     private KeyState state = KeyState.INITIAL;
     private int remaining;
     // where to continue: the next candidate or the blocking return, and the next unknown operation
-    private @Nullable CallMark at;
-    private int unknownAt;
+    private @Nullable CallMark cursor;
+    private int unknownCursor;
     private long steps;
 
     KeySearch(KeyHistory history) {
-        set = new long[history.operations().size() / Long.SIZE + 1];
+        placedBits = new long[history.operations().size() / Long.SIZE + 1];
         List<CallMark> marks = new ArrayList<>();
         for (KeyOperation o : history.operations()) {
             if (o.isCompleted()) {
@@ -110,11 +110,11 @@ final class KeySearch {
         }
         byRevision = history.operations().stream().filter(o -> o.revision() > 0).sorted(Comparator.comparingLong(KeyOperation::revision))
                 .mapToInt(KeyOperation::number).toArray();
-        twin = new int[unknown.size()];
+        previousEquivalent = new int[unknown.size()];
         Map<KeyOperation.WriteCondition, Integer> last = new HashMap<>();
-        for (int i = 0; i < twin.length; i++) {
+        for (int i = 0; i < previousEquivalent.length; i++) {
             Integer before = last.put(unknown.get(i).condition(), i);
-            twin[i] = before == null ? -1 : before;
+            previousEquivalent[i] = before == null ? -1 : before;
         }
         // calls come before returns with the same time, because such operations overlap
         marks.sort((a, b) -> a.time != b.time ? Long.compare(a.time, b.time) : Boolean.compare(b.isCall, a.isCall));
@@ -124,7 +124,7 @@ final class KeySearch {
             m.before = tail;
             tail = m;
         }
-        at = head.next;
+        cursor = head.next;
     }
 
     long steps() {
@@ -136,28 +136,28 @@ final class KeySearch {
             if (++steps > stepsMax) {
                 return SearchResult.UNDECIDED;
             }
-            if (at.isCall) {
-                tryCompleted(at);
-            } else if (!tryUnknown(at.time) && !backtrack()) {
+            if (cursor.isCall) {
+                tryCompleted(cursor);
+            } else if (!tryUnknown(cursor.time) && !backtrack()) {
                 return SearchResult.ILLEGAL;
             }
         }
         return SearchResult.LEGAL;
     }
 
-    private @Nullable KeyState after(KeyOperation next) {
+    private @Nullable KeyState stateAfter(KeyOperation next) {
         return next.revision() > 0 && byRevision[placedByRevision] != next.number() ? null : next.on(state);
     }
 
     private void tryCompleted(CallMark call) {
-        KeyState next = after(call.operation);
-        at = call.next;
+        KeyState next = stateAfter(call.operation);
+        cursor = call.next;
         if (next == null) {
             return;
         }
         boolean forced = next.equals(state);
         if (forced || firstVisit(call.operation.number(), next)) {
-            lift(call);
+            removeFromList(call);
             remaining--;
             place(new Placed(call.operation, call, -1, state, forced), next);
         }
@@ -165,11 +165,11 @@ final class KeySearch {
 
     /// No completed operation works before `time`, so try those with unknown outcomes.
     private boolean tryUnknown(long time) {
-        while (unknownAt < unknown.size() && unknown.get(unknownAt).call() <= time) {
-            int i = unknownAt++;
+        while (unknownCursor < unknown.size() && unknown.get(unknownCursor).call() <= time) {
+            int i = unknownCursor++;
             KeyOperation o = unknown.get(i);
-            boolean isFirst = twin[i] < 0 || isPlaced(unknown.get(twin[i]).number());
-            KeyState next = isFirst && !isPlaced(o.number()) ? after(o) : null;
+            boolean isFirst = previousEquivalent[i] < 0 || isPlaced(unknown.get(previousEquivalent[i]).number());
+            KeyState next = isFirst && !isPlaced(o.number()) ? stateAfter(o) : null;
             steps++;
             if (next != null && firstVisit(o.number(), next)) {
                 place(new Placed(o, null, i, state, false), next);
@@ -186,8 +186,8 @@ final class KeySearch {
             placedByRevision++;
         }
         state = next;
-        at = head.next;
-        unknownAt = 0;
+        cursor = head.next;
+        unknownCursor = 0;
     }
 
     private boolean backtrack() {
@@ -199,12 +199,12 @@ final class KeySearch {
             }
             state = p.before;
             if (p.mark != null) {
-                unlift(p.mark);
+                restoreToList(p.mark);
                 remaining++;
             }
             if (!p.forced) {
-                at = p.mark != null ? p.mark.next : firstReturn();
-                unknownAt = p.unknown + 1;
+                cursor = p.mark != null ? p.mark.next : firstReturn();
+                unknownCursor = p.unknown + 1;
                 return true;
             }
         }
@@ -219,7 +219,7 @@ final class KeySearch {
         return m;
     }
 
-    private static void lift(CallMark call) {
+    private static void removeFromList(CallMark call) {
         unlink(call);
         unlink(call.other);
     }
@@ -231,8 +231,8 @@ final class KeySearch {
         }
     }
 
-    /// Reverts [#lift], in reverse order, which restores the neighbours.
-    private static void unlift(CallMark call) {
+    /// Reverts [#removeFromList], in reverse order, which restores the neighbours.
+    private static void restoreToList(CallMark call) {
         relink(call.other);
         relink(call);
     }
@@ -245,25 +245,25 @@ final class KeySearch {
     }
 
     private boolean isPlaced(int number) {
-        return (set[number / Long.SIZE] >>> number & 1) != 0;
+        return (placedBits[number / Long.SIZE] >>> number & 1) != 0;
     }
 
     private void flip(int number) {
-        set[number / Long.SIZE] ^= 1L << number;
-        setHash ^= mix(number);
+        placedBits[number / Long.SIZE] ^= 1L << number;
+        placedHash ^= mix(number);
     }
 
     private boolean firstVisit(int number, KeyState next) {
         flip(number);
         int first = 0;
-        while (set[first] == -1) {
+        while (placedBits[first] == -1) {
             first++;
         }
-        int end = set.length;
-        while (end > first && set[end - 1] == 0) {
+        int end = placedBits.length;
+        while (end > first && placedBits[end - 1] == 0) {
             end--;
         }
-        Visited v = new Visited(Arrays.copyOfRange(set, first, end), first, next, Long.hashCode(setHash) * 31 + next.hashCode());
+        Visited v = new Visited(Arrays.copyOfRange(placedBits, first, end), first, next, Long.hashCode(placedHash) * 31 + next.hashCode());
         flip(number);
         return visited.add(v);
     }

@@ -54,14 +54,14 @@ final class KnownReplay extends IndexReplay {
         List<RecordedOperation> writes = operations.stream().filter(o -> o.request() instanceof OperationRequest.WriteRequest)
                 .filter(o -> o.index() != OperationOutcome.NO_INDEX).sorted(Comparator.comparingLong(RecordedOperation::index)).toList();
         for (RecordedOperation o : writes) {
-            readBefore(o.index());
+            checkReadsBefore(o.index());
             if (o.index() == lastIndex) {
                 findings.add("two writes have the same index: [" + o + "]");
             }
             lastIndex = o.index();
             write(o, ((OperationRequest.WriteRequest) o.request()).command());
         }
-        readBefore(Long.MAX_VALUE);
+        checkReadsBefore(Long.MAX_VALUE);
     }
 
     private void write(RecordedOperation o, KeyWrite command) {
@@ -96,7 +96,8 @@ final class KnownReplay extends IndexReplay {
         }
     }
 
-    /// Number of revisions between the model's and this one that only unknown writes can have created; negative if this one is lower.
+    /// Counts the revisions after the model's, up to `revision`, that only unknown writes can have created. Negative if `revision` is below
+    /// the model's.
     private long skippedBefore(long revision) {
         long from = model.revision();
         return revision <= from ? revision - from : revision - from - otherRevisions.subSet(from, false, revision, true).size();

@@ -41,13 +41,13 @@ final class LogReplay extends IndexReplay {
     @Override
     void run() {
         for (Entry e : committed) {
-            readBefore(e.index());
+            checkReadsBefore(e.index());
             Effect effect = model.apply(e);
             if (effect != null && index(effect) == e.index()) {
                 record(effect);
             }
         }
-        readBefore(committed.size() + 1);
+        checkReadsBefore(committed.size() + 1);
         operations.stream().filter(o -> o.index() > committed.size())
                 .forEach(o -> findings
                         .add("a result has an index beyond the last committed one, " + committed.size() + ": [" + o + "]"));
@@ -69,43 +69,45 @@ final class LogReplay extends IndexReplay {
         Bytes key = effect.command().key();
         effects.put(index(effect), effect);
         timelines.changed(key, index(effect), model.get(key));
-        ProposedWrite by = requested.get(new OperationRequest.WriteRequest(effect.command(), effect.idempotencyKey()));
-        if (by == null) {
+        ProposedWrite proposed = requested.get(new OperationRequest.WriteRequest(effect.command(), effect.idempotencyKey()));
+        if (proposed == null) {
             findings.add("index " + index(effect) + " of the log contains a write that no client requested: " + effect);
         } else {
-            by.effects.add(effect);
+            proposed.effects.add(effect);
         }
     }
 
-    private void compare(ProposedWrite a) {
-        List<RecordedOperation> by = a.operations.stream().map(operations::get).toList();
-        long refused = by.stream().filter(o -> o.outcome() instanceof OperationOutcome.NotApplied).count();
-        long written = a.effects.stream().filter(e -> e.expectedOutcome() instanceof OperationOutcome.WriteOutcome).count();
-        if (a.effects.size() > by.size() || written > by.size() - refused) {
-            findings.add("requested " + by.size() + " times and rejected " + refused + " times, but applied " + written + " times, at "
-                    + a.effects.stream().map(e -> e.expectedOutcome()).toList() + ": " + by);
+    private void compare(ProposedWrite proposed) {
+        List<RecordedOperation> requests = proposed.operations.stream().map(operations::get).toList();
+        long refused = requests.stream().filter(o -> o.outcome() instanceof OperationOutcome.NotApplied).count();
+        long written = proposed.effects.stream().filter(e -> e.expectedOutcome() instanceof OperationOutcome.WriteOutcome).count();
+        if (proposed.effects.size() > requests.size() || written > requests.size() - refused) {
+            findings.add("a write was requested " + requests.size() + " times and rejected " + refused + " times, but applied " + written
+                    + " times, at "
+                    + proposed.effects.stream().map(e -> e.expectedOutcome()).toList() + ": " + requests);
         }
-        for (int i : a.operations) {
-            compare(i, a);
+        for (int i : proposed.operations) {
+            compare(i, proposed);
         }
     }
 
-    private void compare(int number, ProposedWrite a) {
+    private void compare(int number, ProposedWrite proposed) {
         RecordedOperation o = operations.get(number);
         if (o.index() != OperationOutcome.NO_INDEX) {
-            Effect there = effects.get(o.index());
-            if (there == null || !isOf(there, a.write) || !matches(o.outcome(), there.expectedOutcome())) {
-                findings.add("the log contradicts this: " + (there == null ? "it has no write at that index" : there) + ": [" + o + "]");
+            Effect logged = effects.get(o.index());
+            if (logged == null || !isOf(logged, proposed.write) || !matches(o.outcome(), logged.expectedOutcome())) {
+                findings.add(
+                        "the log contradicts a result: " + (logged == null ? "it has no write at that index" : logged) + ": [" + o + "]");
             }
         } else if (o.outcome() instanceof OperationOutcome.CompareFailed result) {
-            List<Effect> possible = a.effects.stream().filter(e -> matches(result, e.expectedOutcome())).toList();
+            List<Effect> possible = proposed.effects.stream().filter(e -> matches(result, e.expectedOutcome())).toList();
             if (possible.isEmpty()) {
-                findings.add("no entry of the log has this result: [" + o + "], but " + a.effects);
+                findings.add("no entry of the log has this result: [" + o + "]; the write's entries are " + proposed.effects);
             } else if (possible.size() == 1) {
                 indexes[number] = index(possible.getFirst());
             }
-        } else if (o.outcome() instanceof OperationOutcome.Unknown && a.operations.size() == 1 && a.effects.size() == 1) {
-            indexes[number] = index(a.effects.getFirst());
+        } else if (o.outcome() instanceof OperationOutcome.Unknown && proposed.operations.size() == 1 && proposed.effects.size() == 1) {
+            indexes[number] = index(proposed.effects.getFirst());
         }
     }
 

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The result that a client received.
 public sealed interface OperationOutcome {
-    /// Replaces an index that the response did not contain.
+    /// Stands for an index that the response did not contain.
     long NO_INDEX = 0;
-    /// Replaces a modification revision that the response did not contain.
+    /// Stands for a revision that the response did not contain.
     long NO_REVISION = -1;
 
     /// @param revision the store's revision after the write

@@ -51,7 +51,7 @@ final class RealTimeCheck {
         if (isWrite ? indexes[b] <= indexes[a] : indexes[b] < indexes[a]) {
             findings.add(
                     (isWrite
-                            ? "a write has a lower index than one that returned before its call: ["
+                            ? "a write is not ordered after an operation that returned before its call: ["
                             : "a read is older than a result that was returned before its call: [")
                             + later + "] at index " + indexes[b] + ", after [" + operations.get(a) + "] at index " + indexes[a]);
         }
@@ -94,7 +94,8 @@ final class RealTimeCheck {
         };
         if (!possible) {
             findings.add(
-                    "impossible between index " + from + " and " + (high == Long.MAX_VALUE ? "the end" : high) + ": [" + o + "]");
+                    "a result is impossible between index " + from + " and " + (high == Long.MAX_VALUE ? "the end" : high) + ": [" + o
+                            + "]");
         }
     }
 

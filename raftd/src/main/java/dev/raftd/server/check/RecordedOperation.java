@@ -12,7 +12,7 @@ public record RecordedOperation(long process, OperationRequest request, long cal
         if (ret < call) {
             throw new IllegalArgumentException("returned at " + ret + ", before its call at " + call);
         }
-        if (outcome instanceof OperationOutcome.Unknown != (ret == NEVER)) {
+        if ((outcome instanceof OperationOutcome.Unknown) != (ret == NEVER)) {
             throw new IllegalArgumentException(
                     "an operation must have a return time unless its outcome is unknown: " + outcome + " at " + ret);
         }

@@ -32,8 +32,8 @@ final class ReferenceStore {
 
     private final StoreModel model = new StoreModel();
     private final Map<MemberRun, Long> sequences = new HashMap<>();
-    private final Map<RequestId, Effect> first = new HashMap<>();
-    private final Set<RequestId> others = new HashSet<>();
+    private final Map<RequestId, Effect> firstEffects = new HashMap<>();
+    private final Set<RequestId> otherRequestIds = new HashSet<>();
 
     long revision() {
         return model.revision();
@@ -65,28 +65,29 @@ final class ReferenceStore {
         Proposal p = decoded.proposal();
         KeyWrite command = KeyWrite.of(p.command());
         RequestId id = p.requestId();
-        if (!isNext(p.origin())) {
+        if (!advanceSequence(p.origin())) {
             return null;
         }
         if (command == null) {
-            if (id == null || others.add(id)) {
+            if (id == null || otherRequestIds.add(id)) {
                 model.apply(p.command(), e.index(), e.term());
             }
             return null;
         }
-        Effect known = id == null ? null : first.get(id);
+        Effect known = id == null ? null : firstEffects.get(id);
         if (known != null) {
             return known.command().equals(command) ? known : null;
         }
         Bytes key = id instanceof RequestId.IdempotencyKey named ? named.key() : null;
         Effect effect = new Effect(command, key, apply(command, e.index(), e.term()));
         if (id != null) {
-            first.put(id, effect);
+            firstEffects.put(id, effect);
         }
         return effect;
     }
 
-    private boolean isNext(ProposalOrigin o) {
+    /// Returns false if the proposal is a duplicate, or older than one that was already applied.
+    private boolean advanceSequence(ProposalOrigin o) {
         MemberRun run = new MemberRun(o.member(), o.incarnation());
         if (sequences.getOrDefault(run, 0L) >= o.sequence()) {
             return false;

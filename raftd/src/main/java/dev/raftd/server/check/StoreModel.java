@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoreModel {
     /// A version of a key.
     ///
-    /// @param kv  its version is 0 for a tombstone
+    /// @param kv  the key-value; a tombstone has version 0
     /// @param sub position among the changes of its revision
     public record ModelVersion(KeyValue kv, int sub) {
         boolean exists() {
@@ -121,7 +121,7 @@ public final class StoreModel {
     }
 
     private WriteResult applied() {
-        return new WriteResult.Applied(end(), true, List.of());
+        return new WriteResult.Applied(finishCommand(), true, List.of());
     }
 
     private WriteResult refused(StoreRefusal refusal) {
@@ -160,10 +160,10 @@ public final class StoreModel {
         }
         boolean succeeds = write.compares().stream().allMatch(this::holds);
         List<OperationResult> results = run(succeeds ? write.operations() : write.otherwise());
-        return new WriteResult.Applied(end(), succeeds, results);
+        return new WriteResult.Applied(finishCommand(), succeeds, results);
     }
 
-    private long end() {
+    private long finishCommand() {
         revision += changes.isEmpty() ? 0 : 1;
         lastChanges = List.copyOf(changes);
         changes.clear();
@@ -232,7 +232,7 @@ public final class StoreModel {
                 case Operation.Delete delete -> {
                     List<KeyValue> deleted = range(delete.keys(), revision + 1);
                     deleted.forEach(kv -> delete(kv.key()));
-                    yield new OperationResult.Deleted(now(), deleted.size(), delete.previous() ? deleted : List.of());
+                    yield new OperationResult.Deleted(currentRevision(), deleted.size(), delete.previous() ? deleted : List.of());
                 }
                 case RangeQuery query -> query(query);
                 case Write nested -> {
@@ -245,7 +245,7 @@ public final class StoreModel {
         return results;
     }
 
-    private long now() {
+    private long currentRevision() {
         return changes.isEmpty() ? revision : revision + 1;
     }
 
@@ -273,7 +273,7 @@ public final class StoreModel {
     public RangeResult query(RangeQuery query) {
         List<KeyValue> all = range(query.keys(), query.revision() == 0 ? revision + 1 : query.revision());
         if (query.detail() == RangeQuery.Detail.COUNT_ONLY) {
-            return new RangeResult(now(), List.of(), false, all.size());
+            return new RangeResult(currentRevision(), List.of(), false, all.size());
         }
         Comparator<KeyValue> order = switch (query.order().target()) {
             case KEY -> Comparator.comparing(KeyValue::key);
@@ -292,6 +292,6 @@ public final class StoreModel {
                 ? kv
                 : new KeyValue(kv.key(), Bytes.EMPTY, kv.createRevision(), kv.modRevision(), kv.version(), kv.lease())).toList();
         boolean more = query.limit() > 0 && kvs.size() > query.limit();
-        return new RangeResult(now(), more ? kvs.subList(0, (int) query.limit()) : kvs, more, all.size());
+        return new RangeResult(currentRevision(), more ? kvs.subList(0, (int) query.limit()) : kvs, more, all.size());
     }
 }

@@ -26,13 +26,13 @@ final class Timelines {
     }
 
     /// Whether the key matched the predicate at some index from `low` to `high`. Always true if some of its writes are unknown.
-    boolean mayHaveBeen(Bytes key, long low, long high, Predicate<@Nullable KeyValue> like) {
-        TreeMap<Long, Optional<KeyValue>> line = keys.getOrDefault(key, new TreeMap<>());
-        Map.Entry<Long, Optional<KeyValue>> first = line.floorEntry(low);
-        if (!isCertain.test(key) || like.test(first == null ? null : first.getValue().orElse(null))) {
+    boolean mayHaveBeen(Bytes key, long low, long high, Predicate<@Nullable KeyValue> matches) {
+        TreeMap<Long, Optional<KeyValue>> timeline = keys.getOrDefault(key, new TreeMap<>());
+        Map.Entry<Long, Optional<KeyValue>> first = timeline.floorEntry(low);
+        if (!isCertain.test(key) || matches.test(first == null ? null : first.getValue().orElse(null))) {
             return true;
         }
-        Collection<Optional<KeyValue>> later = low < high ? line.subMap(low, false, high, true).values() : List.of();
-        return later.stream().anyMatch(kv -> like.test(kv.orElse(null)));
+        Collection<Optional<KeyValue>> later = low < high ? timeline.subMap(low, false, high, true).values() : List.of();
+        return later.stream().anyMatch(kv -> matches.test(kv.orElse(null)));
     }
 }

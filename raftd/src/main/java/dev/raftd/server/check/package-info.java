@@ -14,7 +14,7 @@
 ///
 /// The checks read no clock, do no IO, use no random numbers, and share no code with the store.
 ///
-/// Threads: a [HistoryRecorder] is confined; everything else is immutable or local to one call.
+/// Threads: a [HistoryRecorder] is confined to one thread; everything else is immutable or local to one call.
 @NullMarked
 package dev.raftd.server.check;
 
