@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param electionTimeout ticks after which it campaigns if it can
 /// @param inLease         whether it heard from a leader so recently that it grants no votes
 /// @param promotable      whether it is a voter with a complete log
-/// @param changeUnapplied whether a committed but unapplied configuration change keeps it from campaigning
+/// @param changeUnapplied whether the next batch to apply contains a configuration change, which keeps it from campaigning
 /// @param votes           responses in the current election, by voter
 /// @param refusals        the last vote refused to each candidate, oldest first
 /// @param leading         null if the node is not the leader

@@ -151,7 +151,9 @@ final class Raft {
     }
 
     Diagnostics diagnostics() {
-        return new Diagnostics(ticks, electionElapsed, randomizedElectionTimeout, inLease(), promotable(), raftLog.hasUnappliedConfChange(),
+        // after a restart, the unapplied entries may be most of the log
+        boolean changeUnapplied = raftLog.hasUnappliedConfChange(1);
+        return new Diagnostics(ticks, electionElapsed, randomizedElectionTimeout, inLease(), promotable(), changeUnapplied,
                 tracker.votes(), refusals.list(), role instanceof Leader leader ? leader.diagnostics() : null);
     }
 

@@ -240,8 +240,13 @@ final class RaftLog {
 
     /// Whether there is a configuration change among the committed but unapplied entries. Reads page by page to bound memory.
     boolean hasUnappliedConfChange() {
+        return hasUnappliedConfChange(Long.MAX_VALUE);
+    }
+
+    /// Like [#hasUnappliedConfChange()], but reads at most `pagesMax` pages.
+    boolean hasUnappliedConfChange(long pagesMax) {
         long next = applied + 1;
-        while (next <= committed) {
+        for (long pages = 0; next <= committed && pages < pagesMax; pages++) {
             List<Entry> page = slice(next, committed + 1, maxApplyingBytes);
             Invariant.check(page != null && !page.isEmpty(), "unapplied entries from %d cannot be read", next);
             for (int i = 0; i < page.size(); i++) {

@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.quorum.Vote;
 import dev.raftd.raft.Diagnostics.AppendRejection;
 import dev.raftd.raft.VoteRefusal.Reason;
+import dev.raftd.raftpb.Codec;
+import dev.raftd.raftpb.ConfChangeV2;
+import dev.raftd.raftpb.Entry;
+import dev.raftd.raftpb.EntryType;
+import dev.raftd.raftpb.HardState;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import java.util.List;
@@ -107,5 +112,17 @@ class DiagnosticsTest {
             leader.tick();
         }
         assertThat(leader.diagnostics().leading().transferTick()).isEqualTo(-1);
+    }
+
+    /// A daemon asks for diagnostics every second, also while it replays a long log.
+    @Test
+    void diagnosticsReadOnlyTheNextBatchOfUnappliedEntries() {
+        MemoryStorage storage = Fixtures.storage(1, 5, 1, 1, 1);
+        storage.append(List.of(new Entry(1, 9, EntryType.CONF_CHANGE_V2, Codec.encode(ConfChangeV2.leaveJoint()))));
+        storage.setHardState(new HardState(1, 0, 9));
+        Config.ConfigBuilder config = Config.builder(1, storage, tick -> tick).electionTick(10).heartbeatTick(1).maxInflightMsgs(256)
+                .maxCommittedSizePerReady(1);
+        assertThat(new RawNode(config.applied(5).build()).diagnostics().changeUnapplied()).isFalse();
+        assertThat(new RawNode(config.applied(8).build()).diagnostics().changeUnapplied()).isTrue();
     }
 }

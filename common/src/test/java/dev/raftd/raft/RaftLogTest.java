@@ -213,6 +213,8 @@ class RaftLogTest {
         assertThat(log.hasUnappliedConfChange()).isFalse();
         log.commitTo(8);
         assertThat(log.hasUnappliedConfChange()).isTrue();
+        assertThat(log.hasUnappliedConfChange(2)).as("in the first two pages").isFalse();
+        assertThat(log.hasUnappliedConfChange(3)).isTrue();
         log.appliedTo(8, 0);
         assertThat(log.hasUnappliedConfChange()).isFalse();
     }
