@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Throws an `IllegalArgumentException` for versions in another order, and for versions that a view would not return.
 public final class SnapshotLoader {
     private static final int DIGIT_BITS = 11;
+    private static final int EVENTS_MIN = 1024;
 
     private final Position position;
     private final KeyTree rows = new KeyTree();
@@ -20,9 +21,12 @@ public final class SnapshotLoader {
     /// The current key and its versions so far.
     private byte[] key = {};
     private @Nullable Object slot;
-    /// Versions at or above the compacted revision, in key order, with their released sizes: see [EventLog].
+    /// Versions at or above the compacted revision, in key order.
     private final List<byte[]> events = new ArrayList<>();
-    private int[] released = new int[1024];
+    /// For each of these events: its revision minus the compacted one, its sub-revision, and its size for [EventLog#released].
+    private long[] revisions = new long[EVENTS_MIN];
+    private long[] subs = new long[EVENTS_MIN];
+    private int[] released = new int[EVENTS_MIN];
 
     public SnapshotLoader(Position position) {
         this.position = position;
@@ -48,7 +52,7 @@ public final class SnapshotLoader {
             usage = version.isTombstone() ? usage.delete(version.size(), size) : usage.put(version.size(), size);
         }
         if (version.modRevision() >= position.compacted()) {
-            event(version.array(), size);
+            event(version, size);
         }
         slot = VersionHistory.plus(slot, version.array());
     }
@@ -93,12 +97,17 @@ public final class SnapshotLoader {
         }
     }
 
-    private void event(byte[] version, int replaced) {
-        if (events.size() == released.length) {
-            released = Arrays.copyOf(released, 2 * released.length);
+    private void event(KeyVersion version, int replaced) {
+        int at = events.size();
+        if (at == released.length) {
+            revisions = Arrays.copyOf(revisions, 2 * at);
+            subs = Arrays.copyOf(subs, 2 * at);
+            released = Arrays.copyOf(released, 2 * at);
         }
-        released[events.size()] = EventLog.released(version, replaced);
-        events.add(version);
+        revisions[at] = version.modRevision() - position.compacted();
+        subs[at] = version.sub();
+        released[at] = EventLog.released(version.array(), replaced);
+        events.add(version.array());
     }
 
     /// The finished store.
@@ -108,15 +117,8 @@ public final class SnapshotLoader {
     }
 
     private EventLog eventLog() {
-        long[] revisions = new long[events.size()];
-        long[] subs = new long[events.size()];
         int[] order = new int[events.size()];
-        for (int i = 0; i < order.length; i++) {
-            KeyVersion version = new KeyVersion(events.get(i));
-            revisions[i] = version.modRevision() - position.compacted();
-            subs[i] = version.sub();
-            order[i] = i;
-        }
+        Arrays.setAll(order, i -> i);
         EventLog log = EventLog.EMPTY;
         for (int i : sort(sort(order, subs), revisions)) {
             log = log.plus(events.get(i), released[i]);
@@ -140,8 +142,8 @@ public final class SnapshotLoader {
 
     private static int[] sortByDigit(int[] positions, long[] numbers, int shift) {
         int[] starts = new int[(1 << DIGIT_BITS) + 1];
-        for (long number : numbers) {
-            starts[digit(number, shift) + 1]++;
+        for (int i = 0; i < positions.length; i++) {
+            starts[digit(numbers[i], shift) + 1]++;
         }
         for (int i = 1; i < starts.length; i++) {
             starts[i] += starts[i - 1];

@@ -132,7 +132,11 @@ final class LogScan {
         add(segment, first);
         long sizeBytes = segment.file().size();
         SegmentReader reader = new SegmentReader(segment.file(), segment.header(), sizeBytes);
-        End end = reader.walk(Math.min(next.previousEnd(), sizeBytes), batch -> log.apply(batch.records(), batch.offsets()));
+        End end = reader.walk(Math.min(next.previousEnd(), sizeBytes), batch -> {
+            log.apply(batch.records(), batch.offsets());
+            // newer entries would replace these anyway, but only after the garbage collector has copied them
+            log.dropCache();
+        });
         if (end.offset() != next.previousEnd()) {
             LaterBatches later = reader.after(end.offset());
             String problem = end.problem().isEmpty()

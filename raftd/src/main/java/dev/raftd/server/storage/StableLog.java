@@ -38,6 +38,11 @@ final class StableLog {
         segments.add(first);
     }
 
+    /// Empties the cache.
+    synchronized void dropCache() {
+        cache.drop(terms.last());
+    }
+
     /// Adds the next segment.
     synchronized void roll(Segment next) {
         segments.add(next);
