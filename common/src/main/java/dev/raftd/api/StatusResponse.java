@@ -82,7 +82,7 @@ public record StatusResponse(@JsonUnwrapped Self self, @JsonUnwrapped RaftState 
     /// State of a member's disk.
     ///
     /// @param full         whether writes are rejected until there is free space again
-    /// @param freeBytes    usable free space, 0 if unknown
+    /// @param freeBytes    usable free space, -1 if unknown
     /// @param reserveBytes space reserved for votes and snapshots on a full disk; 0 while it is in use
     public record DiskStatus(boolean full, long freeBytes, long reserveBytes, ScrubStatus scrub) {}
 

@@ -134,7 +134,7 @@ final class ProcessTrouble {
     static Optional<Cause> nearlyFullDisk(Evidence e) {
         long freeBytes = e.writer().freeBytes();
         String name = MemberIds.member(e.id());
-        return !e.writer().full() && freeBytes > 0 && freeBytes < FREE_BYTES_MIN
+        return !e.writer().full() && freeBytes >= 0 && freeBytes < FREE_BYTES_MIN
                 ? Optional.of(
                         Cause.of(CauseCode.DISK_FULL, e.id(), name + "'s disk is nearly full", name + ": " + freeBytes + " bytes are free"))
                 : Optional.empty();

@@ -78,7 +78,7 @@ public final class StatusView {
         for (StatusResponse member : members) {
             table.row(Long.toUnsignedString(member.self().id()), Printable.line(member.self().version()),
                     ViewText.duration(member.uptimeMillis()),
-                    ViewText.bytes(member.disk().freeBytes()));
+                    member.disk().freeBytes() < 0 ? "-" : ViewText.bytes(member.disk().freeBytes()));
         }
         out.table(table);
     }

@@ -97,7 +97,7 @@ final class ReplicaMetrics {
 
     private void registerDisk() {
         gauge("raftd_disk_full", "1 if writes are rejected because the disk is full", () -> disk().full() ? 1 : 0);
-        gauge("raftd_disk_free_bytes", "Usable free space of the file system", () -> disk().freeBytes());
+        gauge("raftd_disk_free_bytes", "Usable free space of the file system, -1 if unknown", () -> disk().freeBytes());
         gauge("raftd_disk_reserve_bytes", "Space reserved for a full disk, 0 while in use", () -> disk().reserveBytes());
         counter("raftd_scrub_bytes", "Durable bytes verified by the scrub", () -> scrub().readBytes());
         counter("raftd_scrub_passes", "Completed scrub passes over log and snapshots", () -> scrub().passes());

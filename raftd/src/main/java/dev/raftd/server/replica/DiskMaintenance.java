@@ -37,6 +37,7 @@ final class DiskMaintenance {
         this.background = background;
         this.fatal = fatal;
         this.clock = clock;
+        freeBytes = log.freeBytes();
     }
 
     void ticked(long tickMillis) {

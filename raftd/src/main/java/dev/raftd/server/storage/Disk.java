@@ -38,7 +38,7 @@ public interface Disk {
     /// The subdirectory; created if it does not exist (durable after [#sync]).
     Disk directory(String name) throws IOException;
 
-    /// The usable free space, 0 if unknown.
+    /// The usable free space, -1 if unknown.
     long freeBytes();
 
     /// Locks the named file against other processes until it is closed or this process exits. Returns null if another process holds the

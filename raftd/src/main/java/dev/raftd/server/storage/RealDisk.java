@@ -238,7 +238,8 @@ public final class RealDisk implements Disk {
 
     @Override
     public long freeBytes() {
-        return path.toFile().getUsableSpace(); // FileStore needs the mount table, which may be unavailable in a container
+        // FileStore needs the mount table, which may be unavailable in a container
+        return path.toFile().getTotalSpace() == 0 ? -1 : path.toFile().getUsableSpace();
     }
 
     @Override

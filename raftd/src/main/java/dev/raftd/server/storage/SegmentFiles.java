@@ -87,7 +87,7 @@ final class SegmentFiles {
     /// Whether a segment or spare can be created without touching the reserved space. If the free space is unknown, returns true.
     private boolean hasRoom(long sizeBytes) {
         long freeBytes = disk.freeBytes();
-        return freeBytes == 0 || freeBytes >= sizeBytes + reserve.missingBytes();
+        return freeBytes <= 0 || freeBytes >= sizeBytes + reserve.missingBytes();
     }
 
     /// Reuses a spare segment of a previous process.
