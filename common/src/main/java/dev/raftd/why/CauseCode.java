@@ -36,6 +36,9 @@ public enum CauseCode {
     ONE_WAY("repair the network: packets pass in one direction only; if only large packets are lost, correct the MTU"),
     UNREACHABLE("check that its machine runs and that the network reaches it; start the member if it does not run"),
 
+    // options that differ between members
+    TIMING_DIFFERS("restart that member with the --heartbeat and --election of the others"),
+
     // a leader
     TRANSFER_IN_PROGRESS("wait: the transfer succeeds or is cancelled within an election timeout"),
 

@@ -1,7 +1,9 @@
 package dev.raftd.why;
 
 import dev.raftd.why.ClusterEvidence.SilentMember;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The result of a diagnosis.
@@ -27,6 +29,21 @@ public record Diagnosis(long index, String answer, boolean healthy, List<String>
 
     public Cause first() {
         return causes.getFirst();
+    }
+
+    Diagnosis withCauses(boolean isHealthy, List<Cause> newCauses) {
+        return new Diagnosis(index, answer, isHealthy, quorum, voters, newCauses, silent);
+    }
+
+    /// Inserts problems before the first cause that is not more urgent.
+    Diagnosis withProblems(List<Cause> problems, Predicate<CauseCode> isMoreUrgent) {
+        if (problems.isEmpty()) {
+            return this;
+        }
+        List<Cause> all = new ArrayList<>(causes);
+        all.removeIf(cause -> cause.code() == CauseCode.NOTHING_WAITS);
+        all.addAll((int) all.stream().map(Cause::code).takeWhile(isMoreUrgent).count(), problems);
+        return withCauses(false, all);
     }
 
     /// The state of one voter.

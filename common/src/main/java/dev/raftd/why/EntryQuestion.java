@@ -173,11 +173,11 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
         List<Cause> causes = new ArrayList<>();
         state.members().stream().filter(e -> state.all().contains(e.id())).map(this::slowness).flatMap(Optional::stream)
                 .sorted(CauseOrder.BY_URGENCY).forEach(causes::add);
+        state.all().stream().filter(id -> id != leader.id()).map(id -> problemOf(id).or(() -> trouble.seen(id, leader.evidence())))
+                .flatMap(Optional::stream).sorted(CauseOrder.BY_URGENCY).forEach(causes::add);
         state.all().stream().filter(id -> wasAsked(id) && (id == leader.id() || trouble.isRunning(leader.evidence(), id)))
                 .map(trouble::clientPortSilent).flatMap(Optional::stream).forEach(causes::add);
         state.members().stream().map(ProcessTrouble::alarms).flatMap(List::stream).forEach(causes::add);
-        state.all().stream().filter(id -> !state.voters().contains(id))
-                .map(id -> problemOf(id).or(() -> trouble.seen(id, leader.evidence()))).flatMap(Optional::stream).forEach(causes::add);
         causes.addAll(disconnectedFollowers());
         state.members().stream().map(ProcessTrouble::nearlyFullDisk).flatMap(Optional::stream).forEach(causes::add);
         state.strangers().stream().map(this::foreignMember).forEach(causes::add);

@@ -28,14 +28,7 @@ record Instability(ClusterState state) {
             repeated.add(Cause.of(CauseCode.LEADER_UNSTABLE, 0, "the leader changed " + changes + " times in the last minute",
                     state.members().stream().map(Instability::leaders).toList()));
         }
-        if (repeated.isEmpty()) {
-            return now;
-        }
-        List<Cause> causes = new ArrayList<>(now.causes());
-        causes.removeIf(c -> c.code() == CauseCode.NOTHING_WAITS);
-        long lasting = causes.stream().takeWhile(c -> !MOMENTARY.contains(c.code())).count();
-        causes.addAll((int) lasting, repeated);
-        return new Diagnosis(now.index(), now.answer(), false, now.quorum(), now.voters(), causes, now.silent());
+        return now.withProblems(repeated, code -> !MOMENTARY.contains(code));
     }
 
     private static String leaders(Evidence e) {

@@ -8,6 +8,7 @@ import dev.raftd.api.Evidence;
 import dev.raftd.api.StatusResponse.PeerStatus;
 import dev.raftd.api.StatusResponse.RaftLogStatus;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.why.ClusterEvidence.SilentMember;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
         return first.or(() -> trouble.seen(id, leader))
                 .or(() -> e == null || e == leader ? Optional.empty() : asSeenByBoth(e))
                 .or(() -> e == null ? Optional.empty() : ProcessTrouble.slowDisk(e).or(() -> notYetDurable(e, index)))
-                .or(() -> e == null ? Optional.empty() : slowTransfer(e).or(() -> stuckProbe(e)))
+                .or(() -> e == null ? slowProcess(id) : slowTransfer(e).or(() -> stuckProbe(e)))
                 .or(() -> progress(id).flatMap(p -> byProgress(p, index)))
                 .or(() -> e == null ? Optional.empty() : ProcessTrouble.recentPause(e))
                 .or(() -> progress(id).map(p -> late(p, index)))
@@ -119,6 +120,25 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
                                 + ", which is behind by " + amount(l),
                         "check the bandwidth to that member, or write less data",
                         List.of(progressLine(p), trouble.links().line(leader, e.id())), l.millis()));
+    }
+
+    /// The member neither keeps up with the leader nor answers raftctl in time, although its machine accepts connections at once. A member
+    /// that is this slow may also be unable to report its shortage.
+    private Optional<Cause> slowProcess(long id) {
+        SilentMember silent = state.silent(id);
+        boolean isLate = silent != null && silent.how() == SilentMember.FailureKind.NO_ANSWER;
+        boolean isNetworkFast = ClusterState.link(leader, id)
+                .filter(link -> link.connectMillis() >= 0 && link.connectMillis() < leader.tickMillis() && link.lossPercent() == 0)
+                .isPresent();
+        PeerStatus p = progress(id).filter(peer -> peer.state().equals("StateReplicate")).orElse(null);
+        if (!isLate || !isNetworkFast || p == null) {
+            return Optional.empty();
+        }
+        return lag(id).filter(l -> l.millis() > 0)
+                .map(l -> Cause.of(CauseCode.CPU_STARVED, id,
+                        MemberIds.member(id) + " probably gets too little CPU: it is behind by " + amount(l)
+                                + " and answers late, although the network to it is fast",
+                        progressLine(p), trouble.askedLine(id).orElseThrow(), trouble.links().line(leader, id)));
     }
 
     /// A new connection carried a heartbeat and its response, and fell silent with the first append. This happens when the

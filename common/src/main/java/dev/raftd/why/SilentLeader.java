@@ -19,12 +19,18 @@ record SilentLeader(ClusterState state, MemberTrouble trouble, ReportedLeader le
             evidence.add(trouble.links().line(e, leader.id()));
         }
         List<Cause> causes = new ArrayList<>();
-        causes.add(trouble.shortage(leader.id())
+        causes.add(trouble.shortage(leader.id()).or(this::slowNetwork)
                 .orElseGet(() -> Cause.of(CauseCode.CLIENT_PORT_SILENT, leader.id(), leader.sentence(), evidence)));
         state.members().stream().map(ProcessTrouble::of).flatMap(Optional::stream).sorted(CauseOrder.BY_URGENCY).forEach(causes::add);
         return new Diagnosis(question instanceof WhyQuestion.AboutEntry(long index) ? index : 0, leader.sentence() + committed(question),
                 false,
                 List.of(), state.voters().stream().map(this::voter).toList(), causes, silent);
+    }
+
+    /// A slow network also delays the leader's answer to raftctl.
+    private Optional<Cause> slowNetwork() {
+        return state.members().stream().map(follower -> trouble.links().slow(follower, leader.id())).flatMap(Optional::stream)
+                .min(CauseOrder.BY_URGENCY);
     }
 
     private String committed(WhyQuestion question) {

@@ -4,6 +4,8 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.why.Diagnosis.VoterReason;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,7 +33,18 @@ public final class Why {
         ClusterState state = new ClusterState(survey);
         Diagnosis now = diagnose(state, survey, question);
         boolean isDone = question instanceof WhyQuestion.AboutEntry && now.first().code().isHealthy();
-        return isDone ? now : new Instability(state).addTo(now);
+        return isDone ? now : withSilentPortsLast(new TimingTrouble(state).addTo(new Instability(state).addTo(now)));
+    }
+
+    /// A slow member also answers raftctl late, so a silent client port comes after the causes that may explain it.
+    private static Diagnosis withSilentPortsLast(Diagnosis diagnosis) {
+        List<Cause> causes = new ArrayList<>(diagnosis.causes());
+        int end = causes.size();
+        while (end > 0 && causes.get(end - 1).code().compareTo(CauseCode.CLIENT_PORT_SILENT) >= 0) {
+            end--;
+        }
+        causes.subList(0, end).sort(Comparator.comparing(cause -> cause.code() == CauseCode.CLIENT_PORT_SILENT));
+        return diagnosis.withCauses(diagnosis.healthy(), causes);
     }
 
     /// Diagnoses the present state.

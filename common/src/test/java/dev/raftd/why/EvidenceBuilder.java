@@ -71,6 +71,7 @@ final class EvidenceBuilder {
     long steadySyncMillis;
     List<Evidence.Lag> lags = List.of();
     List<Long> learners = List.of();
+    long tickMillis = 100;
     int breaks;
     int leaderChanges;
     Exit exit;
@@ -123,7 +124,7 @@ final class EvidenceBuilder {
         String role = leads() ? "StateLeader" : lead == 0 ? "StatePreCandidate" : "StateFollower";
         List<Member> members = LongStream.rangeClosed(1, 3)
                 .mapToObj(m -> new Member(m, peerUrl + m, "http://client" + m, false, m == lead)).toList();
-        return new Evidence(id, clusterId, 100, 10, notServingReason, role, term, lead, leaderChanges, members,
+        return new Evidence(id, clusterId, tickMillis, 10, notServingReason, role, term, lead, leaderChanges, members,
                 loopAnswers ? status(role) : null,
                 loopAnswers ? new Election(0, 1_500, lead != 0, true, false, 5, List.of(), List.of()) : null,
                 loopAnswers && leads()

@@ -2,6 +2,7 @@ package dev.raftd.why;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.raftd.api.Alarm;
 import dev.raftd.api.Evidence;
@@ -632,5 +633,60 @@ class WhyTest {
         one.lossPercent = 50;
         one.link(3, "", "").lastHeard(3, 2_000);
         assertThat(newest().first().code()).isEqualTo(CauseCode.SLOW_NETWORK);
+    }
+
+    @Test
+    void aMemberWhoseTimingDoesNotFitTheOthersIsReported() {
+        three.tickMillis = 500;
+        assertThat(newest().healthy()).as("two heartbeats fit into the others' election timeout").isTrue();
+        three.tickMillis = 501;
+        assertThat(newest().causes()).extracting(Cause::code, Cause::member).containsExactly(tuple(CauseCode.TIMING_DIFFERS, 3L));
+        assertThat(newest().first().sentence()).contains("heartbeat interval is too long");
+        three.tickMillis = 10;
+        assertThat(newest().causes()).extracting(Cause::code, Cause::member).containsExactly(tuple(CauseCode.TIMING_DIFFERS, 3L));
+        assertThat(newest().first().sentence()).contains("election timeout is too short");
+        assertThat(newest().first().evidence()).contains("member 3: --heartbeat 10ms --election 100ms");
+    }
+
+    @Test
+    void aDiskWithoutAnyFreeByteIsReportedBeforeAWriteFails() {
+        three.writer = new Writer(false, 0, 0, 0, new Evidence.RecentSyncs(3, 3, 0));
+        assertThat(newest().first().code()).isEqualTo(CauseCode.DISK_FULL);
+        three.writer = new Writer(false, -1, 0, 0, new Evidence.RecentSyncs(3, 3, 0));
+        assertThat(newest().healthy()).as("the free space is unknown").isTrue();
+    }
+
+    @Test
+    void aSilentClientPortComesAfterOtherProblems() {
+        two.writer = new Writer(false, 1 << 20, 0, 0, new Evidence.RecentSyncs(3, 3, 0));
+        Diagnosis diagnosis = why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.NO_ANSWER)), one, two);
+        assertThat(diagnosis.causes()).extracting(Cause::code).containsExactly(CauseCode.DISK_FULL, CauseCode.CLIENT_PORT_SILENT);
+    }
+
+    @Test
+    void aSlowNetworkExplainsASilentLeader() {
+        two.connectMillis = 240;
+        two.link(1, "", "");
+        Diagnosis diagnosis = why(new WhyQuestion.Newest(), List.of(silent(1, SilentMember.FailureKind.NO_ANSWER)), two, three);
+        assertThat(diagnosis.first().code()).isEqualTo(CauseCode.SLOW_NETWORK);
+        assertThat(diagnosis.first().member()).isEqualTo(1);
+    }
+
+    @Test
+    void aSlowNetworkIsReportedEvenIfTheMemberHasTheUncommittedEntry() {
+        one.committed = one.applied = two.committed = two.applied = 100;
+        one.match(1, 100).match(2, 100).connectMillis = 300;
+        one.link(3, "", "");
+        Diagnosis diagnosis = why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.NO_ANSWER)), one, two);
+        assertThat(diagnosis.first().code()).isEqualTo(CauseCode.SLOW_NETWORK);
+    }
+
+    @Test
+    void aMemberThatLagsAndAnswersLateOverAFastNetworkLacksCpu() {
+        one.match(3, 100).lags = List.of(new Evidence.Lag(3, 20, 2_000, false, 2_000));
+        assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.NO_ANSWER)), one, two).first().code())
+                .isEqualTo(CauseCode.CPU_STARVED);
+        assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.UNREACHABLE)), one, two).first().code())
+                .as("a firewall blocks the client port").isEqualTo(CauseCode.BEHIND);
     }
 }
