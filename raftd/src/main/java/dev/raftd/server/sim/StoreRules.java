@@ -135,7 +135,7 @@ final class StoreRules {
     void check(SimProcess process, boolean whole) {
         long index = process.turns().store().appliedIndex();
         long before = lastChecked.getOrDefault(process, -1L);
-        if (index == before) {
+        if (index == before && !whole) {
             return;
         }
         boolean jumped = index > before + COMPARISON_INTERVAL;
