@@ -115,7 +115,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
             throw new IOException("Unix domain sockets are only supported on Linux with x86-64");
         }
         File file = new File(path);
-        if (file.isDirectory() || file.length() > 0) {
+        if (file.isDirectory() || file.isFile()) {
             throw new IOException("the path is a file or directory, not a socket");
         }
         if (isServed(file)) {

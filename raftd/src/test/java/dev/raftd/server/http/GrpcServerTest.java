@@ -39,7 +39,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.net.StandardProtocolFamily;
 import java.net.URI;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -141,7 +144,8 @@ final class GrpcServerTest {
     @Test
     void clientsCanConnectToAUnixDomainSocket(@TempDir Path dir) throws IOException {
         assumeTrue(Epoll.isAvailable(), "needs Linux");
-        Path socket = Files.createFile(dir.resolve("left-behind"));
+        Path socket = dir.resolve("left-behind");
+        ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket)).close();
         server.bindSocket(socket.toString());
         server.accept();
         EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
@@ -163,9 +167,9 @@ final class GrpcServerTest {
         server.bindSocket(socket.toString());
         assertThatThrownBy(() -> server.bindSocket(socket.toString())).hasMessage("another process serves this socket");
         assertThat(socket).exists();
-        Path file = Files.writeString(dir.resolve("file"), "data");
+        Path file = Files.createFile(dir.resolve("empty"));
         assertThatThrownBy(() -> server.bindSocket(file.toString())).hasMessageContaining("not a socket");
-        assertThat(file).hasContent("data");
+        assertThat(file).exists();
     }
 
     @Test
