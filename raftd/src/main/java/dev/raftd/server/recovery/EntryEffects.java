@@ -100,7 +100,7 @@ final class EntryEffects {
         String what = t.key() == null ? t.change() == null ? "" : " " + t.change() : " " + Describe.quoted(t.key().array());
         // the text of these operations already contains their name
         boolean includesOp = t.change() != null && switch (t.op()) {
-            case "lease", "compact", "session" -> true;
+            case "lease", "compact", "session", "alarm" -> true;
             default -> false;
         };
         return t.index() + "  term " + t.term() + "  " + (includesOp ? t.change() : t.op() + what);
