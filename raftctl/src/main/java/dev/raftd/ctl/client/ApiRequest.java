@@ -14,7 +14,7 @@ public record ApiRequest<T>(String method, String target, byte @Nullable [] body
     public enum Safety {
         /// A read, or another request that is safe to repeat.
         READ,
-        /// A write with a [IdempotencyHeader]: the cluster applies it only once.
+        /// A write with an [IdempotencyHeader]: the cluster applies it only once.
         REPEATABLE_WRITE,
         /// A write without a request id, such as a membership change: sent only once.
         WRITE

@@ -62,8 +62,9 @@ public final class Cluster {
     private final List<Endpoint> endpoints;
     private final Duration timeout;
     private final AtomicLong sequence = new AtomicLong();
+    /// Index of the endpoint that answered last.
     private volatile int preferred;
-    /// 0 before the first write.
+    /// Id of the write session; 0 before the first write.
     private volatile long session;
 
     public Cluster(MemberConnections transport, List<Endpoint> endpoints, Duration timeout) {
@@ -94,12 +95,13 @@ public final class Cluster {
     }
 
     public GetResponse get(Bytes key, boolean serializable) throws RequestException {
-        return ask(ApiRequest.read(getTarget(key, serializable), GetResponse.class));
+        return send(ApiRequest.read(getTarget(key, serializable), GetResponse.class));
     }
 
     /// Reads the value as of a revision.
     public GetResponse get(Bytes key, long revision) throws RequestException {
-        return ask(ApiRequest.read(new RequestTarget(Paths.KV).segment(key).parameter("revision", revision).toString(), GetResponse.class));
+        return send(
+                ApiRequest.read(new RequestTarget(Paths.KV).segment(key).parameter("revision", revision).toString(), GetResponse.class));
     }
 
     public WriteResponse put(Bytes key, Bytes value, @Nullable Long ifRevision) throws RequestException {
@@ -117,16 +119,16 @@ public final class Cluster {
         return writeInSession("DELETE", writeTarget(key, ifRevision).toString(), null, WriteResponse.class);
     }
 
-    /// Writes within a session. Opens it before the first write, and again if it has expired.
+    /// Sends a write within a session. Opens a session before the first write, and a new one if the session has expired.
     private <T> T writeInSession(String method, String target, byte @Nullable [] body, Class<T> answer) throws RequestException {
         boolean isNew = session == 0;
         if (isNew) {
-            session = ask(new ApiRequest<>("POST", Paths.SESSIONS, null, SessionResponse.class, Safety.READ, null)).session();
+            session = send(new ApiRequest<>("POST", Paths.SESSIONS, null, SessionResponse.class, Safety.READ, null)).session();
             sequence.set(0);
         }
         try {
             IdempotencyHeader id = IdempotencyHeader.inSession(session, sequence.incrementAndGet());
-            return ask(new ApiRequest<>(method, target, body, answer, Safety.REPEATABLE_WRITE, id));
+            return send(new ApiRequest<>(method, target, body, answer, Safety.REPEATABLE_WRITE, id));
         } catch (RequestException e) {
             if (isNew || !isSessionExpired(e.problem()) || e.kind() != RequestException.RequestFailure.REFUSED) {
                 throw e;
@@ -176,69 +178,70 @@ public final class Cluster {
 
     private RangeResponse page(KeySelection keys, long limit, @Nullable String token) throws RequestException {
         RequestTarget target = keys.target("limit", Math.min(limit, RangeResponse.KEYS_MAX));
-        return ask(ApiRequest.read((token == null ? target : target.parameter("page", token)).toString(), RangeResponse.class));
+        return send(ApiRequest.read((token == null ? target : target.parameter("page", token)).toString(), RangeResponse.class));
     }
 
     public CountResponse count(KeySelection keys) throws RequestException {
-        return ask(ApiRequest.read(keys.target("count", true).toString(), CountResponse.class));
+        return send(ApiRequest.read(keys.target("count", true).toString(), CountResponse.class));
     }
 
     public StatusResponse status() throws RequestException {
         return status(timeout);
     }
 
-    public StatusResponse status(Duration within) throws RequestException {
-        return ask(ApiRequest.read(Paths.STATUS, StatusResponse.class), within);
+    public StatusResponse status(Duration timeLimit) throws RequestException {
+        return send(ApiRequest.read(Paths.STATUS, StatusResponse.class), timeLimit);
     }
 
     /// Fetches diagnostic evidence from one endpoint. Returns failures as values because they are evidence, too.
     ///
     /// @param index index of the entry in question, 0 for none
-    public Attempt<Evidence> why(Endpoint endpoint, long index, Duration within) {
+    public Attempt<Evidence> why(Endpoint endpoint, long index, Duration timeLimit) {
         return transport.attempt(endpoint,
                 ApiRequest.read(new RequestTarget(Paths.WHY).parameter("index", index).toString(), Evidence.class),
-                within);
+                timeLimit);
     }
 
     /// Fetches the leader's evidence through another member.
-    public Attempt<Evidence> whyOfLeader(Endpoint endpoint, long index, Duration within) {
+    public Attempt<Evidence> whyOfLeader(Endpoint endpoint, long index, Duration timeLimit) {
         String target = new RequestTarget(Paths.WHY).parameter("index", index).parameter(Paths.LEADER, true).toString();
-        return transport.attempt(endpoint, ApiRequest.read(target, Evidence.class), within);
+        return transport.attempt(endpoint, ApiRequest.read(target, Evidence.class), timeLimit);
     }
 
     /// Incidents that the connected member recorded since a time, in milliseconds since 1970.
     public IncidentsResponse incidents(long sinceMillis) throws RequestException {
-        return ask(ApiRequest.read(new RequestTarget(Paths.INCIDENTS).parameter("since", sinceMillis).toString(), IncidentsResponse.class));
+        return send(
+                ApiRequest.read(new RequestTarget(Paths.INCIDENTS).parameter("since", sinceMillis).toString(), IncidentsResponse.class));
     }
 
-    /// The connected member's metrics in the text format of Prometheus.
+    /// The connected member's metrics in the Prometheus text format.
     public String metrics() throws RequestException {
-        return new String(bytes(Paths.METRICS), StandardCharsets.UTF_8);
+        return new String(downloadBytes(Paths.METRICS), StandardCharsets.UTF_8);
     }
 
     /// The last lines that the connected member's process logged.
     public String processLog() throws RequestException {
-        return new String(bytes(Paths.PROCESS_LOG), StandardCharsets.UTF_8);
+        return new String(downloadBytes(Paths.PROCESS_LOG), StandardCharsets.UTF_8);
     }
 
-    /// The connected member's recording, in memory.
+    /// Downloads the connected member's recording into memory.
     public byte[] recordingBytes() throws RequestException {
-        return bytes(Paths.RECORD);
+        return downloadBytes(Paths.RECORD);
     }
 
-    private byte[] bytes(String path) throws RequestException {
+    private byte[] downloadBytes(String path) throws RequestException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        byte[] piece = new byte[8 << 10];
+        byte[] buffer = new byte[8 << 10];
         try (Download download = open(endpoint -> transport.download(endpoint, path, null, timeout))) {
-            for (int count = download.read(piece); count >= 0; count = download.read(piece)) {
-                all.write(piece, 0, count);
+            for (int count = download.read(buffer); count >= 0; count = download.read(buffer)) {
+                all.write(buffer, 0, count);
             }
         }
         return all.toByteArray();
     }
 
     public MembersResponse members() throws RequestException {
-        return ask(ApiRequest.read(Paths.MEMBERS, MembersResponse.class));
+        return send(ApiRequest.read(Paths.MEMBERS, MembersResponse.class));
     }
 
     /// @param force whether to override the check that protects the quorum
@@ -247,20 +250,20 @@ public final class Cluster {
         if (force) {
             target.parameter(Paths.FORCE, true);
         }
-        return ask(write(change.method(), target.toString(), change.body(), MembersResponse.class));
+        return send(unrepeatableWrite(change.method(), target.toString(), change.body(), MembersResponse.class));
     }
 
     /// Previews a change without making it.
     public ChangePreview preview(MembershipChange change) throws RequestException {
         Object body = change.body();
         String target = new RequestTarget(change.path()).parameter(Paths.DRY_RUN, true).toString();
-        return ask(
+        return send(
                 new ApiRequest<>(change.method(), target, body == null ? null : transport.json(body), ChangePreview.class, Safety.READ,
                         null));
     }
 
     public TransferResponse transfer(long to) throws RequestException {
-        return ask(write("POST", Paths.TRANSFER, new TransferRequest(to), TransferResponse.class));
+        return send(unrepeatableWrite("POST", Paths.TRANSFER, new TransferRequest(to), TransferResponse.class));
     }
 
     public LogResponse log(@Nullable Long from, @Nullable Long to, @Nullable Integer limit) throws RequestException {
@@ -274,10 +277,10 @@ public final class Cluster {
         if (limit != null) {
             target.parameter("limit", limit);
         }
-        return ask(ApiRequest.read(target.toString(), LogResponse.class));
+        return send(ApiRequest.read(target.toString(), LogResponse.class));
     }
 
-    /// @param index null for the newest write of the key; if the key is null as well, the newest write of all keys
+    /// Fetches the journey of the entry at `index`. Without an index, uses the newest write of `key`, or of any key if `key` is null.
     public Journey journey(@Nullable Long index, @Nullable Bytes key) throws RequestException {
         RequestTarget target = new RequestTarget(Paths.JOURNEY_CLUSTER);
         if (index != null) {
@@ -287,11 +290,11 @@ public final class Cluster {
         } else {
             target.parameter("last", true);
         }
-        return ask(ApiRequest.read(target.toString(), Journey.class));
+        return send(ApiRequest.read(target.toString(), Journey.class));
     }
 
     public ReadyResponse readys(int last) throws RequestException {
-        return ask(ApiRequest.read(new RequestTarget(Paths.READY).parameter("last", last).toString(), ReadyResponse.class));
+        return send(ApiRequest.read(new RequestTarget(Paths.READY).parameter("last", last).toString(), ReadyResponse.class));
     }
 
     /// Streams the connected member's new Readys.
@@ -314,7 +317,7 @@ public final class Cluster {
     }
 
     public HistoryResponse history(Bytes key) throws RequestException {
-        return ask(ApiRequest.read(new RequestTarget(Paths.HISTORY).parameter("key", key).toString(), HistoryResponse.class));
+        return send(ApiRequest.read(new RequestTarget(Paths.HISTORY).parameter("key", key).toString(), HistoryResponse.class));
     }
 
     public DeleteResponse deletePrefix(Bytes prefix) throws RequestException {
@@ -331,19 +334,19 @@ public final class Cluster {
     }
 
     public RevisionResponse compact(long revision) throws RequestException {
-        return ask(write("POST", Paths.COMPACT, new CompactRequest(revision), RevisionResponse.class));
+        return send(unrepeatableWrite("POST", Paths.COMPACT, new CompactRequest(revision), RevisionResponse.class));
     }
 
     public LeaseResponse grantLease(long ttlSeconds) throws RequestException {
-        return ask(write("POST", Paths.LEASES, new LeaseRequest(ttlSeconds, null), LeaseResponse.class));
+        return send(unrepeatableWrite("POST", Paths.LEASES, new LeaseRequest(ttlSeconds, null), LeaseResponse.class));
     }
 
     public LeasesResponse leases() throws RequestException {
-        return ask(ApiRequest.read(Paths.LEASES, LeasesResponse.class));
+        return send(ApiRequest.read(Paths.LEASES, LeasesResponse.class));
     }
 
     public LeaseResponse lease(String id) throws RequestException {
-        return ask(ApiRequest.read(new RequestTarget(Paths.LEASES).segment(id).toString(), LeaseResponse.class));
+        return send(ApiRequest.read(new RequestTarget(Paths.LEASES).segment(id).toString(), LeaseResponse.class));
     }
 
     public LeaseResponse keepAlive(String id) throws RequestException {
@@ -351,25 +354,25 @@ public final class Cluster {
     }
 
     /// Renews a lease. Safe to repeat.
-    LeaseResponse keepAlive(String id, Duration within) throws RequestException {
+    LeaseResponse keepAlive(String id, Duration timeLimit) throws RequestException {
         String target = new RequestTarget(Paths.LEASES).segment(id).segment(Paths.KEEP_ALIVE).toString();
-        return ask(new ApiRequest<>("POST", target, null, LeaseResponse.class, Safety.READ, null), within);
+        return send(new ApiRequest<>("POST", target, null, LeaseResponse.class, Safety.READ, null), timeLimit);
     }
 
     /// Grants a lease with a given id.
     public LeaseResponse grantLease(long ttlSeconds, String id) throws RequestException {
-        return ask(write("POST", Paths.LEASES, new LeaseRequest(ttlSeconds, id), LeaseResponse.class));
+        return send(unrepeatableWrite("POST", Paths.LEASES, new LeaseRequest(ttlSeconds, id), LeaseResponse.class));
     }
 
     public RevisionResponse revokeLease(String id) throws RequestException {
-        return ask(write("DELETE", new RequestTarget(Paths.LEASES).segment(id).toString(), null, RevisionResponse.class));
+        return send(unrepeatableWrite("DELETE", new RequestTarget(Paths.LEASES).segment(id).toString(), null, RevisionResponse.class));
     }
 
     /// Downloads a snapshot of everything that the connected member has applied.
     ///
     /// @param part part received so far; the download resumes after it if the member still has that snapshot
     public Download snapshot(Download.@Nullable DownloadedPart part) throws RequestException {
-        return open(endpoint -> transport.download(endpoint, Paths.SNAPSHOT, part, transport.downloadSilence()));
+        return open(endpoint -> transport.download(endpoint, Paths.SNAPSHOT, part, transport.downloadIdleTimeout()));
     }
 
     /// Downloads the connected member's recording.
@@ -381,13 +384,13 @@ public final class Cluster {
         T open(Endpoint endpoint) throws IOException, RequestException;
     }
 
-    private <T> T open(StreamRequest<T> opening) throws RequestException {
+    private <T> T open(StreamRequest<T> request) throws RequestException {
         Failures failures = new Failures();
         int first = preferred;
         for (int i = 0; i < endpoints.size(); i++) {
             int at = (first + i) % endpoints.size();
             try {
-                T opened = opening.open(endpoints.get(at));
+                T opened = request.open(endpoints.get(at));
                 preferred = at;
                 return opened;
             } catch (IOException e) {
@@ -402,7 +405,7 @@ public final class Cluster {
         throw failures.toException(Safety.READ);
     }
 
-    /// Cancels running requests and all new ones until [#resume], so that a command that sends several requests ends, too.
+    /// Cancels running requests and all new ones until [#resume]. This also ends a command that sends several requests.
     public void cancel() {
         transport.cancelAll();
     }
@@ -411,8 +414,8 @@ public final class Cluster {
         transport.resume();
     }
 
-    public <T> ApiRequest<T> putRequest(Bytes key, Bytes value, @Nullable Long ifRevision, Class<T> answer) {
-        return new ApiRequest<>("PUT", writeTarget(key, ifRevision).toString(), transport.json(new PutRequest(value)), answer,
+    public <T> ApiRequest<T> putRequest(Bytes key, Bytes value, Class<T> answer) {
+        return new ApiRequest<>("PUT", writeTarget(key, null).toString(), transport.json(new PutRequest(value)), answer,
                 Safety.REPEATABLE_WRITE,
                 IdempotencyHeader.unique());
     }
@@ -436,17 +439,17 @@ public final class Cluster {
         return ifRevision != null ? target.parameter("ifRevision", ifRevision) : target;
     }
 
-    private <T> ApiRequest<T> write(String method, String target, @Nullable Object body, Class<T> answer) {
+    private <T> ApiRequest<T> unrepeatableWrite(String method, String target, @Nullable Object body, Class<T> answer) {
         return new ApiRequest<>(method, target, body == null ? null : transport.json(body), answer, Safety.WRITE, null);
     }
 
-    private <T> T ask(ApiRequest<T> request) throws RequestException {
-        return ask(request, timeout);
+    private <T> T send(ApiRequest<T> request) throws RequestException {
+        return send(request, timeout);
     }
 
-    private <T> T ask(ApiRequest<T> request, Duration within) throws RequestException {
+    private <T> T send(ApiRequest<T> request, Duration timeLimit) throws RequestException {
         Failures failures = new Failures();
-        long deadlineNanos = System.nanoTime() + within.toNanos();
+        long deadlineNanos = System.nanoTime() + timeLimit.toNanos();
         int first = preferred;
         for (int i = 0; i < endpoints.size(); i++) {
             int at = (first + i) % endpoints.size();
@@ -485,7 +488,7 @@ public final class Cluster {
                     lost = true;
                     add(endpoint, reason);
                     if (safety == Safety.WRITE) {
-                        throw unknown(safety);
+                        throw outcomeUnknown(safety);
                     }
                 }
             }
@@ -505,7 +508,7 @@ public final class Cluster {
             add(endpoint, problem.code());
             if (!RETRIABLE_ERRORS.contains(problem.code()) || unknown && safety == Safety.WRITE) {
                 throw mayBeApplied() && !Attempt.RefusedRequest.settlesEarlierAttempts(problem) && safety != Safety.READ
-                        ? unknown(safety)
+                        ? outcomeUnknown(safety)
                         : RequestException.refused(problem);
             }
             // An unknown outcome is more important than the other failures.
@@ -516,12 +519,12 @@ public final class Cluster {
 
         RequestException toException(Safety safety) {
             if (lost && safety != Safety.READ) {
-                return unknown(safety);
+                return outcomeUnknown(safety);
             }
             return refusal != null ? RequestException.refused(refusal) : unreachable();
         }
 
-        private RequestException unknown(Safety safety) {
+        private RequestException outcomeUnknown(Safety safety) {
             return RequestException.outcomeUnknown("the request was sent, but its outcome is unknown: " + reasons,
                     safety == Safety.WRITE ? ErrorCode.CHANGE_OUTCOME_UNKNOWN.next() : "read before you write again");
         }

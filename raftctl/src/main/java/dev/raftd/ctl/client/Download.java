@@ -18,24 +18,24 @@ public final class Download implements AutoCloseable {
 
     private final Endpoint endpoint;
     private final Response response;
-    private final Runnable closed;
+    private final Runnable onClose;
     private final Call call;
     private final long fromBytes;
     private final long sizeBytes;
-    private final Duration silence;
+    private final Duration idleTimeout;
     private long readBytes;
 
-    /// @param fromBytes offset of the first byte that is sent
-    /// @param sizeBytes announced size of the whole file
-    /// @param silence   time without data after which the connection counts as broken
-    Download(Endpoint endpoint, Response response, long fromBytes, long sizeBytes, Duration silence, Runnable closed, Call call) {
+    /// @param fromBytes   offset of the first byte that is sent
+    /// @param sizeBytes   announced size of the whole file
+    /// @param idleTimeout time without data after which the connection counts as broken
+    Download(Endpoint endpoint, Response response, long fromBytes, long sizeBytes, Duration idleTimeout, Runnable onClose, Call call) {
         this.endpoint = endpoint;
         this.response = response;
         this.fromBytes = fromBytes;
         this.readBytes = fromBytes;
         this.sizeBytes = sizeBytes;
-        this.silence = silence;
-        this.closed = closed;
+        this.idleTimeout = idleTimeout;
+        this.onClose = onClose;
         this.call = call;
     }
 
@@ -79,8 +79,8 @@ public final class Download implements AutoCloseable {
     private String reason(IOException e) {
         return switch (e) {
             case ProtocolException _ -> "the member closed the connection";
-            case InterruptedIOException _ -> "nothing arrived for " + silence.toMillis() + " ms";
-            default -> FailureReasons.of(e, silence);
+            case InterruptedIOException _ -> "nothing arrived for " + idleTimeout.toMillis() + " ms";
+            default -> FailureReasons.of(e, idleTimeout);
         };
     }
 
@@ -97,6 +97,6 @@ public final class Download implements AutoCloseable {
     public void close() {
         call.cancel();
         response.close();
-        closed.run();
+        onClose.run();
     }
 }

@@ -46,7 +46,7 @@ final class GrpcChannel {
     private final AsciiString authority;
     private final Http2ConnectionHandler http2;
     private final ChannelFuture connected;
-    /// By stream id. Confined to the event loop, like `isFlushScheduled`.
+    /// Open calls by stream id. Confined to the event loop, like `isFlushScheduled`.
     private final IntObjectMap<OpenCall> calls = new IntObjectHashMap<>();
     private boolean isFlushScheduled;
 
@@ -101,7 +101,7 @@ final class GrpcChannel {
         scheduleFlush(ctx);
     }
 
-    /// The calls that are already queued on the event loop share the flush.
+    /// Defers the flush, so that one flush also sends the calls that are already queued on the event loop.
     private void scheduleFlush(ChannelHandlerContext ctx) {
         if (!isFlushScheduled) {
             isFlushScheduled = true;

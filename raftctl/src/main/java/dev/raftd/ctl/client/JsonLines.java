@@ -16,14 +16,14 @@ public final class JsonLines<T> implements AutoCloseable {
     private final ObjectMapper mapper;
     private final Class<T> type;
     private final Response response;
-    private final Runnable closed;
+    private final Runnable onClose;
     private final Call call;
 
-    JsonLines(ObjectMapper mapper, Class<T> type, Response response, Runnable closed, Call call) {
+    JsonLines(ObjectMapper mapper, Class<T> type, Response response, Runnable onClose, Call call) {
         this.mapper = mapper;
         this.type = type;
         this.response = response;
-        this.closed = closed;
+        this.onClose = onClose;
         this.call = call;
     }
 
@@ -65,6 +65,6 @@ public final class JsonLines<T> implements AutoCloseable {
     public void close() {
         call.cancel();
         response.close();
-        closed.run();
+        onClose.run();
     }
 }

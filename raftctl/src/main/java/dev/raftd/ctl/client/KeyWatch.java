@@ -59,7 +59,7 @@ public final class KeyWatch implements AutoCloseable {
                     throw e;
                 }
                 disconnected.accept(e);
-                if (!reopened()) {
+                if (!reconnect()) {
                     return null;
                 }
             }
@@ -78,7 +78,7 @@ public final class KeyWatch implements AutoCloseable {
     /// Retries until a member serves the watch again.
     ///
     /// @return false if the watch was cancelled
-    private boolean reopened() throws RequestException {
+    private boolean reconnect() throws RequestException {
         while (true) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
             try {

@@ -35,16 +35,16 @@ public final class LeaseKeepAlive implements AutoCloseable {
     }
 
     public static LeaseKeepAlive grant(Cluster cluster, long ttlSeconds, Listener listener) throws RequestException {
-        long sinceNanos = System.nanoTime();
-        return new LeaseKeepAlive(cluster, cluster.grantLease(ttlSeconds), sinceNanos, listener);
+        long sentNanos = System.nanoTime();
+        return new LeaseKeepAlive(cluster, cluster.grantLease(ttlSeconds), sentNanos, listener);
     }
 
     /// Renews an existing lease.
     public static LeaseKeepAlive of(Cluster cluster, String id, Listener listener) throws RequestException {
-        long sinceNanos = System.nanoTime();
+        long sentNanos = System.nanoTime();
         LeaseResponse renewed = cluster.keepAlive(id);
         listener.renewed(renewed);
-        return new LeaseKeepAlive(cluster, renewed, sinceNanos, listener);
+        return new LeaseKeepAlive(cluster, renewed, sentNanos, listener);
     }
 
     public String id() {
@@ -65,20 +65,20 @@ public final class LeaseKeepAlive implements AutoCloseable {
         long safeNanos = ttlNanos / 10 * 9;
         long renewedNanos = grantedNanos;
         long pauseNanos = ttlNanos / 3;
-        while (!isClosedWithin(pauseNanos)) {
-            long askedNanos = System.nanoTime();
-            long leftNanos = renewedNanos + safeNanos - askedNanos;
+        while (!awaitClose(pauseNanos)) {
+            long sentNanos = System.nanoTime();
+            long leftNanos = renewedNanos + safeNanos - sentNanos;
             if (leftNanos <= 0) {
-                lose();
+                markLost();
                 return;
             }
             try {
                 listener.renewed(cluster.keepAlive(lease.id(), Duration.ofNanos(Math.min(leftNanos, ttlNanos / 3))));
-                renewedNanos = askedNanos;
+                renewedNanos = sentNanos;
                 pauseNanos = ttlNanos / 3;
             } catch (RequestException e) {
-                if (isGone(e)) {
-                    lose();
+                if (isLeaseNotFound(e)) {
+                    markLost();
                     return;
                 }
                 pauseNanos = Math.min(ttlNanos / 30, leftNanos);
@@ -86,7 +86,7 @@ public final class LeaseKeepAlive implements AutoCloseable {
         }
     }
 
-    private boolean isClosedWithin(long nanos) {
+    private boolean awaitClose(long nanos) {
         try {
             return closed.await(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
@@ -95,14 +95,14 @@ public final class LeaseKeepAlive implements AutoCloseable {
         }
     }
 
-    private void lose() {
+    private void markLost() {
         if (closed.getCount() > 0) {
             lost = true;
             listener.lost();
         }
     }
 
-    private static boolean isGone(RequestException e) {
+    private static boolean isLeaseNotFound(RequestException e) {
         return e.problem().code().equals(ErrorCode.LEASE_NOT_FOUND.toString());
     }
 
@@ -115,7 +115,7 @@ public final class LeaseKeepAlive implements AutoCloseable {
             cluster.revokeLease(lease.id());
             return true;
         } catch (RequestException e) {
-            return isGone(e);
+            return isLeaseNotFound(e);
         }
     }
 

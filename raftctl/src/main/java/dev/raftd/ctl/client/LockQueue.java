@@ -20,19 +20,19 @@ import java.util.List;
 ///
 /// Each key is attached to its client's lease, so the key of a failed client is deleted. A client keeps its position if a member fails.
 ///
-/// Ignores other keys with this prefix, such as those of a lock named NAME/other. etcd's clients also wait for these keys, so they may wait
-/// longer. There is still only one owner: if a client's key is older than all other keys, it is also older than those of all other clients.
+/// This class ignores other keys under the prefix, such as those of a lock named NAME/other. etcd's clients wait for those keys too, so
+/// they may wait longer. There is still only one owner, because both kinds of client wait for every older client of the same lock.
 public record LockQueue(Cluster cluster, Bytes name) {
     /// The clients, the owner first.
     public List<KeyValue> clients() throws RequestException {
-        return inOrder(keys());
+        return clientsByArrival(keys());
     }
 
     private RangeResponse keys() throws RequestException {
         return cluster.range(KeySelection.of(key("")), Long.MAX_VALUE);
     }
 
-    private List<KeyValue> inOrder(RangeResponse keys) {
+    private List<KeyValue> clientsByArrival(RangeResponse keys) {
         return keys.kvs().stream().filter(kv -> kv.lease() != 0 && kv.key().equals(key(Long.toHexString(kv.lease()))))
                 .sorted(Comparator.comparingLong(KeyValue::createRevision)).toList();
     }
@@ -48,14 +48,14 @@ public record LockQueue(Cluster cluster, Bytes name) {
     ///
     /// @return the fencing token, which is larger than those of all previous owners
     public long await(String lease, Bytes value) throws RequestException {
-        Bytes own = key(lease);
+        Bytes ownKey = key(lease);
         TxnResponse joined = cluster.transaction(
-                new TxnRequest(List.of(TxnCondition.exists(own, false)), List.of(TxnOperation.put(own, value, lease)),
-                        List.of(TxnOperation.get(own, false))));
-        long token = joined.succeeded() ? joined.revision() : created(joined);
+                new TxnRequest(List.of(TxnCondition.exists(ownKey, false)), List.of(TxnOperation.put(ownKey, value, lease)),
+                        List.of(TxnOperation.get(ownKey, false))));
+        long token = joined.succeeded() ? joined.revision() : existingCreateRevision(joined);
         while (true) {
             RangeResponse keys = keys();
-            List<KeyValue> clients = inOrder(keys);
+            List<KeyValue> clients = clientsByArrival(keys);
             int position = clients.stream().map(KeyValue::createRevision).toList().indexOf(token);
             if (position < 0) {
                 throw RequestException.leaseEnded(lease);
@@ -67,7 +67,7 @@ public record LockQueue(Cluster cluster, Bytes name) {
         }
     }
 
-    private static long created(TxnResponse joined) {
+    private static long existingCreateRevision(TxnResponse joined) {
         List<KeyValue> kvs = joined.results().getFirst().kvs();
         return kvs == null ? 0 : kvs.getFirst().createRevision();
     }

@@ -29,32 +29,32 @@ import org.jspecify.annotations.Nullable;
 public final class MemberConnections implements AutoCloseable {
     static final int ANSWER_BYTES_MAX = 64 << 20;
     /// Long, because a member may have to write the file before it can send it.
-    private static final Duration DOWNLOAD_SILENCE = Duration.ofSeconds(90);
+    private static final Duration DOWNLOAD_IDLE_TIMEOUT = Duration.ofSeconds(90);
     /// Members send data on an idle stream every ten seconds.
-    private static final Duration STREAM_SILENCE = Duration.ofSeconds(30);
+    private static final Duration STREAM_IDLE_TIMEOUT = Duration.ofSeconds(30);
     private static final int PARTIAL_CONTENT = 206;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final @Nullable MediaType JSON = MediaType.parse("application/json");
 
-    private final Duration downloadSilence;
-    private final Duration streamSilence;
+    private final Duration downloadIdleTimeout;
+    private final Duration streamIdleTimeout;
     private final ObjectMapper mapper = ApiJson.lenient();
     private final ConnectionPool pool = new ConnectionPool();
-    private final Map<Call, Track> calls = new ConcurrentHashMap<>();
+    private final Map<Call, CallTracker> calls = new ConcurrentHashMap<>();
     private volatile boolean cancelled;
     private @Nullable OkHttpClient plain;
     private @Nullable OkHttpClient secure;
 
-    /// Tracks whether any byte of a request was written. Only a request without a written byte certainly had no effect.
-    private static final class Track extends EventListener {
-        private volatile boolean connected;
+    /// Tracks whether any byte of a request was written. If none was, the request certainly had no effect.
+    private static final class CallTracker extends EventListener {
+        private volatile boolean openedConnection;
         private volatile boolean sent;
         private volatile boolean answered;
-        private volatile boolean givenUp;
+        private volatile boolean cancelled;
 
         @Override
         public void connectStart(Call call, InetSocketAddress address, Proxy proxy) {
-            connected = true;
+            openedConnection = true;
         }
 
         @Override
@@ -68,29 +68,29 @@ public final class MemberConnections implements AutoCloseable {
         }
 
         void cancel(Call call) {
-            givenUp = true;
+            cancelled = true;
             call.cancel();
         }
 
         /// The member may close an idle connection just before it is reused. That is not a failure of the member.
-        boolean mayHaveBeenStale() {
-            return sent && !connected && !answered;
+        boolean mayHaveUsedStaleConnection() {
+            return sent && !openedConnection && !answered;
         }
     }
 
     public MemberConnections() {
-        this(DOWNLOAD_SILENCE, STREAM_SILENCE);
+        this(DOWNLOAD_IDLE_TIMEOUT, STREAM_IDLE_TIMEOUT);
     }
 
-    /// @param downloadSilence time without data after which a download counts as broken
-    /// @param streamSilence   time without data after which a stream of records counts as broken
-    MemberConnections(Duration downloadSilence, Duration streamSilence) {
-        this.downloadSilence = downloadSilence;
-        this.streamSilence = streamSilence;
+    /// @param downloadIdleTimeout time without data after which a download counts as broken
+    /// @param streamIdleTimeout   time without data after which a stream of records counts as broken
+    MemberConnections(Duration downloadIdleTimeout, Duration streamIdleTimeout) {
+        this.downloadIdleTimeout = downloadIdleTimeout;
+        this.streamIdleTimeout = streamIdleTimeout;
     }
 
-    Duration downloadSilence() {
-        return downloadSilence;
+    Duration downloadIdleTimeout() {
+        return downloadIdleTimeout;
     }
 
     public <T> Attempt<T> attempt(Endpoint endpoint, ApiRequest<T> request, Duration timeout) {
@@ -98,15 +98,16 @@ public final class MemberConnections implements AutoCloseable {
             pool.evictAll(); // forces a new connection: if a stale one failed, the outcome would be unknown
         }
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        Track track = new Track();
-        Attempt<T> attempt = exchange(endpoint, request, timeout, track);
+        CallTracker tracker = new CallTracker();
+        Attempt<T> attempt = exchange(endpoint, request, timeout, tracker);
         long leftNanos = deadlineNanos - System.nanoTime();
-        boolean retry = attempt instanceof Attempt.Lost && track.mayHaveBeenStale() && request.safety() != ApiRequest.Safety.WRITE
+        boolean retry = attempt instanceof Attempt.Lost && tracker.mayHaveUsedStaleConnection()
+                && request.safety() != ApiRequest.Safety.WRITE
                 && leftNanos > 0;
         if (!retry) {
             return attempt;
         }
-        Attempt<T> second = exchange(endpoint, request, Duration.ofNanos(leftNanos), new Track());
+        Attempt<T> second = exchange(endpoint, request, Duration.ofNanos(leftNanos), new CallTracker());
         return request.safety() == ApiRequest.Safety.READ ? second : afterLostWrite(attempt, second);
     }
 
@@ -123,26 +124,26 @@ public final class MemberConnections implements AutoCloseable {
         };
     }
 
-    private <T> Attempt<T> exchange(Endpoint endpoint, ApiRequest<T> request, Duration timeout, Track track) {
-        Call call = call(endpoint, request, track);
+    private <T> Attempt<T> exchange(Endpoint endpoint, ApiRequest<T> request, Duration timeout, CallTracker tracker) {
+        Call call = call(endpoint, request, tracker);
         call.timeout().timeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        begin(call, track);
+        register(call, tracker);
         try (Response response = call.execute()) {
             return response.isSuccessful() ? answer(response, request.answer()) : refusal(response);
         } catch (IOException e) {
-            if (track.givenUp) {
-                return new Attempt.Cancelled<>(track.sent);
+            if (tracker.cancelled) {
+                return new Attempt.Cancelled<>(tracker.sent);
             }
             String reason = FailureReasons.of(e, timeout);
-            return track.sent ? new Attempt.Lost<>(reason) : new Attempt.NotSent<>(reason);
+            return tracker.sent ? new Attempt.Lost<>(reason) : new Attempt.NotSent<>(reason);
         } finally {
             calls.remove(call);
         }
     }
 
-    private Call call(Endpoint endpoint, ApiRequest<?> request, Track track) {
+    private Call call(Endpoint endpoint, ApiRequest<?> request, CallTracker tracker) {
         okhttp3.Request.Builder builder = new okhttp3.Request.Builder().url(endpoint.url() + request.target())
-                .method(request.method(), body(request)).tag(Track.class, track)
+                .method(request.method(), body(request)).tag(CallTracker.class, tracker)
                 // No compression: the size limit then applies to the real size, and local connections are fast.
                 .header("Accept-Encoding", "identity").header("User-Agent", "raftctl");
         IdempotencyHeader id = request.id();
@@ -160,9 +161,9 @@ public final class MemberConnections implements AutoCloseable {
     }
 
     private <T> Attempt<T> answer(Response response, Class<T> type) throws IOException {
-        byte[] body = bounded(response);
+        byte[] body = readBody(response);
         if (type == Void.class) {
-            return new Attempt.Answered<>(nothing());
+            return new Attempt.Answered<>(voidAnswer());
         }
         try {
             T answer = mapper.readValue(body, type);
@@ -176,13 +177,13 @@ public final class MemberConnections implements AutoCloseable {
     }
 
     @SuppressWarnings({"NullAway", "unchecked"}) // null is the only value of type Void
-    private static <T> T nothing() {
+    private static <T> T voidAnswer() {
         return (T) null;
     }
 
     private <T> Attempt<T> refusal(Response response) throws IOException {
         try {
-            Problem problem = mapper.readValue(bounded(response), Problem.class);
+            Problem problem = mapper.readValue(readBody(response), Problem.class);
             return problem == null || RequiredFields.missing(problem) != null
                     ? new Attempt.Lost<>(unexpectedFormat(response))
                     : new Attempt.RefusedRequest<>(problem);
@@ -191,7 +192,7 @@ public final class MemberConnections implements AutoCloseable {
         }
     }
 
-    private static byte[] bounded(Response response) throws IOException {
+    private static byte[] readBody(Response response) throws IOException {
         BufferedSource source = response.body().source();
         if (source.request(ANSWER_BYTES_MAX + 1L)) {
             throw new IOException("the answer is larger than " + ANSWER_BYTES_MAX + " bytes");
@@ -200,16 +201,16 @@ public final class MemberConnections implements AutoCloseable {
     }
 
     private static String unexpectedFormat(Response response) {
-        return "its answer (HTTP " + response.code() + ", " + response.header("Content-Type", "no type") + ") is not of this API";
+        return "its answer (HTTP " + response.code() + ", " + response.header("Content-Type", "no type") + ") is not a raftd API response";
     }
 
     /// Opens a stream, which lasts as long as data keeps arriving. The timeout only applies until the first byte of the answer.
     <T> JsonLines<T> stream(Endpoint endpoint, String target, Class<T> type, Duration timeout) throws IOException, RequestException {
-        Track track = new Track();
-        Call call = call(endpoint, ApiRequest.read(target, Void.class), track);
+        CallTracker tracker = new CallTracker();
+        Call call = call(endpoint, ApiRequest.read(target, Void.class), tracker);
         call.timeout().timeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        Response response = open(call, track);
-        response.body().source().timeout().timeout(streamSilence.toNanos(), TimeUnit.NANOSECONDS);
+        Response response = open(call, tracker);
+        response.body().source().timeout().timeout(streamIdleTimeout.toNanos(), TimeUnit.NANOSECONDS);
         return new JsonLines<>(mapper, type, response, () -> calls.remove(call), call);
     }
 
@@ -219,34 +220,34 @@ public final class MemberConnections implements AutoCloseable {
     /// @param timeout timeout until the answer starts
     Download download(Endpoint endpoint, String target, Download.@Nullable DownloadedPart part, Duration timeout)
             throws IOException, RequestException {
-        Track track = new Track();
-        OkHttpClient downloadClient = client(endpoint).newBuilder().readTimeout(downloadSilence).build();
-        okhttp3.Request.Builder request = call(endpoint, ApiRequest.read(target, Void.class), track).request().newBuilder();
+        CallTracker tracker = new CallTracker();
+        OkHttpClient downloadClient = client(endpoint).newBuilder().readTimeout(downloadIdleTimeout).build();
+        okhttp3.Request.Builder request = call(endpoint, ApiRequest.read(target, Void.class), tracker).request().newBuilder();
         if (part != null) {
             request.header("Range", "bytes=" + part.bytes() + "-").header("If-Range", part.tag());
         }
         Call call = downloadClient.newCall(request.build());
         call.timeout().timeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        Response response = open(call, track);
+        Response response = open(call, tracker);
         long fromBytes = part != null && response.code() == PARTIAL_CONTENT ? part.bytes() : 0;
         long sizeBytes = fromBytes + response.body().contentLength();
-        Download download = new Download(endpoint, response, fromBytes, sizeBytes, downloadSilence, () -> calls.remove(call), call);
-        if (sizeBytes >= fromBytes && isFrom(fromBytes, response)) {
+        Download download = new Download(endpoint, response, fromBytes, sizeBytes, downloadIdleTimeout, () -> calls.remove(call), call);
+        if (sizeBytes >= fromBytes && startsAt(fromBytes, response)) {
             return download;
         }
         download.close();
         throw new IOException(unexpectedFormat(response));
     }
 
-    private static boolean isFrom(long fromBytes, Response response) {
+    private static boolean startsAt(long fromBytes, Response response) {
         return fromBytes == 0
                 ? response.code() != PARTIAL_CONTENT
                 : response.header("Content-Range", "").startsWith("bytes " + fromBytes + "-");
     }
 
     /// Limits the time until the answer starts, but not the time to read it.
-    private Response open(Call call, Track track) throws IOException, RequestException {
-        begin(call, track);
+    private Response open(Call call, CallTracker tracker) throws IOException, RequestException {
+        register(call, tracker);
         try {
             Response response = call.execute();
             if (response.isSuccessful()) {
@@ -261,7 +262,7 @@ public final class MemberConnections implements AutoCloseable {
             throw new IOException(unexpectedFormat(response));
         } catch (IOException | RequestException e) {
             calls.remove(call);
-            if (track.givenUp) {
+            if (tracker.cancelled) {
                 throw RequestException.interrupted(false);
             }
             throw e;
@@ -276,17 +277,17 @@ public final class MemberConnections implements AutoCloseable {
         }
     }
 
-    private void begin(Call call, Track track) {
-        calls.put(call, track);
+    private void register(Call call, CallTracker tracker) {
+        calls.put(call, tracker);
         if (cancelled) {
-            track.cancel(call);
+            tracker.cancel(call);
         }
     }
 
     /// Cancels running requests and all new ones until [#resume].
     public void cancelAll() {
         cancelled = true;
-        calls.forEach((call, track) -> track.cancel(call));
+        calls.forEach((call, tracker) -> tracker.cancel(call));
     }
 
     public void resume() {
@@ -297,7 +298,7 @@ public final class MemberConnections implements AutoCloseable {
         if (endpoint.isSecure()) {
             return secure = secure != null ? secure : builder().build();
         }
-        // With clear text only, OkHttp does not load the trusted certificates, which makes the start faster.
+        // A client that only allows cleartext starts faster, because OkHttp does not load the trusted certificates.
         return plain = plain != null ? plain : builder().connectionSpecs(List.of(ConnectionSpec.CLEARTEXT)).build();
     }
 
@@ -306,8 +307,8 @@ public final class MemberConnections implements AutoCloseable {
                 .protocols(List.of(Protocol.HTTP_1_1)).followRedirects(false).retryOnConnectionFailure(false)
                 .connectTimeout(CONNECT_TIMEOUT).readTimeout(Duration.ZERO).writeTimeout(Duration.ZERO)
                 .eventListenerFactory(call -> {
-                    Track track = call.request().tag(Track.class);
-                    return track != null ? track : EventListener.NONE;
+                    CallTracker tracker = call.request().tag(CallTracker.class);
+                    return tracker != null ? tracker : EventListener.NONE;
                 });
     }
 

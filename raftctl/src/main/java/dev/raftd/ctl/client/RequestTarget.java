@@ -10,7 +10,7 @@ final class RequestTarget {
     private static final String UNRESERVED = "-._~";
 
     private final StringBuilder text;
-    private boolean query;
+    private boolean hasQuery;
 
     RequestTarget(String path) {
         this.text = new StringBuilder(path);
@@ -27,8 +27,8 @@ final class RequestTarget {
     }
 
     RequestTarget parameter(String name, Bytes value) {
-        text.append(query ? '&' : '?').append(name).append('=');
-        query = true;
+        text.append(hasQuery ? '&' : '?').append(name).append('=');
+        hasQuery = true;
         encode(value.array());
         return this;
     }

@@ -17,7 +17,7 @@ final class RequiredFields {
             return null;
         }
         for (RecordComponent component : value.getClass().getRecordComponents()) {
-            Object part = part(value, component);
+            Object part = componentValue(value, component);
             if (part == null && !component.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
                 return component.getName();
             }
@@ -39,7 +39,7 @@ final class RequiredFields {
         return null;
     }
 
-    private static @Nullable Object part(Object value, RecordComponent component) {
+    private static @Nullable Object componentValue(Object value, RecordComponent component) {
         try {
             return component.getAccessor().invoke(value);
         } catch (ReflectiveOperationException e) {

@@ -35,7 +35,7 @@ sealed interface LoadClient extends AutoCloseable {
 
         @Override
         public CallOutcome put(Endpoint endpoint, Bytes key, Bytes value) {
-            return send(endpoint, requests.putRequest(key, value, null, Void.class));
+            return send(endpoint, requests.putRequest(key, value, Void.class));
         }
 
         @Override

@@ -82,7 +82,7 @@ class ClusterTest {
         RequestException failure = failure(() -> cluster.get(KEY, false));
         assertThat(failure.kind()).isEqualTo(RequestFailure.UNREACHABLE);
         assertThat(failure.problem().detail()).isEqualTo("no endpoint answered: " + closed + ": connection refused, " + one.url()
-                + ": its answer (HTTP 200, text/html) is not of this API");
+                + ": its answer (HTTP 200, text/html) is not a raftd API response");
     }
 
     @Test
@@ -297,7 +297,7 @@ class ClusterTest {
         one.text(GET, 200, "application/json", body);
         RequestException failure = failure(() -> cluster(one).get(KEY, false));
         assertThat(failure.kind()).isEqualTo(RequestFailure.UNREACHABLE);
-        assertThat(failure.problem().detail()).contains("is not of this API");
+        assertThat(failure.problem().detail()).contains("is not a raftd API response");
     }
 
     @ParameterizedTest
