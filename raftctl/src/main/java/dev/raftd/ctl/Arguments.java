@@ -14,8 +14,8 @@ final class Arguments {
     private Arguments() {}
 
     static String[] of(String[] decoded) {
-        boolean suspicious = Arrays.stream(decoded).anyMatch(a -> a.indexOf('?') >= 0 || a.indexOf('\uFFFD') >= 0);
-        if (!suspicious || "UTF-8".equals(System.getProperty("sun.jnu.encoding"))) {
+        boolean mayBeGarbled = Arrays.stream(decoded).anyMatch(a -> a.indexOf('?') >= 0 || a.indexOf('\uFFFD') >= 0);
+        if (!mayBeGarbled || "UTF-8".equals(System.getProperty("sun.jnu.encoding"))) {
             return decoded;
         }
         try {
@@ -25,7 +25,7 @@ final class Arguments {
         }
     }
 
-    /// Takes the last arguments of the process; the JVM's own options come before them.
+    /// Returns the last `decoded.length` arguments of the process; the JVM's own options come before them.
     static String[] last(String[] decoded, byte[] commandLine) {
         String[] all = new String(commandLine, StandardCharsets.UTF_8).split("\0", -1);
         int end = all.length - 1; // each argument ends in a NUL

@@ -42,7 +42,7 @@ final class BundleCommand implements Callable<Integer>, Configured {
     static final String EVIDENCE = "evidence.json";
     static final String INCIDENTS = "incidents.json";
     static final String JOURNEY = "journey.json";
-    /// Followed by the member's id.
+    /// Prefix of a member's directory in the zip file; the member's id follows.
     static final String MEMBER = "member-";
     static final String RECORDING = "recording.rec";
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -82,9 +82,9 @@ final class BundleCommand implements Callable<Integer>, Configured {
             add(zip, EVIDENCE, json(withValues ? survey : withoutKeys(survey)));
             add(zip, INCIDENTS, json(incidents));
             for (Evidence evidence : survey.evidence()) {
-                member(zip, cluster, evidence);
+                addMemberFiles(zip, cluster, evidence);
             }
-            journey(zip, cluster);
+            addJourney(zip, cluster);
         } catch (FileAlreadyExistsException e) {
             throw CommandException.usage("file_exists", target + " already exists", "use another name");
         } catch (IOException e) {
@@ -100,11 +100,11 @@ final class BundleCommand implements Callable<Integer>, Configured {
         byte @Nullable [] fetch(Cluster member) throws RequestException;
     }
 
-    private void member(ZipOutputStream zip, Cluster cluster, Evidence evidence) throws IOException {
+    private void addMemberFiles(ZipOutputStream zip, Cluster cluster, Evidence evidence) throws IOException {
         Endpoint endpoint = evidence.members().stream().filter(m -> m.id() == evidence.id()).findFirst().map(ClusterSurvey::endpoint)
                 .orElse(null);
         if (endpoint == null) {
-            return; // it has announced no valid URL, as the evidence shows
+            return; // the member has not announced a valid client URL
         }
         String directory = MEMBER + Long.toUnsignedString(evidence.id()) + "/";
         Cluster member = cluster.with(List.of(endpoint), TIMEOUT);
@@ -117,7 +117,7 @@ final class BundleCommand implements Callable<Integer>, Configured {
         try {
             return Recording.parse(member.recordingBytes()).redacted();
         } catch (RecordingException e) {
-            return null; // the member has another version
+            return null; // the member runs another version of raftd
         }
     }
 
@@ -133,7 +133,7 @@ final class BundleCommand implements Callable<Integer>, Configured {
         }
     }
 
-    private void journey(ZipOutputStream zip, Cluster cluster) throws IOException {
+    private void addJourney(ZipOutputStream zip, Cluster cluster) throws IOException {
         try {
             Journey journey = cluster.with(cluster.endpoints(), TIMEOUT).journey(null, null);
             add(zip, JOURNEY, json(withValues ? journey : journey.withoutText()));

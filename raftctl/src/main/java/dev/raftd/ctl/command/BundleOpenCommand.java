@@ -87,7 +87,7 @@ final class BundleOpenCommand implements Callable<Integer> {
         }
         if (recordings.isEmpty()) {
             throw new CommandException(ExitCode.REFUSED, "not_in_bundle", file + " has no recordings",
-                    "start the members without --record-events 0, and save it again");
+                    "turn on recording (remove --record-events 0), then save a new bundle");
         }
         return recordings;
     }

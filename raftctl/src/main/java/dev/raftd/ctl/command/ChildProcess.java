@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Runs a command of the user as a child process.
+/// Runs a user-supplied command as a child process.
 final class ChildProcess {
     /// The end of the JDK's message for a failed exec: `error: 2 (No such file or directory)`.
     private static final Pattern REASON = Pattern.compile("error: \\d+ \\((.+)\\)\\s*$");

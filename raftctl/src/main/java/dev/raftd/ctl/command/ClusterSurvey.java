@@ -42,9 +42,9 @@ final class ClusterSurvey {
 
     private static final Duration UNLIMITED = Duration.ofHours(1);
 
-    /// Prefix of error types from a peer port.
+    /// Prefix of the error types that a member's peer port returns.
     private static final String PEER_PROBLEM = "urn:raftd:peer:";
-    /// The timeout of a forwarded request is this fraction of the normal one, because the follower itself has already responded quickly.
+    /// A forwarded request gets a third of the normal timeout, because the follower has just responded quickly.
     private static final int FORWARDED_DIVISOR = 3;
 
     private final Cluster cluster;
@@ -78,16 +78,16 @@ final class ClusterSurvey {
     /// @throws CommandException if no member answers
     ClusterEvidence collect() throws CommandException {
         askAll();
-        Map<Long, Evidence> answered = answered();
+        Map<Long, Evidence> answered = evidenceById();
         if (answered.isEmpty()) {
             throw new CommandException(ExitCode.UNREACHABLE, "unreachable", "no endpoint answered: " + reasons(),
                     "check that the members are running, or use -e to choose other endpoints");
         }
-        List<SilentMember> silent = members().values().stream().filter(member -> !answered.containsKey(member.id())).map(this::silent)
+        List<SilentMember> silent = members().values().stream().filter(member -> !answered.containsKey(member.id())).map(this::silentMember)
                 .toList();
         List<ForeignMember> foreignMembers = foreignMembers(answered);
         ClusterEvidence survey = new ClusterEvidence(List.copyOf(answered.values()), silent, foreignMembers);
-        return Why.reportedLeader(survey).flatMap(leader -> throughFollower(leader, answered)).map(evidence -> {
+        return Why.reportedLeader(survey).flatMap(leader -> askLeaderThroughFollower(leader, answered)).map(evidence -> {
             answered.put(evidence.id(), evidence);
             return new ClusterEvidence(List.copyOf(answered.values()), silent, foreignMembers);
         }).orElse(survey);
@@ -97,27 +97,27 @@ final class ClusterSurvey {
         try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
             ask(new ExecutorCompletionService<>(executor));
         } catch (ExecutionException e) {
-            throw new IllegalStateException("an attempt returns its failure", e.getCause());
+            throw new IllegalStateException("unexpected failure of a request", e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("unexpected interrupt", e);
         }
     }
 
-    /// Asks the endpoints, and then every further member that an answer contains.
+    /// Asks the given endpoints, then every other member that the answers list.
     private void ask(CompletionService<SurveyedMember> answers) throws ExecutionException, InterruptedException {
         long startNanos = System.nanoTime();
         long lastRequestNanos = startNanos;
         boolean cancelled = false;
         int waiting = 0;
-        for (List<Endpoint> next = cluster.endpoints(); waiting > 0 || !next.isEmpty(); next = cancelled ? List.of() : unasked()) {
+        for (List<Endpoint> next = cluster.endpoints(); waiting > 0 || !next.isEmpty(); next = cancelled ? List.of() : unaskedEndpoints()) {
             for (Endpoint endpoint : next) {
                 asked.add(endpoint);
                 answers.submit(() -> ask(endpoint));
                 lastRequestNanos = System.nanoTime();
                 waiting++;
             }
-            boolean noneAnswered = answered().isEmpty();
+            boolean noneAnswered = evidenceById().isEmpty();
             Future<SurveyedMember> done = noneAnswered || cancelled
                     ? answers.take()
                     : answers.poll(Math.min(endNanos, lastRequestNanos + remainingTimeout.toNanos()) - System.nanoTime(),
@@ -131,7 +131,7 @@ final class ClusterSurvey {
             attempts.put(answer.endpoint, answer.attempt);
             attemptMillis.put(answer.endpoint, answer.millis);
             waiting--;
-            if (noneAnswered && !answered().isEmpty()) {
+            if (noneAnswered && !evidenceById().isEmpty()) {
                 remainingTimeout = Duration.ofNanos(Math.max(REMAINING_TIMEOUT.toNanos(), SLOW_FACTOR * (System.nanoTime() - startNanos)));
             }
         }
@@ -147,7 +147,7 @@ final class ClusterSurvey {
     }
 
     /// Evidence of the leader, fetched by a follower. The leader may respond to its peers even if it does not respond to this client.
-    private Optional<Evidence> throughFollower(ReportedLeader leader, Map<Long, Evidence> answered) {
+    private Optional<Evidence> askLeaderThroughFollower(ReportedLeader leader, Map<Long, Evidence> answered) {
         Duration left = Duration.ofNanos(endNanos - System.nanoTime());
         if (left.toMillis() <= 0) {
             return Optional.empty();
@@ -168,9 +168,9 @@ final class ClusterSurvey {
         return Optional.empty();
     }
 
-    /// The evidence by member id. Includes a member of another cluster if its id is free, because it may have been started with the wrong
-    /// options.
-    private Map<Long, Evidence> answered() {
+    /// The evidence by member id. Includes a member of another cluster unless this cluster has an answer with the same id, because that
+    /// member may have been started with the wrong options.
+    private Map<Long, Evidence> evidenceById() {
         String clusterId = clusterId();
         Map<Long, Evidence> byId = new TreeMap<>(Long::compareUnsigned);
         answers().filter(e -> e.clusterId().equals(clusterId)).forEach(e -> byId.putIfAbsent(e.id(), e));
@@ -183,7 +183,7 @@ final class ClusterSurvey {
                 .flatMap(attempt -> attempt instanceof Attempt.Answered<Evidence>(Evidence e) ? Stream.of(e) : Stream.empty());
     }
 
-    /// The cluster with the most answers; if there are several, the one that comes first among the endpoints.
+    /// Id of the cluster with the most answers. In a tie, the cluster of the earliest endpoint wins.
     private String clusterId() {
         Map<String, Integer> counts = new LinkedHashMap<>();
         answers().forEach(e -> counts.merge(e.clusterId(), 1, Integer::sum));
@@ -208,7 +208,7 @@ final class ClusterSurvey {
     private Map<Long, Member> members() {
         String clusterId = clusterId();
         Map<Long, Member> members = new TreeMap<>(Long::compareUnsigned);
-        for (Evidence evidence : answered().values().stream().filter(e -> e.clusterId().equals(clusterId)).toList()) {
+        for (Evidence evidence : evidenceById().values().stream().filter(e -> e.clusterId().equals(clusterId)).toList()) {
             for (Member member : evidence.members()) {
                 if (member.clientUrl() != null) {
                     members.put(member.id(), member);
@@ -220,7 +220,7 @@ final class ClusterSurvey {
         return members;
     }
 
-    private List<Endpoint> unasked() {
+    private List<Endpoint> unaskedEndpoints() {
         List<Endpoint> endpoints = new ArrayList<>();
         String clusterId = clusterId();
         Set<Long> answered = answers().filter(e -> e.clusterId().equals(clusterId)).map(Evidence::id).collect(Collectors.toSet());
@@ -233,7 +233,7 @@ final class ClusterSurvey {
         return endpoints;
     }
 
-    /// Null if the member has announced no client URL, or an invalid one.
+    /// The client URL of the member; null if it has not announced a valid one.
     static @Nullable Endpoint endpoint(Member member) {
         try {
             return member.clientUrl() == null ? null : new Endpoint(member.clientUrl());
@@ -242,7 +242,7 @@ final class ClusterSurvey {
         }
     }
 
-    private SilentMember silent(Member member) {
+    private SilentMember silentMember(Member member) {
         Endpoint endpoint = endpoint(member);
         Attempt<Evidence> attempt = endpoint == null ? null : attempts.get(endpoint);
         if (endpoint == null || attempt == null) {

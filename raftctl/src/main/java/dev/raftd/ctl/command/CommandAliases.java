@@ -20,7 +20,7 @@ final class CommandAliases {
 
     private CommandAliases() {}
 
-    /// Those aliases of `command` that are among the words of the command line. Only these are registered, so help shows no others.
+    /// The aliases of `command` that occur in the command line. Only these are registered, which keeps the others out of the help.
     static String[] aliases(String command, Set<String> words) {
         return ALIASES.entrySet().stream().filter(alias -> alias.getValue().equals(command) && words.contains(alias.getKey()))
                 .map(Map.Entry::getKey).toArray(String[]::new);

@@ -1,6 +1,6 @@
 package dev.raftd.ctl.command;
 
-/// Failure of a command that is not the failure of a request, such as wrong usage or an unreadable file.
+/// A command failed for a reason other than a failed request, such as wrong usage or an unreadable file.
 final class CommandException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -8,7 +8,7 @@ final class CommandException extends Exception {
     private final String code;
     private final String next;
 
-    /// @param sentence the fault
+    /// @param sentence what went wrong
     /// @param next     what the user can do about it
     CommandException(int exitCode, String code, String sentence, String next) {
         super(sentence);

@@ -13,17 +13,19 @@ final class CommandSeparator {
     /// `watch -- "$key"`, which scripts use in case the key starts with a hyphen.
     ///
     /// @param words      all words that are not options
-    /// @param parameters number of parameters before the command
+    /// @param parameters number of parameters before the program
     /// @param required   number of these that are required
     static void check(CommandSpec spec, List<String> words, int parameters, int required) throws CommandException {
         List<String> line = spec.commandLine().getParseResult().originalArgs();
         int separator = line.indexOf(SEPARATOR);
-        int first = words.size() - (line.size() - separator - 1);
-        if (separator < 0 || first < 0 || first >= parameters || words.size() <= required || words.get(first).startsWith("-")) {
+        int firstAfterSeparator = words.size() - (line.size() - separator - 1);
+        if (separator < 0 || firstAfterSeparator < 0 || firstAfterSeparator >= parameters || words.size() <= required
+                || words.get(firstAfterSeparator).startsWith("-")) {
             return;
         }
-        String parameter = spec.positionalParameters().get(first).paramLabel();
-        throw CommandException.usage("usage", "'" + words.get(first) + "' after -- is ambiguous: " + parameter + " or the command",
+        String parameter = spec.positionalParameters().get(firstAfterSeparator).paramLabel();
+        throw CommandException.usage("usage",
+                "'" + words.get(firstAfterSeparator) + "' after -- is ambiguous: " + parameter + " or the command",
                 "put " + parameter + " before --, or '' if it is empty");
     }
 }

@@ -83,7 +83,7 @@ public final class CommandTree implements CommandRunner {
         return build(Set.of()).getCommandSpec();
     }
 
-    /// Creates the named commands, or all commands if none of them or `help` is named.
+    /// Creates only the commands that the line names. Creates all commands if the line names none, or names `help`.
     private CommandLine build(Set<String> named) {
         RootCommand root = new RootCommand(session);
         Invocation invocation = root.invocation();

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /// A cluster of raftd processes on this machine. They stop when this process ends, unless it is killed with SIGKILL.
 final class DevCluster implements AutoCloseable {
-    private static final int STARTS_MAX = 3;
-    private static final int MEMBERS = 3;
+    private static final int ATTEMPTS_MAX = 3;
+    private static final int DEFAULT_MEMBERS = 3;
     private static final int LOG_LINES = 5;
-    /// Exit status of the raftd of a member that was removed from the cluster.
+    /// Exit status of raftd after its member was removed from the cluster.
     private static final int REMOVED_STATUS = 79;
     private static final long POLL_MILLIS = 50;
     private static final long STOP_SECONDS_MAX = 10;
@@ -34,11 +34,11 @@ final class DevCluster implements AutoCloseable {
     private final Path dir;
     private final boolean temporary;
     private final List<DevMember> members = new ArrayList<>();
-    private final Thread hook = Thread.ofPlatform().name("stop-raftd").unstarted(this::stop);
+    private final Thread shutdownHook = Thread.ofPlatform().name("stop-raftd").unstarted(this::stop);
     private boolean stopped;
 
     /// @param raftd    path of the raftd launcher
-    /// @param members  number of members; null for as many as the data directory has, or three
+    /// @param members  number of members; null for the number in the data directory, or three for a new cluster
     /// @param dataDir  null for a temporary directory
     /// @param progress receives messages about the start
     record DevClusterPlan(Path raftd, @Nullable Integer members, @Nullable Path dataDir, Duration startTimeout,
@@ -70,7 +70,7 @@ final class DevCluster implements AutoCloseable {
     /// Starts all members and waits until each knows a leader.
     static DevCluster start(DevClusterPlan plan) throws CommandException {
         try {
-            return startOnce(plan, 1);
+            return startWithRetry(plan, 1);
         } catch (IOException e) {
             throw CommandException.usage("unwritable", "the cluster cannot be started: " + e, "check --data-dir and the free space");
         } catch (InterruptedException e) {
@@ -79,11 +79,11 @@ final class DevCluster implements AutoCloseable {
         }
     }
 
-    /// Another program may take a port before raftd opens it. A new cluster then tries other ports.
-    private static DevCluster startOnce(DevClusterPlan plan, int start) throws IOException, InterruptedException, CommandException {
+    /// Another program may take a port before raftd opens it. In that case, a new cluster retries with other ports.
+    private static DevCluster startWithRetry(DevClusterPlan plan, int attempt) throws IOException, InterruptedException, CommandException {
         boolean temporary = plan.dataDir == null;
         Path dir = plan.dataDir == null ? Files.createTempDirectory("raftctl-dev") : Files.createDirectories(plan.dataDir);
-        boolean hasData = DevPorts.exist(dir);
+        boolean hasData = DevPorts.areSavedIn(dir);
         DevCluster cluster = new DevCluster(dir, temporary);
         boolean started = false;
         try {
@@ -96,13 +96,13 @@ final class DevCluster implements AutoCloseable {
             return cluster;
         } catch (StartException e) {
             cluster.close();
-            if (hasData || start == STARTS_MAX || !e.isPortInUse()) {
+            if (hasData || attempt == ATTEMPTS_MAX || !e.isPortInUse()) {
                 throw failure(e, temporary);
             }
             if (!temporary) {
                 cluster.deleteData();
             }
-            return startOnce(plan, start + 1);
+            return startWithRetry(plan, attempt + 1);
         } finally {
             if (!started) {
                 cluster.close();
@@ -130,17 +130,17 @@ final class DevCluster implements AutoCloseable {
     private static DevPorts newPorts(DevClusterPlan plan, Path dir) throws IOException, CommandException {
         try (Stream<Path> files = Files.list(dir)) {
             if (files.findAny().isPresent()) {
-                throw CommandException.usage("usage", dir + " contains files but no cluster of 'raftctl dev'",
+                throw CommandException.usage("usage", dir + " is not empty and was not created by 'raftctl dev'",
                         "use an empty or new directory");
             }
         }
-        DevPorts ports = DevPorts.free(plan.members == null ? MEMBERS : plan.members);
+        DevPorts ports = DevPorts.free(plan.members == null ? DEFAULT_MEMBERS : plan.members);
         ports.save(dir);
         return ports;
     }
 
     private synchronized void launch(Path raftd, DevPorts ports) throws IOException {
-        Runtime.getRuntime().addShutdownHook(hook);
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
         for (int id = 1; id <= ports.members().size() && !stopped; id++) {
             DevPorts.MemberPorts member = ports.members().get(id - 1);
             Path memberDir = Files.createDirectories(dir.resolve("member-" + id));
@@ -210,7 +210,7 @@ final class DevCluster implements AutoCloseable {
     public void close() {
         stop();
         try {
-            Runtime.getRuntime().removeShutdownHook(hook);
+            Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException e) {
             // The process is already shutting down. It runs the hook itself, which then has nothing to do.
         }

@@ -17,8 +17,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "dev", description = {"Starts a cluster of raftd processes on free local ports and opens the shell on it.",
-        "With a command, runs only that command and exits with its status. The cluster stops at the end.",
+@Command(name = "dev", description = {"Starts a cluster of raftd processes on free local ports and opens a shell connected to it.",
+        "With a command, runs only that command and exits with its status. The cluster stops when raftctl exits.",
         "Without a terminal and without a command, reads one command per line from standard input."})
 final class DevCommand implements Callable<Integer>, Configured {
     private static final int MEMBERS_MAX = 9;

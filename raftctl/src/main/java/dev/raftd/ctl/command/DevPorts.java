@@ -43,7 +43,7 @@ record DevPorts(List<MemberPorts> members) {
         }
     }
 
-    static boolean exist(Path dir) {
+    static boolean areSavedIn(Path dir) {
         return Files.exists(dir.resolve(FILE));
     }
 

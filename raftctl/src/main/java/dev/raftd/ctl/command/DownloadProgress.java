@@ -10,21 +10,21 @@ final class DownloadProgress {
     private static final String CLEAR = "\r\u001b[K";
 
     private final LineOutput out;
-    private final boolean shown;
+    private final boolean enabled;
     private long lastNanos = System.nanoTime();
-    private boolean dirty;
+    private boolean hasDrawn;
 
-    /// @param shown false if the output is not a terminal
-    DownloadProgress(LineOutput out, boolean shown) {
+    /// @param enabled false if the output is not a terminal
+    DownloadProgress(LineOutput out, boolean enabled) {
         this.out = out;
-        this.shown = shown;
+        this.enabled = enabled;
     }
 
     void update(long bytes, long totalBytes) {
         long now = System.nanoTime();
-        if (shown && now - lastNanos >= PERIOD_NANOS) {
+        if (enabled && now - lastNanos >= PERIOD_NANOS) {
             lastNanos = now;
-            dirty = true;
+            hasDrawn = true;
             write(CLEAR + String.format(Locale.ROOT, "%.1f of %.1f MiB", mebibytes(bytes), mebibytes(totalBytes)));
         }
     }
@@ -35,10 +35,10 @@ final class DownloadProgress {
 
     /// Clears the line.
     void clear() {
-        if (dirty) {
+        if (hasDrawn) {
             write(CLEAR);
         }
-        dirty = false;
+        hasDrawn = false;
     }
 
     private void write(String text) {

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "export", description = {"Prints keys and values of a single revision as lines of JSON, for 'raftctl import'.",
+@Command(name = "export", description = {"Prints keys and values as of one revision, one JSON object per line, for 'raftctl import'.",
         "To back up the whole cluster, use 'raftctl snapshot save', which includes old versions and members."}, footer = {"",
                 "Example: raftctl export config/ > config.jsonl"})
 final class ExportCommand implements Callable<Integer> {

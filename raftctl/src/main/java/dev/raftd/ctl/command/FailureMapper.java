@@ -44,7 +44,7 @@ final class FailureMapper {
     /// Replaces picocli's terms, such as 'positional parameter at index 0', with the names in the command's help.
     private static String sentence(ParameterException e) {
         if (e instanceof UnmatchedArgumentException unmatched && !unmatched.isUnknownOption()) {
-            return unmatched(e.getCommandLine(), unmatched.getUnmatched());
+            return unmatchedMessage(e.getCommandLine(), unmatched.getUnmatched());
         }
         String message = String.valueOf(e.getMessage()).strip().replace('\n', ' ');
         String named = PICOCLI_INVALID_VALUE.matcher(message).replaceFirst("$1$2: ")
@@ -53,7 +53,7 @@ final class FailureMapper {
         return PICOCLI_SEVERAL_OF.matcher(required).replaceFirst("only one of these is allowed: $1");
     }
 
-    private static String unmatched(CommandLine command, List<String> words) {
+    private static String unmatchedMessage(CommandLine command, List<String> words) {
         if (!command.getSubcommands().isEmpty()) {
             String advice = CommandAliases.advice(words.getFirst());
             return "unknown command '" + words.getFirst() + "'" + (advice == null ? "" : " (did you mean '" + advice + "'?)");
@@ -61,7 +61,7 @@ final class FailureMapper {
         return "too many arguments: '" + String.join("' '", words) + "'; quote an argument that contains spaces";
     }
 
-    /// Uses only picocli's suggestions that start with the same letters, because picocli suggests a name for almost any word.
+    /// Keeps only the suggestions that start with the same two characters as the unknown word, because picocli suggests almost anything.
     private static String suggestion(ParameterException e) {
         if (!(e instanceof UnmatchedArgumentException unmatched) || CommandAliases.advice(unmatched.getUnmatched().getFirst()) != null) {
             return "";
@@ -77,26 +77,26 @@ final class FailureMapper {
             case CommandException e -> report(e.exitCode(), problem(e.code(), e.sentence(), e.next()));
             case RequestException e -> report(exitCode(e), e.problem());
             case ParameterException e -> usage(e);
-            default -> bug(failure);
+            default -> reportBug(failure);
         };
     }
 
     private static int exitCode(RequestException e) {
         return switch (e.kind()) {
-            case REFUSED -> refusal(e.problem().code());
+            case REFUSED -> refusalExitCode(e.problem().code());
             case UNREACHABLE -> ExitCode.UNREACHABLE;
             case OUTCOME_UNKNOWN -> ExitCode.OUTCOME_UNKNOWN;
             case INTERRUPTED -> ExitCode.INTERRUPTED;
         };
     }
 
-    private static int refusal(String code) {
+    private static int refusalExitCode(String code) {
         return code.equals(ErrorCode.COMPARE_FAILED.toString())
                 ? ExitCode.COMPARE_FAILED
                 : NOT_FOUND.contains(code) ? ExitCode.NOT_FOUND : ExitCode.REFUSED;
     }
 
-    private int bug(Exception failure) {
+    private int reportBug(Exception failure) {
         report(ExitCode.BUG, problem("bug", failure.toString(), "report it with the stack trace below"));
         StringWriter trace = new StringWriter();
         failure.printStackTrace(new PrintWriter(trace));

@@ -27,7 +27,7 @@ final class FileDownload {
         Download open(Cluster cluster, Download.@Nullable DownloadedPart part) throws RequestException;
     }
 
-    /// Makes changes of a file or directory durable.
+    /// Syncs a file or directory to disk.
     @FunctionalInterface
     interface Sync {
         void sync(FileChannel channel) throws IOException;
@@ -58,18 +58,18 @@ final class FileDownload {
         this.force = force;
     }
 
-    <T> T save(DownloadRequest opener, Verifier<T> verifier) throws CommandException, RequestException {
+    <T> T save(DownloadRequest request, Verifier<T> verifier) throws CommandException, RequestException {
         Path target = file.toAbsolutePath().normalize();
         Path directory = target.getParent();
         if (directory == null || Files.exists(target) && !Files.isRegularFile(target)) {
             throw CommandException.usage("usage", file + " is not a regular file", "use another path");
         }
-        requireNoFile(target);
-        Path temporary = temporary(directory, target);
+        requireAbsentUnlessForced(target);
+        Path temporary = createTemporaryFile(directory, target);
         try {
-            fetch(opener, temporary);
+            fetch(request, temporary);
             T verified = verifier.verify(temporary, file);
-            requireNoFile(target);
+            requireAbsentUnlessForced(target);
             rename(temporary, target, directory);
             return verified;
         } finally {
@@ -77,13 +77,13 @@ final class FileDownload {
         }
     }
 
-    private void requireNoFile(Path target) throws CommandException {
+    private void requireAbsentUnlessForced(Path target) throws CommandException {
         if (!force && Files.exists(target)) {
             throw CommandException.usage("file_exists", file + " already exists", "use another name, or --force to replace it");
         }
     }
 
-    private Path temporary(Path directory, Path target) throws CommandException {
+    private Path createTemporaryFile(Path directory, Path target) throws CommandException {
         try {
             return Files.createTempFile(directory, "." + target.getFileName() + "-", ".part");
         } catch (IOException e) {
@@ -91,13 +91,13 @@ final class FileDownload {
         }
     }
 
-    private void fetch(DownloadRequest opener, Path temporary) throws CommandException, RequestException {
+    private void fetch(DownloadRequest request, Path temporary) throws CommandException, RequestException {
         Cluster cluster = invocation.cluster();
         Download.DownloadedPart part = null;
         int failures = 0;
         while (true) {
             long before = part == null ? 0 : part.bytes();
-            try (Download download = opener.open(cluster, part); Registration _ = invocation.session().interrupts().on(download::cancel)) {
+            try (Download download = request.open(cluster, part); Registration _ = invocation.session().interrupts().on(download::cancel)) {
                 RequestException broken = copy(download, temporary);
                 if (broken == null) {
                     return;

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Lets `-o FILE` name the file in commands that save one, as in other programs. In all other commands, `-o` selects the output format.
+/// Accepts `-o FILE` for the output file of `record save` and `bundle`, as other programs do. Otherwise, `-o` selects the output format.
 final class FileOption {
     private FileOption() {}
 

@@ -44,7 +44,7 @@ final class FollowedDiagnosis {
         try (Registration _ = invocation.session().interrupts().on(end::countDown)) {
             DiagnosisChange last = new DiagnosisChange(Instant.EPOCH, "", 0, "");
             do {
-                DiagnosisChange now = ask(cluster);
+                DiagnosisChange now = diagnose(cluster);
                 if (!now.isSameAs(last)) {
                     invocation.show(now, FollowedDiagnosis::print);
                     last = now;
@@ -56,7 +56,7 @@ final class FollowedDiagnosis {
         return ExitCode.OK;
     }
 
-    private DiagnosisChange ask(Cluster cluster) {
+    private DiagnosisChange diagnose(Cluster cluster) {
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         try {
             Diagnosis diagnosis = Why.diagnose(new ClusterSurvey(cluster, 0).collect(), question);

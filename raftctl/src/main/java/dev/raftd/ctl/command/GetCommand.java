@@ -29,7 +29,7 @@ final class GetCommand implements Callable<Integer> {
     @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The key, as text.")
     private @Nullable String name;
 
-    @Option(names = "--prefix", description = "Read all keys that start with KEY; without KEY all keys.")
+    @Option(names = "--prefix", description = "Read all keys that start with KEY, or all keys if KEY is omitted.")
     private boolean prefix;
 
     @Option(names = "--keys-only", description = "Print keys without values.")
@@ -62,12 +62,12 @@ final class GetCommand implements Callable<Integer> {
         if (prefix && raw) {
             throw new ParameterException(spec.commandLine(), "--raw and --prefix cannot be combined");
         }
-        return prefix ? all(Bytes.utf8(name == null ? "" : name)) : one();
+        return prefix ? getPrefix(Bytes.utf8(name == null ? "" : name)) : getKey();
     }
 
-    private int all(Bytes start) throws CommandException, RequestException {
+    private int getPrefix(Bytes keyPrefix) throws CommandException, RequestException {
         Cluster cluster = invocation.cluster();
-        KeySelection keys = new KeySelection(start, revision == null ? 0 : revision, serializable, keysOnly);
+        KeySelection keys = new KeySelection(keyPrefix, revision == null ? 0 : revision, serializable, keysOnly);
         if (count) {
             return invocation.show(cluster.count(keys), KeyValueView::count);
         }
@@ -79,7 +79,7 @@ final class GetCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private Bytes key(String text) {
+    private Bytes parseKey(String text) {
         try {
             return new KeyConverter().convert(text);
         } catch (TypeConversionException e) {
@@ -87,11 +87,11 @@ final class GetCommand implements Callable<Integer> {
         }
     }
 
-    private int one() throws CommandException, RequestException {
+    private int getKey() throws CommandException, RequestException {
         if (name == null) {
             throw new ParameterException(spec.commandLine(), "Missing required parameter: 'KEY'");
         }
-        Bytes key = key(name);
+        Bytes key = parseKey(name);
         Cluster cluster = invocation.cluster();
         GetResponse answer = revision == null ? cluster.get(key, serializable) : cluster.get(key, revision.longValue());
         if (raw) {

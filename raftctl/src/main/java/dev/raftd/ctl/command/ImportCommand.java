@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
                 "",
                 "Example: raftctl import config.jsonl"})
 final class ImportCommand implements Callable<Integer> {
-    /// A transaction can have 128 operations, and a request 1.5 MiB. The request contains each value twice, and JSON needs up to six bytes
+    /// A transaction is limited to 128 operations and 1.5 MiB. The request contains each value twice, and JSON needs up to six bytes
     /// for each byte of a value.
     private static final int BATCH_KEYS = 100;
     private static final int BATCH_BYTES = 96 << 10;
@@ -46,7 +46,7 @@ final class ImportCommand implements Callable<Integer> {
     private final ObjectReader reader = ApiJson.strict().readerFor(ExportedKey.class)
             .without(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
     private final Map<Bytes, ExportedKey> batch = new LinkedHashMap<>();
-    private final Set<String> granted = new HashSet<>();
+    private final Set<String> grantedLeases = new HashSet<>();
     private int batchBytes;
     private long written;
     private long unchanged;
@@ -73,13 +73,13 @@ final class ImportCommand implements Callable<Integer> {
                     add(cluster, parse(line, number));
                 }
             }
-            write(cluster);
+            flush(cluster);
         } catch (CharacterCodingException e) {
             throw malformed("the input is not UTF-8");
         } catch (IOException e) {
             throw FileDownload.io("cannot read " + (file == null ? "standard input" : file), e);
         }
-        return invocation.show(new Imported(written, unchanged, granted.size(), revision),
+        return invocation.show(new Imported(written, unchanged, grantedLeases.size(), revision),
                 (done, out) -> out.line(
                         "wrote " + done.written + " keys, " + done.unchanged + " were unchanged  revision " + done.revision));
     }
@@ -115,31 +115,31 @@ final class ImportCommand implements Callable<Integer> {
     private void add(Cluster cluster, ExportedKey line) throws RequestException {
         int bytes = line.key().size() + line.value().size();
         if (bytes > BATCH_BYTES) {
-            write(cluster);
+            flush(cluster);
             writeAlone(cluster, line);
             return;
         }
         if (batch.size() == BATCH_KEYS || batchBytes + bytes > BATCH_BYTES || batch.containsKey(line.key())) {
-            write(cluster);
+            flush(cluster);
         }
         batch.put(line.key(), line);
         batchBytes += bytes;
     }
 
-    private void write(Cluster cluster) throws RequestException {
+    private void flush(Cluster cluster) throws RequestException {
         if (batch.isEmpty()) {
             return;
         }
         TxnResponse done;
         try {
-            done = put(cluster);
+            done = putBatch(cluster);
         } catch (RequestException e) {
-            if (!isCode(e, ErrorCode.LEASE_NOT_FOUND)) {
+            if (!hasCode(e, ErrorCode.LEASE_NOT_FOUND)) {
                 throw e;
             }
             // a lease that was granted for an earlier batch has ended in the meantime
-            granted.clear();
-            done = put(cluster);
+            grantedLeases.clear();
+            done = putBatch(cluster);
         }
         long same = done.results().stream().filter(result -> result.txn() != null && result.txn().succeeded()).count();
         unchanged += same;
@@ -151,10 +151,10 @@ final class ImportCommand implements Callable<Integer> {
 
     /// Writes a value that is too large for a transaction.
     private void writeAlone(Cluster cluster, ExportedKey line) throws RequestException {
-        KeyValue present = cluster.range(KeySelection.of(line.key()), 1).kvs().stream().findFirst().orElse(null);
+        KeyValue existing = cluster.range(KeySelection.of(line.key()), 1).kvs().stream().findFirst().orElse(null);
         String lease = line.lease() == null ? "0" : line.lease();
-        if (present != null && present.key().equals(line.key()) && present.value().equals(line.value())
-                && Long.toHexString(present.lease()).equals(lease)) {
+        if (existing != null && existing.key().equals(line.key()) && existing.value().equals(line.value())
+                && Long.toHexString(existing.lease()).equals(lease)) {
             unchanged++;
             return;
         }
@@ -164,12 +164,12 @@ final class ImportCommand implements Callable<Integer> {
     }
 
     private void grant(Cluster cluster, ExportedKey line) throws RequestException {
-        if (line.lease() != null && line.ttlSeconds() != null && granted.add(line.lease())) {
+        if (line.lease() != null && line.ttlSeconds() != null && grantedLeases.add(line.lease())) {
             grant(cluster, line.lease(), line.ttlSeconds());
         }
     }
 
-    private TxnResponse put(Cluster cluster) throws RequestException {
+    private TxnResponse putBatch(Cluster cluster) throws RequestException {
         for (ExportedKey line : batch.values()) {
             grant(cluster, line);
         }
@@ -181,13 +181,13 @@ final class ImportCommand implements Callable<Integer> {
         try {
             cluster.grantLease(ttlSeconds, id);
         } catch (RequestException e) {
-            if (!isCode(e, ErrorCode.LEASE_EXISTS)) {
+            if (!hasCode(e, ErrorCode.LEASE_EXISTS)) {
                 throw e;
             }
         }
     }
 
-    private static boolean isCode(RequestException e, ErrorCode code) {
+    private static boolean hasCode(RequestException e, ErrorCode code) {
         return e.problem().code().equals(code.toString());
     }
 }

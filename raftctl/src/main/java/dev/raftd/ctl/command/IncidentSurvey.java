@@ -36,10 +36,10 @@ final class IncidentSurvey {
         Cluster cluster = invocation.cluster();
         ClusterEvidence answered = new ClusterSurvey(cluster, 0).collect();
         List<IncidentsResponse> members = collect(cluster, answered, sinceMillis);
-        return invocation.show(new IncidentReport(sinceMillis, members, silent(answered, members)), IncidentsView::print);
+        return invocation.show(new IncidentReport(sinceMillis, members, silentMembers(answered, members)), IncidentsView::print);
     }
 
-    private static List<Long> silent(ClusterEvidence answered, List<IncidentsResponse> members) {
+    private static List<Long> silentMembers(ClusterEvidence answered, List<IncidentsResponse> members) {
         Set<Long> silent = new TreeSet<>(Long::compareUnsigned);
         answered.evidence().forEach(evidence -> evidence.members().forEach(member -> silent.add(member.id())));
         members.forEach(member -> silent.remove(member.id()));

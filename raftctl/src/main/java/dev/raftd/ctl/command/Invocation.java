@@ -8,7 +8,7 @@ import dev.raftd.ctl.output.LineOutput;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/// Context of one command line: the session, overridden by the global options of this line.
+/// Context of one command line: the session, and this line's global options, which override the session's defaults.
 final class Invocation {
     private final Session session;
     private final RootCommand root;

@@ -7,7 +7,7 @@ import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
 import java.util.concurrent.locks.LockSupport;
 
-/// Fetches the journey of an entry that was just applied. Waits up to one second for the other members to apply it as well.
+/// Fetches the journey (per-stage timestamps) of an entry that was just applied. Waits up to one second for all members to apply it.
 final class JourneySurvey {
     private static final long WAIT_NANOS_MAX = 1_000_000_000;
     private static final long PAUSE_NANOS = 50_000_000;
@@ -35,14 +35,14 @@ final class JourneySurvey {
     /// Whether all members that answered have applied the entry, and the leader has received their acknowledgements.
     private static boolean isComplete(Journey journey) {
         return journey.members().stream()
-                .allMatch(m -> has(m, "applied", 0) && (m.id() == journey.leader() || isAcknowledged(journey, m.id())));
+                .allMatch(m -> hasStage(m, "applied", 0) && (m.id() == journey.leader() || isAcknowledged(journey, m.id())));
     }
 
     private static boolean isAcknowledged(Journey journey, long member) {
-        return journey.members().stream().filter(m -> m.id() == journey.leader()).allMatch(m -> has(m, "ack-received", member));
+        return journey.members().stream().filter(m -> m.id() == journey.leader()).allMatch(m -> hasStage(m, "ack-received", member));
     }
 
-    private static boolean has(JourneyMember member, String stage, long peer) {
+    private static boolean hasStage(JourneyMember member, String stage, long peer) {
         return member.stages().stream().anyMatch(s -> s.stage().equals(stage) && s.peer() == peer);
     }
 }

@@ -50,7 +50,7 @@ final class LabCommand implements Callable<Integer>, Configured {
         LineOutput err = session.isTerminal() ? out : session.err();
         LabLanguage language = new LabLanguage(lab, out, err, pictureStyle(session, out));
         if (session.isTerminal()) {
-            out.line(Style.FAINT, "a Raft group in one thread; 'help' lists commands, Ctrl-D leaves");
+            out.line(Style.FAINT, "a Raft group in one thread; 'help' lists commands, Ctrl-D exits");
         }
         if (!difference.isEmpty()) {
             err.line("raftctl: different: " + difference + "; the lab continues from the actual result");

@@ -29,8 +29,8 @@ record LeaseReport(LeaseResponse lease, long silentSeconds) {
         out.line(lease.keys().isEmpty() ? "it has no keys" : "when it ends, these keys are deleted:");
         lease.keys().forEach(key -> out.line("  " + Printable.word(key)));
         if (isSilent()) {
-            out.line("next      check whether the client runs and reaches the cluster; 'raftctl lease keep-alive " + lease.id()
-                    + "' renews the lease for it");
+            out.line("next      check whether the client is running and can reach the cluster; 'raftctl lease keep-alive " + lease.id()
+                    + "' renews the lease on its behalf");
         }
     }
 }

@@ -16,7 +16,7 @@ import org.jline.terminal.Terminal.Signal;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.utils.ShutdownHooks;
 
-/// Runs commands that read lines, from the terminal or from standard input.
+/// Input handling of `shell`, `lab` and `replay`, which read lines from the terminal or from standard input.
 final class LineCommand {
     private LineCommand() {}
 

@@ -41,9 +41,9 @@ final class LoadGenerator implements AutoCloseable {
     private static final long STOP_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final LoadPlan plan;
-    /// Indexed by key number. Clients only set elements to true; [#cleanUp] reads them after the clients have finished.
+    /// Whether each key was written, by key number. Needs no lock: clients only set elements to true, and [#cleanUp] runs after them.
     private final boolean[] written;
-    /// Empty without gRPC.
+    /// The shared gRPC connections; empty if the plan uses HTTP.
     private final List<GrpcCalls> connections;
     /// Number of requests that were scheduled so far. Only used with a rate.
     private final AtomicLong scheduled = new AtomicLong();
@@ -121,7 +121,7 @@ final class LoadGenerator implements AutoCloseable {
     LoadReport run() {
         LoadPeriod period = LoadPeriod.of(plan);
         LoadReport.LoadCounters counts = new LoadReport.LoadCounters();
-        runClients(number -> client(number, period, counts));
+        runClients(number -> runClient(number, period, counts));
         return LoadReport.of(plan, counts, System.nanoTime() - period.fromNanos);
     }
 
@@ -133,11 +133,11 @@ final class LoadGenerator implements AutoCloseable {
         for (boolean key : written) {
             left.addAndGet(key ? 1 : 0);
         }
-        runClients(number -> delete(number, left));
+        runClients(number -> deleteKeys(number, left));
         return left.get();
     }
 
-    private void delete(int number, AtomicInteger left) {
+    private void deleteKeys(int number, AtomicInteger left) {
         try (LoadClient client = open(number)) {
             for (int i = number; i < plan.keys; i += plan.clients) {
                 Bytes key = key(i);
@@ -163,7 +163,7 @@ final class LoadGenerator implements AutoCloseable {
                 client.get();
             }
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a client counts its failures", e.getCause());
+            throw new IllegalStateException("unexpected failure of a client", e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -174,26 +174,26 @@ final class LoadGenerator implements AutoCloseable {
         return plan.rate == 0 ? System.nanoTime() : period.startNanos + scheduled.getAndIncrement() * SECOND_NANOS / plan.rate;
     }
 
-    /// @param hasCounted whether the client has measured a request. Without one it continues, so that a short run on a busy machine has a result
-    private boolean isOver(long startNanos, LoadPeriod period, boolean hasCounted) {
-        return plan.rate > 0 && startNanos >= period.toNanos || hasCounted && System.nanoTime() >= period.toNanos;
+    /// A client continues until it has measured at least one request, so that a short run on a busy machine has a result.
+    private boolean isOver(long startNanos, LoadPeriod period, boolean hasMeasured) {
+        return plan.rate > 0 && startNanos >= period.toNanos || hasMeasured && System.nanoTime() >= period.toNanos;
     }
 
-    /// Returns early after [#stop].
-    private void await(long startNanos) {
+    /// Sleeps until the given time, or until [#stop] is called.
+    private void sleepUntil(long startNanos) {
         for (long left = startNanos - System.nanoTime(); left > 0 && !stopped; left = startNanos - System.nanoTime()) {
             LockSupport.parkNanos(Math.min(left, STOP_CHECK_NANOS));
         }
     }
 
-    private void client(int number, LoadPeriod period, LoadReport.LoadCounters counts) {
+    private void runClient(int number, LoadPeriod period, LoadReport.LoadCounters counts) {
         SplittableRandom random = new SplittableRandom(SEED + number);
         Bytes value = value(random);
         int endpoint = number;
         try (LoadClient client = open(number)) {
-            boolean counted = false;
-            for (long start = nextStart(period); !isOver(start, period, counted); start = nextStart(period)) {
-                await(start);
+            boolean hasMeasured = false;
+            for (long start = nextStart(period); !isOver(start, period, hasMeasured); start = nextStart(period)) {
+                sleepUntil(start);
                 if (stopped) {
                     return;
                 }
@@ -202,7 +202,7 @@ final class LoadGenerator implements AutoCloseable {
                 CallOutcome result = send(client, plan.endpoints.get(endpoint % plan.endpoints.size()), key, value);
                 if (isMeasured) {
                     counts.add(result, System.nanoTime() - start);
-                    counted = true;
+                    hasMeasured = true;
                 }
                 if (result != CallOutcome.ANSWERED) {
                     endpoint++;

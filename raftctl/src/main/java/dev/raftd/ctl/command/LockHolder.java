@@ -21,7 +21,7 @@ final class LockHolder {
     static final String ELECTION = "election";
 
     private final Invocation invocation;
-    private final LockRequest wanted;
+    private final LockRequest request;
     private final CountDownLatch end = new CountDownLatch(1);
 
     /// @param what       [#LOCK] or [#ELECTION]
@@ -32,29 +32,29 @@ final class LockHolder {
 
     private record OwnedLock(String what, String name, long token, String lease) {}
 
-    LockHolder(Invocation invocation, LockRequest wanted) {
+    LockHolder(Invocation invocation, LockRequest request) {
         this.invocation = invocation;
-        this.wanted = wanted;
+        this.request = request;
     }
 
     /// @param command empty to hold the lock until Ctrl-C
     /// @return the command's exit status
     int run(List<String> command) throws CommandException, RequestException {
-        if (wanted.name.isEmpty()) {
-            throw CommandException.usage("usage", "the name of the " + wanted.what + " is empty", "check the variable that contains it");
+        if (request.name.isEmpty()) {
+            throw CommandException.usage("usage", "the name of the " + request.what + " is empty", "check the variable that contains it");
         }
         Cluster cluster = invocation.cluster();
         Runnable stop = () -> {
             end.countDown();
             cluster.cancel();
         };
-        try (LeaseKeepAlive lease = LeaseKeepAlive.grant(cluster, wanted.ttlSeconds, stop::run);
+        try (LeaseKeepAlive lease = LeaseKeepAlive.grant(cluster, request.ttlSeconds, stop::run);
                 Registration _ = invocation.session().interrupts().on(stop);
                 Registration _ = invocation.session().isShell() ? () -> {} : Interrupts.onTermination(stop)) {
             try {
-                long token = await(cluster, lease);
-                report(new OwnedLock(wanted.what, wanted.name, token, lease.id()), lease.ttlSeconds());
-                int status = command.isEmpty() ? hold() : run(command, token, lease);
+                long token = acquire(cluster, lease);
+                report(new OwnedLock(request.what, request.name, token, lease.id()), lease.ttlSeconds());
+                int status = command.isEmpty() ? holdUntilStopped() : run(command, token, lease);
                 if (lease.isLost()) {
                     throw lost(lease);
                 }
@@ -67,9 +67,9 @@ final class LockHolder {
         }
     }
 
-    private long await(Cluster cluster, LeaseKeepAlive lease) throws CommandException, RequestException {
+    private long acquire(Cluster cluster, LeaseKeepAlive lease) throws CommandException, RequestException {
         try {
-            return new LockQueue(cluster, Bytes.utf8(wanted.name)).await(lease.id(), Bytes.utf8(wanted.value));
+            return new LockQueue(cluster, Bytes.utf8(request.name)).await(lease.id(), Bytes.utf8(request.value));
         } catch (RequestException e) {
             if (lease.isLost()) {
                 throw lost(lease);
@@ -80,7 +80,7 @@ final class LockHolder {
 
     private CommandException lost(LeaseKeepAlive lease) {
         return new CommandException(ExitCode.LOST, "lock_lost",
-                "the " + wanted.what + " " + wanted.name + " was lost: its lease was revoked or could not be renewed within "
+                "the " + request.what + " " + request.name + " was lost: its lease was revoked or could not be renewed within "
                         + lease.ttlSeconds() + " s",
                 "check 'raftctl status', then try again");
     }
@@ -97,7 +97,7 @@ final class LockHolder {
                 + " s, another client can take over; use the token to reject its late writes.");
     }
 
-    private int hold() {
+    private int holdUntilStopped() {
         try {
             end.await();
         } catch (InterruptedException e) {
@@ -106,7 +106,7 @@ final class LockHolder {
         return ExitCode.OK;
     }
 
-    /// Holds the lock until the command has ended, even after Ctrl-C.
+    /// Returns only when the command has ended, even after Ctrl-C, so that the lock is not released while the command runs.
     private int run(List<String> command, long token, LeaseKeepAlive lease) throws CommandException {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().put("RAFTCTL_TOKEN", Long.toString(token));
@@ -131,7 +131,7 @@ final class LockHolder {
     private void release(LeaseKeepAlive lease) {
         if (!lease.revoke() && !lease.isLost()) {
             invocation.session().err().line(Printable.line("raftctl: not_released: no member confirmed the release of the "
-                    + wanted.what + " " + wanted.name + "; it will be released within " + lease.ttlSeconds() + " s"));
+                    + request.what + " " + request.name + "; it will be released within " + lease.ttlSeconds() + " s"));
         }
     }
 }

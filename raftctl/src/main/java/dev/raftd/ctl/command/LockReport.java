@@ -54,13 +54,14 @@ record LockReport(String name, List<Client> clients) {
         }
         out.table(table);
         out.line("");
-        out.line(Printable.line("next      " + next(holder)));
+        out.line(Printable.line("next      " + nextStep(holder)));
     }
 
-    private static String next(Client holder) {
+    private static String nextStep(Client holder) {
         LeaseReport lease = holder.lease;
         return lease.isSilent()
-                ? "wait: the holder is silent, and the next client gets the lock in " + lease.lease().remainingSeconds() + " s"
+                ? "wait: the holder has stopped renewing its lease; the next client gets the lock in " + lease.lease().remainingSeconds()
+                        + " s"
                 : "wait for the holder, or stop it; 'raftctl lease revoke " + lease.lease().id()
                         + "' releases the lock, but does not stop the holder";
     }

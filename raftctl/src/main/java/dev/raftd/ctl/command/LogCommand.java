@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 @Command(name = "log", description = {"Shows log entries of the connected member, and whether they are durable, committed and applied.",
         "Without --from, shows the last entries."})
 final class LogCommand implements Callable<Integer> {
-    private static final int LIMIT = 20;
+    private static final int DEFAULT_LIMIT = 20;
 
     private final Invocation invocation;
 
@@ -37,13 +37,14 @@ final class LogCommand implements Callable<Integer> {
             throw CommandException.usage("usage", "--limit must be 1 or more", "see 'raftctl log --help'");
         }
         Cluster cluster = invocation.cluster();
-        return invocation.show(from != null ? cluster.log(from, to, limit) : last(cluster, limit != null ? limit : LIMIT), LogView::print);
+        return invocation.show(from != null ? cluster.log(from, to, limit) : lastEntries(cluster, limit != null ? limit : DEFAULT_LIMIT),
+                LogView::print);
     }
 
-    /// Requests the last index of the log, then the last entries up to it, or up to `--to` if that is lower.
-    private LogResponse last(Cluster cluster, int count) throws RequestException {
-        RaftLogStatus marks = cluster.log(null, null, 1).log();
-        long end = to != null ? Math.min(to, marks.lastIndex()) : marks.lastIndex();
-        return cluster.log(Math.max(marks.firstIndex(), end - count + 1), end, count);
+    /// Fetches the last `count` entries up to `--to`, or up to the end of the log. A first request finds out where the log ends.
+    private LogResponse lastEntries(Cluster cluster, int count) throws RequestException {
+        RaftLogStatus logStatus = cluster.log(null, null, 1).log();
+        long end = to != null ? Math.min(to, logStatus.lastIndex()) : logStatus.lastIndex();
+        return cluster.log(Math.max(logStatus.firstIndex(), end - count + 1), end, count);
     }
 }

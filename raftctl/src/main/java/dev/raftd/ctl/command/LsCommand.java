@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
 
 @Command(name = "ls", description = "Lists keys in order, with their values and revisions.")
 final class LsCommand implements Callable<Integer> {
-    private static final String LIMIT = "1000";
+    private static final String DEFAULT_LIMIT = "1000";
 
     private final Invocation invocation;
 
@@ -24,7 +24,8 @@ final class LsCommand implements Callable<Integer> {
     @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Show only keys that start with this text.")
     private String prefix = "";
 
-    @Option(names = "--limit", paramLabel = "N", defaultValue = LIMIT, description = "Maximum number of keys (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--limit", paramLabel = "N", defaultValue = DEFAULT_LIMIT, //
+            description = "Maximum number of keys (default: ${DEFAULT-VALUE}).")
     private int limit;
 
     @Option(names = "--serializable", description = "Read from the connected member without a quorum; the values may be stale.")

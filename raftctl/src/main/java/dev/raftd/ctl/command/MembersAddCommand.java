@@ -12,15 +12,15 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
 @Command(name = "add", description = {"Adds a member, then lists the members.",
-        "Then start its raftd with --join. The member gets a vote automatically when it has caught up."})
+        "Then start its raftd with --join. The member automatically becomes a voter when it has caught up."})
 final class MembersAddCommand implements Callable<Integer> {
     private final Invocation invocation;
 
     @Parameters(index = "0", paramLabel = "ID=PEERURL", converter = NewMemberConverter.class, //
-            description = "Id that was never used before, and the URL on which the new member will listen for other members.")
+            description = "Id of the new member, which must never have been used before, and its peer URL.")
     private NewMember member = new NewMember(0, "");
 
-    @Option(names = "--learner", description = "Keep the member without a vote until it is promoted.")
+    @Option(names = "--learner", description = "Keep the member a learner, which does not vote, until it is promoted.")
     private boolean learner;
 
     @Mixin

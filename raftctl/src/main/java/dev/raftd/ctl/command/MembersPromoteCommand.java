@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "promote", description = "Gives a learner a vote, then lists the members.")
+@Command(name = "promote", description = "Promotes a learner to voter, then lists the members.")
 final class MembersPromoteCommand implements Callable<Integer> {
     private final Invocation invocation;
 

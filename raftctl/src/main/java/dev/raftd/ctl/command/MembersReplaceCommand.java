@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "replace", description = {"Replaces a voter with a new member, then lists the members.",
         "Then start the new member's raftd with --join. When it has caught up, a single joint "
-                + "configuration change gives it a vote and removes the old member. The old member can be down, or be "
+                + "configuration change makes it a voter and removes the old member. The old member can be down, or be "
                 + "the leader. To cancel the replacement before that change, remove the new member."})
 final class MembersReplaceCommand implements Callable<Integer> {
     private final Invocation invocation;
@@ -21,7 +21,7 @@ final class MembersReplaceCommand implements Callable<Integer> {
     private long old;
 
     @Parameters(index = "1", paramLabel = "NEW=PEERURL", converter = NewMemberConverter.class, //
-            description = "Id that was never used before, and the URL on which the new member will listen for other members.")
+            description = "Id of the new member, which must never have been used before, and its peer URL.")
     private NewMember member = new NewMember(0, "");
 
     @Mixin

@@ -17,7 +17,7 @@ final class MembersSurvey {
         MembersResponse answer = cluster.members();
         Optional<String> leaderUrl = answer.members().stream().filter(m -> m.leader() && m.clientUrl() != null).map(Member::clientUrl)
                 .findFirst();
-        if (leaderUrl.isEmpty() || answer.members().stream().noneMatch(MembersSurvey::isWaiting)) {
+        if (leaderUrl.isEmpty() || answer.members().stream().noneMatch(MembersSurvey::lacksProgress)) {
             return answer;
         }
         try {
@@ -27,7 +27,7 @@ final class MembersSurvey {
         }
     }
 
-    private static boolean isWaiting(Member member) {
+    private static boolean lacksProgress(Member member) {
         PendingRole pendingRole = member.pendingRole();
         return pendingRole != null && pendingRole.becomes().equals(PendingRole.VOTER) && pendingRole.waitsFor() == null;
     }

@@ -30,7 +30,7 @@ final class MembershipChangeOptions {
             return preview.refusal() == null || preview.forceable() && force ? ExitCode.OK : ExitCode.REFUSED;
         }
         if (force) {
-            confirm(invocation, change);
+            confirmForcedChange(invocation, change);
         }
         return invocation.show(invocation.cluster().change(change, force), MembersView::changed);
     }
@@ -41,13 +41,13 @@ final class MembershipChangeOptions {
             return;
         }
         ChangePreview preview = invocation.cluster().preview(change);
-        ConfigStage now = preview.stages().getFirst();
-        ConfigStage then = preview.stages().getLast();
-        if (preview.refusal() != null || now.survives() == 0 || then.survives() > 0) {
+        ConfigStage before = preview.stages().getFirst();
+        ConfigStage after = preview.stages().getLast();
+        if (preview.refusal() != null || before.survives() == 0 || after.survives() > 0) {
             return;
         }
-        String risk = preview.change() + ": the remaining " + then.voters().size() + " voters do not survive a failure; the current "
-                + now.voters().size() + " survive " + now.survives();
+        String risk = preview.change() + ": the remaining " + after.voters().size() + " voters would not survive a failure; the current "
+                + before.voters().size() + " survive " + before.survives();
         Session session = invocation.session();
         if (!session.isTerminal()) {
             throw new CommandException(ExitCode.REFUSED, "not_confirmed", risk, "nothing was changed; use --yes to do it anyway");
@@ -62,7 +62,7 @@ final class MembershipChangeOptions {
         return new CommandException(ExitCode.REFUSED, "not_confirmed", "nothing was changed", "answer y, or use --yes");
     }
 
-    private void confirm(Invocation invocation, MembershipChange change) throws CommandException, RequestException {
+    private void confirmForcedChange(Invocation invocation, MembershipChange change) throws CommandException, RequestException {
         ChangePreview preview = invocation.cluster().preview(change);
         if (preview.refusal() == null || !preview.forceable()) {
             return;

@@ -27,7 +27,8 @@ final class PutCommand implements Callable<Integer> {
     @Option(names = {"-f", "--file"}, paramLabel = "FILE", description = "Read the value from this file, byte for byte.")
     private @Nullable Path file;
 
-    @Option(names = "--if-revision", paramLabel = "N", description = "Write only if the last change of the key has this revision; 0: only if the key does not exist.")
+    @Option(names = "--if-revision", paramLabel = "N", //
+            description = "Write only if the last change of the key has this revision. With 0, write only if the key does not exist.")
     private @Nullable Long ifRevision;
 
     @Option(names = "--lease", paramLabel = "ID", description = "Delete the key when this lease ends; see 'raftctl lease'.")
@@ -54,46 +55,46 @@ final class PutCommand implements Callable<Integer> {
             invocation.show(written, KeyValueView::written);
         }
         if (journey) {
-            journey(cluster, written);
+            showJourney(cluster, written);
         }
         return ExitCode.OK;
     }
 
-    /// A write with the previous value, null if the key did not exist.
+    /// The result of a write, with the previous value. That value is null if the key did not exist.
     private record Replaced(long index, long term, long revision, @Nullable Bytes previous) {}
 
     private void showWithPrevious(Cluster cluster, WriteResponse written) {
         try {
-            Replaced replaced = new Replaced(written.index(), written.term(), written.revision(), replaced(cluster, written));
+            Replaced replaced = new Replaced(written.index(), written.term(), written.revision(), previousValue(cluster, written));
             invocation.show(replaced, (done, out) -> {
                 KeyValueView.written(written, out);
                 out.line("was " + (done.previous == null ? "(no key)" : Printable.word(done.previous)));
             });
         } catch (RequestException e) {
             invocation.show(written, KeyValueView::written);
-            report("previous_not_shown", "the previous value was not read: " + e.problem().detail(),
+            warn("previous_not_shown", "the previous value was not read: " + e.problem().detail(),
                     "try 'raftctl history " + Printable.word(key) + "'");
         }
     }
 
     /// Reads the replaced value. This usually works after the write, because the store keeps old versions until they are compacted.
-    private @Nullable Bytes replaced(Cluster cluster, WriteResponse written) throws RequestException {
+    private @Nullable Bytes previousValue(Cluster cluster, WriteResponse written) throws RequestException {
         return written.existed() ? cluster.get(key, written.revision() - 1).kv().value() : null;
     }
 
     /// Reports failures, including Ctrl-C, without changing the exit status, because the write itself has succeeded.
-    private void journey(Cluster cluster, WriteResponse written) {
+    private void showJourney(Cluster cluster, WriteResponse written) {
         try {
             JourneyCommand.show(invocation, new JourneySurvey(cluster).of(written));
         } catch (RequestException e) {
-            report("journey_not_shown", "its journey cannot be shown: " + e.problem().detail(),
+            warn("journey_not_shown", "its journey cannot be shown: " + e.problem().detail(),
                     "try 'raftctl journey " + written.index() + "'");
         } catch (CommandException e) {
-            report("journey_not_shown", e.sentence(), e.next());
+            warn("journey_not_shown", e.sentence(), e.next());
         }
     }
 
-    private void report(String code, String sentence, String next) {
+    private void warn(String code, String sentence, String next) {
         invocation.session().err().line(Printable.line("raftctl: " + code + ": the write is applied, but " + sentence + "; " + next));
     }
 }

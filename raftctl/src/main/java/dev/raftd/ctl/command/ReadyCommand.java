@@ -14,16 +14,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(name = "ready", description = {"Shows the latest Readys of the connected member's Raft core, in etcd's text format.",
+        "A Ready is a batch of work that the core produces: entries to store, messages to send and entries to apply.",
         "With --follow, also shows each new one until Ctrl-C; with -o json, one object per line.",
         "An idle cluster produces about ten heartbeats per second; --no-heartbeats hides them."})
 final class ReadyCommand implements Callable<Integer> {
-    private static final String LAST = "10";
-    /// The largest number that a member accepts.
+    private static final int DEFAULT_LAST = 10;
+    /// The largest number of Readys that a member returns for one request.
     private static final int READYS_MAX = 1000;
 
     private final Invocation invocation;
 
-    @Option(names = "--last", paramLabel = "N", description = "Number of past Readys to show (default: 10, with --follow none).")
+    @Option(names = "--last", paramLabel = "N", description = "Number of past Readys to show (default: 10, or none with --follow).")
     private @Nullable Integer last;
 
     @Option(names = "--follow", description = "Continue with new Readys as they happen.")
@@ -46,7 +47,7 @@ final class ReadyCommand implements Callable<Integer> {
         if (follow) {
             return follow(cluster);
         }
-        return invocation.show(last(cluster, last == null ? Integer.parseInt(LAST) : last), ReadyView::print);
+        return invocation.show(last(cluster, last == null ? DEFAULT_LAST : last), ReadyView::print);
     }
 
     private ReadyResponse last(Cluster cluster, int count) throws RequestException {

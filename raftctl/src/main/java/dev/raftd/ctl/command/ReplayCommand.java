@@ -98,7 +98,7 @@ final class ReplayCommand implements Callable<Integer> {
         return status;
     }
 
-    /// Reads commands that show the recordings.
+    /// Replays the recordings under the control of commands from the terminal or standard input.
     static int interactive(Invocation invocation, List<Recording> recordings) throws CommandException {
         try {
             return interactive(invocation, player(recordings));
@@ -122,7 +122,7 @@ final class ReplayCommand implements Callable<Integer> {
         boolean terminal = invocation.session().isTerminal();
         ReplayLanguage language = new ReplayLanguage(player, out, terminal ? out : invocation.session().err());
         if (terminal) {
-            out.line(Style.FAINT, player.summary() + "; 'help' lists commands, Ctrl-D leaves");
+            out.line(Style.FAINT, player.summary() + "; 'help' lists commands, Ctrl-D exits");
         }
         return language;
     }

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/// The program itself, with the options that all commands have.
+/// The top-level `raftctl` command, with the options that all commands inherit.
 @Command(name = "raftctl", description = {"Reads, writes and inspects a raftd cluster.",
         "Without a command, starts the interactive shell, or reads one command per line from standard input if "
                 + "that is not a terminal."}, //

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// State that commands share: streams, environment, defaults of the global options, and connections. The process has one session, and
 /// each shell has another. Confined to the thread that executes commands, except [#transport].
 public final class Session implements AutoCloseable {
-    /// Longer than a member's default request timeout (5 s), because the member's answer contains the reason and a local timeout does not.
+    /// Longer than a member's default request timeout (5 s), so that the member times out first and can report the reason.
     private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
     private final @Nullable InputStream in;
@@ -40,7 +40,7 @@ public final class Session implements AutoCloseable {
 
     /// Defaults of the global options.
     ///
-    /// @param endpoints empty for those of the environment, or the built-in default
+    /// @param endpoints empty to use RAFTCTL_ENDPOINTS, or the built-in default
     record SessionDefaults(List<Endpoint> endpoints, Format format, Duration timeout) {}
 
     /// @param terminal whether input and output are a terminal
@@ -76,18 +76,18 @@ public final class Session implements AutoCloseable {
     }
 
     /// A copy with other defaults.
-    Session with(SessionDefaults others) {
-        return new Session(in, confirmations, out, err, terminal, shellTerminal, environment, others, interrupts);
+    Session with(SessionDefaults defaults) {
+        return new Session(in, confirmations, out, err, terminal, shellTerminal, environment, defaults, interrupts);
     }
 
-    /// Returns the cluster at these endpoints. The latest one is reused because it remembers which endpoint answers.
+    /// Returns the cluster at these endpoints. Reuses the previous client if possible, because it remembers which endpoint answers.
     synchronized Cluster cluster(List<Endpoint> endpoints, Duration timeout) {
-        Cluster known = cluster;
-        if (known != null && known.endpoints().equals(endpoints) && known.timeout().equals(timeout)) {
-            return known;
+        Cluster cached = cluster;
+        if (cached != null && cached.endpoints().equals(endpoints) && cached.timeout().equals(timeout)) {
+            return cached;
         }
         Cluster fresh = new Cluster(transport(), endpoints, timeout);
-        cluster = endpoints.equals(settings.endpoints) || settings.endpoints.isEmpty() ? fresh : known;
+        cluster = endpoints.equals(settings.endpoints) || settings.endpoints.isEmpty() ? fresh : cached;
         return fresh;
     }
 

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 
 @Command(name = "shell", description = {"Reads commands from the terminal, or one per line from standard input.",
         "On a terminal, the shell has completion, history and a prompt that shows the leader and the connected "
-                + "member's commit and applied index. 'exit' or Ctrl-D leaves it; Ctrl-C stops the running command.",
+                + "member's commit and applied index. 'exit' or Ctrl-D ends the shell; Ctrl-C stops the running command.",
         "Without a terminal, '#' starts a comment, and the script continues after a failed command. The exit "
                 + "status is that of the last command that failed, or 0.",
         "Quoting works as in a POSIX shell, without expansion."})
@@ -46,8 +46,8 @@ final class ShellCommand implements Callable<Integer> {
         return LineCommand.onTerminal(session, (open, out, interrupts) -> {
             try (Session shell = session.shell(settings, open, out, interrupts)) {
                 Cluster cluster = shell.cluster(settings.endpoints(), settings.timeout());
-                out.line(Style.FAINT, "raftctl " + VersionCommand.ProgramVersion.ofThis().raftctl() + " at " + cluster.connected()
-                        + "; 'help' lists commands, Ctrl-D leaves");
+                out.line(Style.FAINT, "raftctl " + VersionCommand.ProgramVersion.current().raftctl() + " at " + cluster.connected()
+                        + "; 'help' lists commands, Ctrl-D exits");
                 return new Shell(new CommandTree(shell), shell.err()).interactive(open.terminal(), cluster, interrupts,
                         HistoryFile.prepare(session.environment()));
             }

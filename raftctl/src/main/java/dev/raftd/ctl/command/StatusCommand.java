@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
         "STABLE is the last durable index. UNSTABLE shows the entries that are not durable yet. LAG is how far "
                 + "APPLIED is behind the leader's COMMITTED."})
 final class StatusCommand implements Callable<Integer> {
-    /// With the start of the process, the command then takes less than two seconds.
+    /// Keeps the whole command, including JVM startup, under two seconds.
     private static final Duration DURATION_MAX = Duration.ofMillis(1_700);
 
     private final Invocation invocation;

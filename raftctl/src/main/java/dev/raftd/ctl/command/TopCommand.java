@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(name = "top", description = {"Shows a live full-screen view of members, logs and replication.",
-        "'?' explains the keys: sort, zoom the logs, freeze, show one member, transfer leadership, quit."})
+        "Press '?' for the keys that sort, zoom, freeze, show one member, transfer leadership and quit."})
 final class TopCommand implements Callable<Integer> {
     private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
@@ -46,18 +46,18 @@ final class TopCommand implements Callable<Integer> {
             throw CommandException.usage("usage", "'top' has no JSON output", "use 'raftctl status -o json'");
         }
         if (once) {
-            top(ascii).once(invocation.out());
+            createTop(ascii).once(invocation.out());
             return ExitCode.OK;
         }
-        return onScreen(invocation.session());
+        return runFullScreen(invocation.session());
     }
 
-    private int onScreen(Session session) throws CommandException, RequestException {
+    private int runFullScreen(Session session) throws CommandException, RequestException {
         OpenTerminal shellTerminal = session.shellTerminal();
         if (shellTerminal == null && (session.isShell() || !session.isTerminal())) {
             throw noTerminal();
         }
-        Top top = top(ascii || !isUtf8(session.environment()));
+        Top top = createTop(ascii || !isUtf8(session.environment()));
         if (shellTerminal == null) {
             return LineCommand.onTerminal(session, (opened, _, _) -> run(top, opened));
         }
@@ -81,7 +81,7 @@ final class TopCommand implements Callable<Integer> {
         }
     }
 
-    private Top top(boolean inAscii) throws CommandException, RequestException {
+    private Top createTop(boolean inAscii) throws CommandException, RequestException {
         Cluster cluster = invocation.cluster();
         Duration timeout = interval.compareTo(TIMEOUT_MIN) < 0 ? TIMEOUT_MIN : interval;
         timeout = timeout.compareTo(cluster.timeout()) < 0 ? timeout : cluster.timeout();

@@ -11,11 +11,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "txn", description = {"Runs a transaction: one list of operations if all conditions hold, otherwise another.",
+@Command(name = "txn", description = {"Runs a transaction: one list of operations if all conditions hold, and a second list if not.",
         "On a terminal, asks for conditions and operations. Otherwise, reads them from a file or from standard input. Exits with status 5 if a"
                 + " condition did not hold."}, footer = {"",
-                        "The input has three parts: conditions, operations if all conditions hold, and",
-                        "operations otherwise. An empty line ends each part. Conditions compare value,",
+                        "The input has three parts: conditions, operations to run if all hold, and",
+                        "operations to run if not. An empty line ends a part. Conditions compare value,",
                         "version, create, mod or lease with =, !=, < or >. Operations are put, get and",
                         "del; get and del accept --prefix. The JSON body of 'POST /v1/txn' works, too.", "",
                         "Example:",
@@ -38,8 +38,8 @@ final class TxnCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandException, RequestException {
         Session session = invocation.session();
-        boolean asks = json == null && file == null && session.isTerminal();
-        TxnResponse answer = asks
+        boolean interactive = json == null && file == null && session.isTerminal();
+        TxnResponse answer = interactive
                 ? invocation.cluster().transaction(TxnParser.ask(session))
                 : run(new ValueSource(session.in()).of(json == null && file == null ? "-" : json, file));
         invocation.show(answer, KeyValueView::transaction);

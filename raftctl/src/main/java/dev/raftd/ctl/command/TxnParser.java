@@ -42,11 +42,11 @@ final class TxnParser {
     /// Asks the user for each part. The user can correct a line with a syntax error.
     static TxnRequest ask(Session session) throws CommandException {
         try (Registration _ = session.interruptible()) {
-            Answers answers = new Answers(session);
+            Prompter prompter = new Prompter(session);
             TxnRequest typed = new TxnRequest(
-                    answers.part("conditions, such as value(\"KEY\") = \"VALUE\" or version(\"KEY\") > \"0\":", TxnParser::condition),
-                    answers.part("operations if all conditions hold (get, put, del):", TxnParser::operation),
-                    answers.part("operations otherwise (get, put, del):", TxnParser::operation));
+                    prompter.part("conditions, such as value(\"KEY\") = \"VALUE\" or version(\"KEY\") > \"0\":", TxnParser::condition),
+                    prompter.part("operations if all conditions hold (get, put, del):", TxnParser::operation),
+                    prompter.part("operations otherwise (get, put, del):", TxnParser::operation));
             if (Thread.interrupted()) {
                 throw cancelled();
             }
@@ -59,11 +59,11 @@ final class TxnParser {
     }
 
     /// Reads the lines that the user types. After the end of the input, the remaining parts are empty.
-    private static final class Answers {
+    private static final class Prompter {
         private final Session session;
         private boolean atEnd;
 
-        Answers(Session session) {
+        Prompter(Session session) {
             this.session = session;
         }
 
@@ -155,7 +155,7 @@ final class TxnParser {
     private static TxnOperation operation(String line) throws TxnSyntaxException {
         List<String> words = new ArrayList<>(ShellWords.of(line).texts());
         boolean prefix = words.remove("--prefix");
-        String lease = lease(words);
+        String lease = removeLeaseOption(words);
         String command = words.isEmpty() ? "" : words.removeFirst();
         if (command.equals("put") && words.size() == 2 && !prefix) {
             return TxnOperation.put(Bytes.utf8(words.get(0)), Bytes.utf8(words.get(1)), lease);
@@ -174,7 +174,7 @@ final class TxnParser {
     }
 
     /// Takes `--lease ID` or `--lease=ID` out of the words.
-    private static @Nullable String lease(List<String> words) throws TxnSyntaxException {
+    private static @Nullable String removeLeaseOption(List<String> words) throws TxnSyntaxException {
         for (int i = 0; i < words.size(); i++) {
             String word = words.get(i);
             if (word.startsWith("--lease=")) {

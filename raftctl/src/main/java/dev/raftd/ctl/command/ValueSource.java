@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param in standard input, or null if a shell reads it
 record ValueSource(@Nullable InputStream in) {
-    /// More than any member accepts. Stops an endless stream from filling the memory.
+    /// Stops an endless stream from filling the memory. No member accepts a value this large.
     private static final int BYTES_MAX = 64 << 20;
 
     Bytes of(@Nullable String argument, @Nullable Path file) throws CommandException {
         if ((argument == null) == (file == null)) {
-            throw CommandException.usage("usage", "expected exactly one argument or --file", "see --help");
+            throw CommandException.usage("usage", "pass the input either as an argument or with --file", "see --help");
         }
         if (file != null) {
             return ofFile(file);

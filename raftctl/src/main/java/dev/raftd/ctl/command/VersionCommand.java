@@ -13,7 +13,7 @@ final class VersionCommand implements Callable<Integer> {
     private final Invocation invocation;
 
     record ProgramVersion(String raftctl) {
-        static ProgramVersion ofThis() {
+        static ProgramVersion current() {
             try (InputStream resource = ProgramVersion.class.getResourceAsStream("/dev/raftd/ctl/version")) {
                 if (resource == null) {
                     throw new IllegalStateException("the resource with the version is missing");
@@ -35,6 +35,6 @@ final class VersionCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return invocation.show(ProgramVersion.ofThis(), ProgramVersion::print);
+        return invocation.show(ProgramVersion.current(), ProgramVersion::print);
     }
 }

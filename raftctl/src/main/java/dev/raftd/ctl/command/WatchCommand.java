@@ -43,13 +43,13 @@ final class WatchCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The key, or with --prefix the text with which keys start.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "Key to watch, or the prefix with --prefix.")
     private @Nullable String name;
 
     @Parameters(index = "1..*", paramLabel = "COMMAND", description = "Command to run for each change.")
     private List<String> command = new ArrayList<>();
 
-    @Option(names = "--prefix", description = "Watch all keys that start with KEY; without KEY all keys.")
+    @Option(names = "--prefix", description = "Watch all keys that start with KEY, or all keys if KEY is omitted.")
     private boolean prefix;
 
     @Option(names = {"--from", "--rev"}, paramLabel = "REVISION", description = "First revision to print (default: only new changes).")
@@ -80,7 +80,7 @@ final class WatchCommand implements Callable<Integer> {
         try (Registration _ = invocation.session().interrupts().on(cluster::cancel)) {
             Long after = from == null ? null : (Long) Math.max(0, from - 1);
             do {
-                after = initial ? (Long) present(cluster) : after;
+                after = initial ? (Long) showCurrentKeys(cluster) : after;
             } while (!follow(cluster, after));
             return ExitCode.OK;
         } finally {
@@ -117,7 +117,7 @@ final class WatchCommand implements Callable<Integer> {
     /// Prints the current keys.
     ///
     /// @return the revision at which they were read
-    private long present(Cluster cluster) throws CommandException, RequestException {
+    private long showCurrentKeys(Cluster cluster) throws CommandException, RequestException {
         RangeResponse keys = cluster.range(KeySelection.of(key()), prefix ? Long.MAX_VALUE : 1);
         for (KeyValue kv : keys.kvs()) {
             if (prefix || kv.key().equals(key())) {

@@ -33,7 +33,8 @@ final class WhyCommand implements Callable<Integer> {
     @Option(names = "--read", description = "Explain why linearizable reads wait.")
     private boolean read;
 
-    @Option(names = "--follow", description = "Ask again every second, and print a line when the first cause changes. Ctrl-C ends it.")
+    @Option(names = "--follow", //
+            description = "Repeat the diagnosis every second until Ctrl-C, and print a line when the first cause changes.")
     private boolean follow;
 
     @Option(names = "--since", paramLabel = "TIME", description = "Show the incidents that members noticed since this time, such as 02:50, or 30m for the last 30 minutes.")
@@ -71,10 +72,10 @@ final class WhyCommand implements Callable<Integer> {
             return explain(explain);
         }
         if (since != null) {
-            return since(since);
+            return showIncidentsSince(since);
         }
         if (lock != null || lease != null || watches) {
-            return ofTheStore();
+            return explainLockLeaseOrWatches();
         }
         if (read && index != null) {
             throw CommandException.usage("usage", "INDEX and --read cannot be combined", "see 'raftctl why --help'");
@@ -95,7 +96,7 @@ final class WhyCommand implements Callable<Integer> {
         return invocation.show(Why.diagnose(survey.collect(), question), WhyView::print);
     }
 
-    private int since(String time) throws CommandException {
+    private int showIncidentsSince(String time) throws CommandException {
         long sinceMillis;
         try {
             sinceMillis = IncidentSurvey.millis(time, LocalDateTime.now());
@@ -105,7 +106,7 @@ final class WhyCommand implements Callable<Integer> {
         return IncidentSurvey.show(invocation, sinceMillis);
     }
 
-    private int ofTheStore() throws CommandException, RequestException {
+    private int explainLockLeaseOrWatches() throws CommandException, RequestException {
         if (Stream.of(lock != null, lease != null, watches, read, index != null).filter(given -> given).count() > 1) {
             throw CommandException.usage("usage", "only one of these is allowed: INDEX, --read, --lock, --lease, --watches",
                     "see 'raftctl why --help'");

@@ -105,7 +105,7 @@ class BundleCommandTest {
         save();
         Path file = save("--with-values");
         assertThat(open(file, "replay", "").err()).isEqualTo("raftctl: not_in_bundle: " + file
-                + " has no recordings; start the members without --record-events 0, and save it again\n");
+                + " has no recordings; turn on recording (remove --record-events 0), then save a new bundle\n");
     }
 
     @Test

@@ -120,8 +120,8 @@ class FailuresTest {
             "members ad 4|unknown command 'ad' (did you mean add?); see 'raftctl members --help'",
             "get .|KEY: '.' cannot be a key because it has a special meaning in URLs; see"
                     + " 'raftctl get --help'",
-            "put k|expected exactly one argument or --file; see --help",
-            "put k v --file f|expected exactly one argument or --file; see --help",
+            "put k|pass the input either as an argument or with --file; see --help",
+            "put k v --file f|pass the input either as an argument or with --file; see --help",
             "ls --limit 0|--limit must be 1 or more; see 'raftctl ls --help'",
             "ls --limit x|--limit: 'x' is not a number; see 'raftctl ls --help'",
             "journey|one of these is required: INDEX, --key=KEY, --last; see 'raftctl journey --help'",

@@ -99,7 +99,7 @@ class MembersCommandsTest {
         ConfigStage two = new ConfigStage("then", List.of(1L, 3L), List.of(), List.of(), 2, 0, 0, List.of(1L, 3L), 0);
         member.on("DELETE /v1/members/2?dryRun=true", new ChangePreview("remove member 2", List.of(three, two), null, false, null, null))
                 .on("DELETE /v1/members/2", Samples.members());
-        String risk = "remove member 2: the remaining 2 voters do not survive a failure; the current 3 survive 1";
+        String risk = "remove member 2: the remaining 2 voters would not survive a failure; the current 3 survive 1";
         assertThat(Ctl.at(member.url()).onTerminal().input("n\n").run("members", "remove", "2")).isEqualTo(new Run(1, "",
                 risk + "\nRemove the member? [y/N] raftctl: not_confirmed: nothing was changed; answer y, or use --yes\n"));
         assertThat(run("members", "remove", "2")).isEqualTo(

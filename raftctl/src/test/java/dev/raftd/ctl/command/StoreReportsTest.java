@@ -50,7 +50,7 @@ class StoreReportsTest {
                 job/b       5  2 of 10 s      8 s ago  host-b
                 job/a       8  9 of 10 s      1 s ago  host-a
 
-                next      wait: the holder is silent, and the next client gets the lock in 2 s
+                next      wait: the holder has stopped renewing its lease; the next client gets the lock in 2 s
                 """);
     }
 
@@ -76,7 +76,7 @@ class StoreReportsTest {
         lease("b", 2);
         lease("a", 9);
         assertThat(why("why", "--lease", "b").out()).startsWith("lease b ends in 2 of 10 s: its client has not renewed it for 8 s\n")
-                .contains("\n  job/b\n", "next      check whether the client runs");
+                .contains("\n  job/b\n", "next      check whether the client is running");
         assertThat(why("why", "--lease", "a").out()).startsWith("lease a ends in 9 of 10 s unless its client renews it\n")
                 .doesNotContain("next");
     }
