@@ -76,8 +76,8 @@ public final class Condition<S> {
 
         private final String text;
         private final Function<String, @Nullable Field<S>> fields;
-        private final List<String> used = new ArrayList<>();
-        private int at;
+        private final List<String> usedFields = new ArrayList<>();
+        private int position;
         private int depth;
 
         ConditionParser(String text, Function<String, @Nullable Field<S>> fields) {
@@ -90,16 +90,16 @@ public final class Condition<S> {
                 throw new SyntaxException("the expression is longer than " + TEXT_MAX + " characters", TEXT_MAX);
             }
             Test<S> test = or();
-            skip();
-            if (at < text.length()) {
-                throw new SyntaxException("unexpected '" + text.substring(at) + "'; combine comparisons with && or ||", at);
+            skipWhitespace();
+            if (position < text.length()) {
+                throw new SyntaxException("unexpected '" + text.substring(position) + "'; combine comparisons with && or ||", position);
             }
-            return new Condition<>(text.strip(), test, used);
+            return new Condition<>(text.strip(), test, usedFields);
         }
 
         private Test<S> or() throws SyntaxException {
             Test<S> left = and();
-            while (take("||")) {
+            while (accept("||")) {
                 Test<S> right = and();
                 left = new Test<>(left.holds.or(right.holds), left.impossible.and(right.impossible));
             }
@@ -108,7 +108,7 @@ public final class Condition<S> {
 
         private Test<S> and() throws SyntaxException {
             Test<S> left = not();
-            while (take("&&")) {
+            while (accept("&&")) {
                 Test<S> right = not();
                 left = new Test<>(left.holds.and(right.holds), left.impossible.or(right.impossible));
             }
@@ -116,9 +116,9 @@ public final class Condition<S> {
         }
 
         private Test<S> not() throws SyntaxException {
-            skip();
+            skipWhitespace();
             if (++depth > DEPTH_MAX) {
-                throw new SyntaxException("'!' and '(' are nested more than " + DEPTH_MAX + " deep", at);
+                throw new SyntaxException("'!' and '(' are nested more than " + DEPTH_MAX + " deep", position);
             }
             Test<S> test = negatedOrGrouped();
             depth--;
@@ -126,47 +126,47 @@ public final class Condition<S> {
         }
 
         private Test<S> negatedOrGrouped() throws SyntaxException {
-            if (!text.startsWith("!=", at) && take("!")) {
+            if (!text.startsWith("!=", position) && accept("!")) {
                 return new Test<>(not().holds.negate(), _ -> false);
             }
-            if (take("(")) {
+            if (accept("(")) {
                 Test<S> inner = or();
-                if (!take(")")) {
-                    throw new SyntaxException("missing ')'", at);
+                if (!accept(")")) {
+                    throw new SyntaxException("missing ')'", position);
                 }
                 return inner;
             }
-            return test();
+            return comparison();
         }
 
-        private Test<S> test() throws SyntaxException {
-            skip();
-            int start = at;
+        private Test<S> comparison() throws SyntaxException {
+            skipWhitespace();
+            int start = position;
             String name = word();
             Field<S> field = fields.apply(name);
             if (field == null) {
                 throw new SyntaxException(name.isEmpty() ? "missing field name" : "unknown field '" + name + "'", start);
             }
-            used.add(name);
+            usedFields.add(name);
             String operator = operator();
             if (operator == null) {
                 if (field.words() != Field.BOOLEANS) {
-                    throw new SyntaxException("'" + name + "' needs a comparison: ==, !=, <, <=, > or >=", at);
+                    throw new SyntaxException("'" + name + "' needs a comparison: ==, !=, <, <=, > or >=", position);
                 }
                 return new Test<>(s -> matches(field, s, "true"::equals), _ -> false);
             }
-            skip();
+            skipWhitespace();
             return field.words() == null ? number(field, operator) : word(name, field, field.words(), operator);
         }
 
         private Test<S> number(Field<S> field, String operator) throws SyntaxException {
-            int start = at;
+            int start = position;
             String literal = word();
             try {
                 long value = Long.parseUnsignedLong(literal);
-                Predicate<Object> smaller = own -> own instanceof Long n && Long.compareUnsigned(n, value) < 0;
-                Predicate<Object> same = own -> own instanceof Long n && n == value;
-                Predicate<Object> larger = own -> own instanceof Long n && Long.compareUnsigned(n, value) > 0;
+                Predicate<Object> smaller = actual -> actual instanceof Long n && Long.compareUnsigned(n, value) < 0;
+                Predicate<Object> same = actual -> actual instanceof Long n && n == value;
+                Predicate<Object> larger = actual -> actual instanceof Long n && Long.compareUnsigned(n, value) > 0;
                 Predicate<Object> wanted = switch (operator) {
                     case "==" -> same;
                     case "!=" -> smaller.or(larger);
@@ -187,7 +187,7 @@ public final class Condition<S> {
         }
 
         private Test<S> word(String name, Field<S> field, List<String> words, String operator) throws SyntaxException {
-            int start = at;
+            int start = position;
             String literal = word();
             if (literal.isEmpty() || !words.isEmpty() && !words.contains(literal)) {
                 throw new SyntaxException("'" + literal + "' is not a value of " + name
@@ -196,7 +196,7 @@ public final class Condition<S> {
             if (!operator.equals("==") && !operator.equals("!=")) {
                 throw new SyntaxException("'" + name + "' can only be compared with == or !=", start);
             }
-            return new Test<>(s -> matches(field, s, own -> own.equals(literal) == operator.equals("==")), _ -> false);
+            return new Test<>(s -> matches(field, s, actual -> actual.equals(literal) == operator.equals("==")), _ -> false);
         }
 
         private static <S> boolean matches(Field<S> field, S subject, Predicate<Object> comparison) {
@@ -212,35 +212,36 @@ public final class Condition<S> {
 
         private @Nullable String operator() throws SyntaxException {
             for (String operator : OPERATORS) {
-                if (take(operator)) {
+                if (accept(operator)) {
                     return operator;
                 }
             }
-            skip();
-            if (at < text.length() && text.charAt(at) == '=') {
-                throw new SyntaxException("'=' is not an operator; use ==", at);
+            skipWhitespace();
+            if (position < text.length() && text.charAt(position) == '=') {
+                throw new SyntaxException("'=' is not an operator; use ==", position);
             }
             return null;
         }
 
-        private boolean take(String token) {
-            skip();
-            boolean found = text.startsWith(token, at);
-            at += found ? token.length() : 0;
+        private boolean accept(String token) {
+            skipWhitespace();
+            boolean found = text.startsWith(token, position);
+            position += found ? token.length() : 0;
             return found;
         }
 
         private String word() {
-            int start = at;
-            while (at < text.length() && (Character.isLetterOrDigit(text.charAt(at)) || WORD_PUNCTUATION.indexOf(text.charAt(at)) >= 0)) {
-                at++;
+            int start = position;
+            while (position < text.length()
+                    && (Character.isLetterOrDigit(text.charAt(position)) || WORD_PUNCTUATION.indexOf(text.charAt(position)) >= 0)) {
+                position++;
             }
-            return text.substring(start, at);
+            return text.substring(start, position);
         }
 
-        private void skip() {
-            while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
-                at++;
+        private void skipWhitespace() {
+            while (position < text.length() && Character.isWhitespace(text.charAt(position))) {
+                position++;
             }
         }
     }

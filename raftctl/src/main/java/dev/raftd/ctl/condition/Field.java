@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param values   reads the field's values, as [Long] or [String]: none if the subject lacks the field, several if it has several members
 /// @param all      whether a comparison must hold for all values instead of at least one
 /// @param words    possible values; empty for any word, null for a number
-/// @param minimums reads, for each value, a bound that it can never fall below again; no values if there is none
+/// @param minimums reads a lower bound that each value can never fall below again; empty if there is no such bound
 public record Field<S>(Function<S, List<?>> values, boolean all, @Nullable List<String> words, Function<S, List<?>> minimums) {
     public static final List<String> BOOLEANS = List.of("false", "true");
 

@@ -3,7 +3,7 @@
 ///     text ──> Condition.parse(text, fields) ──> holds(subject)
 ///                                  └─ Field: how a value is read from the subject, and what it can be
 ///
-/// 1. Both uses share the same syntax; only the fields differ.
+/// 1. Breakpoints and tasks have the same syntax; only the fields differ.
 /// 2. Every comparison with a missing value is false, including `!=`.
 ///
 /// This package does not define fields. `lab` and `replay` define their own.
