@@ -41,10 +41,11 @@ final class CommandReference {
         }
 
         /// The first argument that the command does not accept, or an empty string. etcd's test language would silently ignore it.
-        String surplus(String line) {
+        /// A plural placeholder at the end, such as IDS, accepts any number of arguments.
+        String firstExtraArgument(String line) {
             List<String> given = Arrays.stream(line.strip().split("\\s+")).skip(1).filter(word -> !word.contains("=")).toList();
-            int taken = arguments.isEmpty() ? 0 : arguments.split(" ").length;
-            return arguments.endsWith("S") || given.size() <= taken ? "" : given.get(taken);
+            int accepted = arguments.isEmpty() ? 0 : arguments.split(" ").length;
+            return arguments.endsWith("S") || given.size() <= accepted ? "" : given.get(accepted);
         }
 
         String summary() {
@@ -55,11 +56,11 @@ final class CommandReference {
     private static final String FLAG = "true|false";
 
     static CommandReference ofLab() {
-        CommandReference manual = new CommandReference();
-        manual.addGroup();
-        manual.addFaults();
-        manual.addLab();
-        return manual;
+        CommandReference reference = new CommandReference();
+        reference.addRaftCommands();
+        reference.addFaultCommands();
+        reference.addLabCommands();
+        return reference;
     }
 
     void add(CommandGroup kind, String usage, String text, String example, String... options) {
@@ -68,73 +69,76 @@ final class CommandReference {
         pages.put(name, new CommandPage(kind, name, space < 0 ? "" : usage.substring(space + 1), List.of(options), text, example));
     }
 
-    private void addGroup() {
-        CommandGroup k = CommandGroup.GROUP;
-        add(k, "add-nodes N",
+    private void addRaftCommands() {
+        CommandGroup group = CommandGroup.GROUP;
+        add(group, "add-nodes N",
                 "Adds N nodes. With voters or learners, they start from a snapshot with that configuration; this requires index > 1.",
                 "add-nodes 3 voters=(1,2,3) index=2", "voters=IDLIST", "learners=IDLIST", "index=INDEX", "prevote=" + FLAG,
                 "checkquorum=" + FLAG, "async-storage-writes=" + FLAG, "read-only=safe|lease-based", "inflight=COUNT",
                 "max-size-per-msg=BYTES", "max-committed-size-per-ready=BYTES", "step-down-on-removal=" + FLAG,
                 "disable-conf-change-validation=" + FLAG);
-        add(k, "campaign ID", "Makes a node start an election.", "campaign 1");
-        add(k, "propose ID DATA", "Proposes an entry at a node. A follower forwards it to its leader.", "propose 1 hello");
-        add(k, "propose-conf-change ID", "Proposes a configuration change. Give the changes after the id or on the next line: v4 makes 4 a"
-                + " voter, l4 a learner, r4 removes it. An empty line leaves a joint configuration.",
+        add(group, "campaign ID", "Makes a node start an election.", "campaign 1");
+        add(group, "propose ID DATA", "Proposes an entry at a node. A follower forwards it to its leader.", "propose 1 hello");
+        add(group, "propose-conf-change ID",
+                "Proposes a configuration change. Give the changes after the id or on the next line: v4 makes 4 a"
+                        + " voter, l4 a learner, r4 removes it. An empty line proposes to leave the joint configuration.",
                 "propose-conf-change 1 v4 r1", "transition=auto|implicit|explicit", "v1=" + FLAG);
-        add(k, "stabilize IDS", "Processes the Readys, messages and storage work of all nodes, or only of the given ones, until nothing is"
-                + " left to do.", "stabilize 1 2", "log-level=LEVEL");
-        add(k, "process-ready IDS", "Takes one Ready of each node and processes it: stores, sends, applies.", "process-ready 1");
-        add(k, "deliver-msgs IDS", "Delivers the messages in flight to these nodes, or drops them.", "deliver-msgs 2 type=MsgApp",
+        add(group, "stabilize IDS",
+                "Processes the Readys, messages and storage work of all nodes, or only of the given ones, until nothing is"
+                        + " left to do.",
+                "stabilize 1 2", "log-level=LEVEL");
+        add(group, "process-ready IDS", "Takes one Ready of each node and processes it: stores, sends, applies.", "process-ready 1");
+        add(group, "deliver-msgs IDS", "Delivers the messages in flight to these nodes, or drops them.", "deliver-msgs 2 type=MsgApp",
                 "type=TYPE",
                 "drop=IDLIST");
-        add(k, "process-append-thread IDS", "Processes one item of a node's append queue, with asynchronous storage writes.",
+        add(group, "process-append-thread IDS", "Processes one item of a node's append queue, with asynchronous storage writes.",
                 "process-append-thread 1");
-        add(k, "process-apply-thread IDS", "Processes one item of a node's apply queue, with asynchronous storage writes.",
+        add(group, "process-apply-thread IDS", "Processes one item of a node's apply queue, with asynchronous storage writes.",
                 "process-apply-thread 1");
-        add(k, "tick-heartbeat ID", "Advances a node's clock by one heartbeat interval, 1 tick.", "tick-heartbeat 1");
-        add(k, "tick-election ID", "Advances a node's clock by one election timeout, 3 ticks.", "tick-election 2");
-        add(k, "set-randomized-election-timeout ID", "Sets a node's randomized election timeout, in ticks.",
+        add(group, "tick-heartbeat ID", "Advances a node's clock by one heartbeat interval, 1 tick.", "tick-heartbeat 1");
+        add(group, "tick-election ID", "Advances a node's clock by one election timeout, 3 ticks.", "tick-election 2");
+        add(group, "set-randomized-election-timeout ID", "Sets a node's randomized election timeout, in ticks.",
                 "set-randomized-election-timeout 1 timeout=5", "timeout=TICKS");
-        add(k, "transfer-leadership", "Transfers leadership to another node.", "transfer-leadership from=1 to=2", "from=ID", "to=ID");
-        add(k, "forget-leader ID", "Makes a follower forget its leader, so that it grants pre-votes immediately.", "forget-leader 2");
-        add(k, "report-unreachable ID ID", "Reports to the first node that the second is unreachable.", "report-unreachable 1 2");
-        add(k, "send-snapshot ID ID", "Sends a snapshot of the first node's state to the second.", "send-snapshot 1 2");
-        add(k, "compact ID INDEX", "Removes a node's log entries up to an applied index.", "compact 1 5");
-        add(k, "raft-log ID", "Prints a node's stable log.", "raft-log 1");
-        add(k, "raft-state", "Prints each node's role, term and leader.", "raft-state");
-        add(k, "status ID", "Prints a leader's Progress of each peer.", "status 1");
-        add(k, "log-level LEVEL", "Sets the level of the printed log lines; with none, directives print nothing.", "log-level warn");
-        add(k, "_breakpoint", "Does nothing.", "_breakpoint");
+        add(group, "transfer-leadership", "Transfers leadership to another node.", "transfer-leadership from=1 to=2", "from=ID", "to=ID");
+        add(group, "forget-leader ID", "Makes a follower forget its leader, so that it grants pre-votes immediately.", "forget-leader 2");
+        add(group, "report-unreachable ID ID", "Reports to the first node that the second is unreachable.", "report-unreachable 1 2");
+        add(group, "send-snapshot ID ID", "Sends a snapshot of the first node's state to the second.", "send-snapshot 1 2");
+        add(group, "compact ID INDEX", "Removes a node's log entries up to an applied index.", "compact 1 5");
+        add(group, "raft-log ID", "Prints a node's stable log.", "raft-log 1");
+        add(group, "raft-state", "Prints each node's role, term and leader.", "raft-state");
+        add(group, "status ID", "Prints a leader's Progress of each peer.", "status 1");
+        add(group, "log-level LEVEL", "Sets the level of the printed log lines; with none, directives print nothing.", "log-level warn");
+        add(group, "_breakpoint", "Does nothing.", "_breakpoint");
     }
 
-    private void addFaults() {
-        CommandGroup k = CommandGroup.FAULTS;
-        add(k, "partition PARTS",
+    private void addFaultCommands() {
+        CommandGroup group = CommandGroup.FAULTS;
+        add(group, "partition PARTS",
                 "Splits the group into parts. Messages between parts are lost on arrival. Nodes that are not"
                         + " listed form another part.",
                 "partition 1,2|3");
-        add(k, "heal", "Ends the partition.", "heal");
-        add(k, "crash ID", "Stops a node. It loses everything that is not durable, and messages to it are lost.", "crash 1");
-        add(k, "restart ID", "Restarts a node from its durable state.", "restart 1");
-        add(k, "read-index ID WORD",
+        add(group, "heal", "Ends the partition.", "heal");
+        add(group, "crash ID", "Stops a node. It loses everything that is not durable, and messages to it are lost.", "crash 1");
+        add(group, "restart ID", "Restarts a node from its durable state.", "restart 1");
+        add(group, "read-index ID WORD",
                 "Requests a linearizable read. A later Ready contains a ReadState with WORD and the index to wait for.",
                 "read-index 1 r1");
     }
 
-    private void addLab() {
-        CommandGroup k = CommandGroup.LAB;
-        add(k, "draw", "Draws all logs side by side, and the leaders' Progress of their peers.", "draw");
-        add(k, "diagram", "Draws the messages since the group was last idle. With --mermaid, prints a Mermaid diagram.",
+    private void addLabCommands() {
+        CommandGroup group = CommandGroup.LAB;
+        add(group, "draw", "Draws all logs side by side, and the leaders' Progress of their peers.", "draw");
+        add(group, "diagram", "Draws the messages since the group was last idle. With --mermaid, prints a Mermaid diagram.",
                 "diagram", "--mermaid");
-        add(k, "undo N", "Undoes the last directive, or the last N.", "undo 3");
-        add(k, "branch NAME", "Creates a branch from the current state and switches to it. The old branch stays unchanged.",
+        add(group, "undo N", "Undoes the last directive, or the last N.", "undo 3");
+        add(group, "branch NAME", "Creates a branch from the current state and switches to it. The old branch stays unchanged.",
                 "branch without-crash");
-        add(k, "switch BRANCH", "Switches to the end of another branch.", "switch main");
-        add(k, "branches", "Lists the branches.", "branches");
-        add(k, "save FILE", "Saves the directives and their output as a scenario file. 'raftctl lab run FILE' checks it.",
+        add(group, "switch BRANCH", "Switches to the end of another branch.", "switch main");
+        add(group, "branches", "Lists the branches.", "branches");
+        add(group, "save FILE", "Saves the directives and their output as a scenario file. 'raftctl lab run FILE' checks it.",
                 "save mine.txt", "--force");
-        add(k, "help COMMAND", "Lists the commands, or explains one.", "help add-nodes");
-        add(k, "exit", "Leaves the lab, like Ctrl-D.", "exit");
+        add(group, "help COMMAND", "Lists the commands, or explains one.", "help add-nodes");
+        add(group, "exit", "Exits the lab, like Ctrl-D.", "exit");
     }
 
     @Nullable
@@ -164,8 +168,8 @@ final class CommandReference {
     private static String entryLine(CommandPage page) {
         String head = "  " + page.name + (page.arguments.isEmpty() ? "" : " " + page.arguments);
         boolean fits = head.length() < NAME_COLUMNS;
-        String begin = fits ? String.format(Locale.ROOT, "%-" + NAME_COLUMNS + "s", head) : " ".repeat(NAME_COLUMNS);
-        return (fits ? "" : head + "\n") + wrapped(begin + page.summary(), NAME_COLUMNS);
+        String start = fits ? String.format(Locale.ROOT, "%-" + NAME_COLUMNS + "s", head) : " ".repeat(NAME_COLUMNS);
+        return (fits ? "" : head + "\n") + wrapped(start + page.summary(), NAME_COLUMNS);
     }
 
     static String explain(CommandPage page) {

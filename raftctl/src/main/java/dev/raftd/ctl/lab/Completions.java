@@ -10,19 +10,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Completes the word at the cursor from the [CommandReference] and the lab's state.
 final class Completions {
-    private final CommandReference manual;
+    private final CommandReference reference;
     private final Lab lab;
 
-    Completions(CommandReference manual, Lab lab) {
-        this.manual = manual;
+    Completions(CommandReference reference, Lab lab) {
+        this.reference = reference;
         this.lab = lab;
     }
 
     Stream<String> of(List<String> before, String word) {
         if (before.isEmpty()) {
-            return manual.pages().stream().map(CommandReference.CommandPage::name);
+            return reference.pages().stream().map(CommandReference.CommandPage::name);
         }
-        CommandReference.CommandPage page = manual.page(before.getFirst());
+        CommandReference.CommandPage page = reference.page(before.getFirst());
         if (page == null) {
             return Stream.of();
         }
@@ -60,7 +60,7 @@ final class Completions {
             case "LEVEL" -> Stream.of("debug", "info", "warn", "error", "none");
             case "TYPE" -> Arrays.stream(MessageType.values()).map(MessageType::toString);
             case "BRANCH" -> lab.branches().stream().map(Branch::name);
-            case "COMMAND" -> manual.pages().stream().map(CommandReference.CommandPage::name);
+            case "COMMAND" -> reference.pages().stream().map(CommandReference.CommandPage::name);
             default -> placeholder.contains("|") ? Arrays.stream(placeholder.split("\\|")) : Stream.of();
         };
     }

@@ -3,11 +3,11 @@ package dev.raftd.ctl.lab;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The log indexes that a picture shows. If there are too many, the middle of the longest run of entries that all nodes share is omitted.
-/// If that is not enough, the columns after the first one are omitted instead.
+/// The log indexes that a picture shows. If there are too many, it omits the middle of the longest run of entries that all nodes share.
+/// If that run is too short, it omits the indexes right after the first one instead.
 ///
 /// @param indexes ascending, with [#GAP] in place of the omitted ones
-record IndexColumns(List<Long> indexes, long firstElided, long lastElided, boolean allShareIt) {
+record IndexColumns(List<Long> indexes, long firstElided, long lastElided, boolean identicalOnAllNodes) {
     static final long GAP = -1;
     private static final int CELLS_MIN = 3;
 
@@ -20,7 +20,7 @@ record IndexColumns(List<Long> indexes, long firstElided, long lastElided, boole
     }
 
     String elision(String mark) {
-        return mark + " stands for " + firstElided + ".." + lastElided + (allShareIt ? ", identical on all nodes" : "");
+        return mark + " stands for " + firstElided + ".." + lastElided + (identicalOnAllNodes ? ", identical on all nodes" : "");
     }
 
     /// @param shared   for each index, whether all nodes have the same entry
@@ -63,7 +63,7 @@ record IndexColumns(List<Long> indexes, long firstElided, long lastElided, boole
                 indexes.add(GAP);
             }
         }
-        boolean allShareIt = shared.subList(from, from + count).stream().allMatch(s -> s);
-        return new IndexColumns(indexes, first + from, first + from + count - 1, allShareIt);
+        boolean identicalOnAllNodes = shared.subList(from, from + count).stream().allMatch(s -> s);
+        return new IndexColumns(indexes, first + from, first + from + count - 1, identicalOnAllNodes);
     }
 }

@@ -47,7 +47,7 @@ final class LabFields {
         if (subject.equals("group")) {
             return ofGroup(m.group(2));
         }
-        Field<LabSubject> field = m.group(3) == null ? ofNode(m.group(2)) : at(m.group(2), Long.parseLong(m.group(3)));
+        Field<LabSubject> field = m.group(3) == null ? ofNode(m.group(2)) : ofNodeAt(m.group(2), Long.parseLong(m.group(3)));
         return field == null
                 ? null
                 : new Field<>(ofNodes(subject, field.values()), subject.equals("all"), field.words(), ofNodes(subject, field.minimums()));
@@ -74,9 +74,9 @@ final class LabFields {
         return switch (attribute) {
             case "role" -> Field.word(Stream.concat(Arrays.stream(StateType.values()).map(LabFields::role), Stream.of(DOWN)).toList(),
                     s -> s.node.isUp() ? role(s.node.basic().state()) : DOWN);
-            case "term" -> growing(s -> s.node.basic().term());
-            case "committed" -> growing(s -> s.node.basic().commit());
-            case "applied" -> growing(s -> s.node.basic().applied());
+            case "term" -> monotonic(s -> s.node.basic().term());
+            case "committed" -> monotonic(s -> s.node.basic().commit());
+            case "applied" -> monotonic(s -> s.node.basic().applied());
             case "vote" -> Field.number(s -> s.node.basic().vote());
             case "lead" -> Field.number(s -> s.node.basic().lead());
             case "lastIndex" -> Field.number(s -> s.node.log().lastIndex());
@@ -94,7 +94,7 @@ final class LabFields {
         };
     }
 
-    private static @Nullable Field<LabSubject> at(String attribute, long at) {
+    private static @Nullable Field<LabSubject> ofNodeAt(String attribute, long at) {
         return switch (attribute) {
             case "term" -> Field.number(s -> s.node.entry(at) instanceof Entry e ? e.term() : null);
             case "type" -> Field.word(Arrays.stream(EntryType.values()).map(EntryType::toString).toList(),
@@ -107,8 +107,8 @@ final class LabFields {
         };
     }
 
-    /// A number that never decreases once the node has stored it. Until then, a crash can restore an older value, so its minimum is 0.
-    private static Field<LabSubject> growing(Field.ValueReader<LabSubject> read) {
+    /// A number that never decreases once the node has stored it. Before that, a crash can restore an older value, so the lower bound is 0.
+    private static Field<LabSubject> monotonic(Field.ValueReader<LabSubject> read) {
         Function<LabSubject, List<?>> values = Field.number(read).values();
         return new Field<>(values, false, null, s -> s.node.work().equals(PendingWork.NONE) ? values.apply(s) : List.of(0L));
     }

@@ -29,7 +29,7 @@ public final class LabLanguage implements LineInterpreter {
     private final LineOutput out;
     private final LineOutput err;
     private final PictureStyle style;
-    private final CommandReference manual;
+    private final CommandReference reference;
     private final Completions completions;
     /// The directive that waits for its input on the next line; empty if there is none.
     private String pending = "";
@@ -38,13 +38,13 @@ public final class LabLanguage implements LineInterpreter {
         this(lab, out, err, style, CommandReference.ofLab());
     }
 
-    LabLanguage(Lab lab, LineOutput out, LineOutput err, PictureStyle style, CommandReference manual) {
+    LabLanguage(Lab lab, LineOutput out, LineOutput err, PictureStyle style, CommandReference reference) {
         this.lab = lab;
         this.out = out;
         this.err = err;
         this.style = style;
-        this.manual = manual;
-        this.completions = new Completions(manual, lab);
+        this.reference = reference;
+        this.completions = new Completions(reference, lab);
     }
 
     @Override
@@ -126,14 +126,14 @@ public final class LabLanguage implements LineInterpreter {
 
     private int directive(String line, String input) {
         String name = line.split("\\s+")[0];
-        CommandReference.CommandPage page = manual.page(name);
-        String surplus = page == null ? "" : page.surplus(line);
-        if (!surplus.isEmpty()) {
-            return refuse("unexpected argument '" + surplus + "'; the command is: " + page.usage(), "see 'help " + name + "'");
+        CommandReference.CommandPage page = reference.page(name);
+        String extra = page == null ? "" : page.firstExtraArgument(line);
+        if (!extra.isEmpty()) {
+            return refuse("unexpected argument '" + extra + "'; expected: " + page.usage(), "see 'help " + name + "'");
         }
         LineResult answer = lab.run(line, input);
         if (!answer.done()) {
-            return refuse(answer.text(), manual.page(name) == null ? "see 'help'" : "see 'help " + name + "'");
+            return refuse(answer.text(), reference.page(name) == null ? "see 'help'" : "see 'help " + name + "'");
         }
         return print(answer.text());
     }
@@ -153,17 +153,17 @@ public final class LabLanguage implements LineInterpreter {
     }
 
     private int usage(String command) {
-        CommandReference.CommandPage page = manual.page(command);
-        return refuse("the command is: " + (page == null ? command : page.usage()), "see 'help " + command + "'");
+        CommandReference.CommandPage page = reference.page(command);
+        return refuse("expected: " + (page == null ? command : page.usage()), "see 'help " + command + "'");
     }
 
     // the lab's own commands
 
     private int help(List<String> words) {
         if (words.size() == 1) {
-            return print(manual.list());
+            return print(reference.list());
         }
-        CommandReference.CommandPage page = manual.page(words.get(1));
+        CommandReference.CommandPage page = reference.page(words.get(1));
         return page == null ? refuse("unknown command " + words.get(1), "see 'help'") : print(CommandReference.explain(page));
     }
 

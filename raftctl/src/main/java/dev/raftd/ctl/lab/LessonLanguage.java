@@ -21,7 +21,7 @@ public final class LessonLanguage implements LineInterpreter {
     private final LineOutput out;
     private final LineOutput err;
     private final PictureStyle style;
-    private final CommandReference manual = manual();
+    private final CommandReference reference = reference();
     private final Set<String> solved = new HashSet<>();
     private Lesson lesson;
     private int taskIndex;
@@ -37,8 +37,8 @@ public final class LessonLanguage implements LineInterpreter {
         this.style = style;
         this.lesson = Lesson.read(name);
         this.lab = lesson.begin(0);
-        this.language = new LabLanguage(lab, out, err, style, manual);
-        this.completions = new Completions(manual, lab);
+        this.language = new LabLanguage(lab, out, err, style, reference);
+        this.completions = new Completions(reference, lab);
     }
 
     /// The names of the lessons, in order.
@@ -46,24 +46,24 @@ public final class LessonLanguage implements LineInterpreter {
         return Lesson.NAMES;
     }
 
-    private static CommandReference manual() {
-        CommandReference manual = CommandReference.ofLab();
-        CommandGroup k = CommandGroup.LESSON;
-        manual.add(k, "task", "Shows the task again.", "task");
-        manual.add(k, "hint", "Shows a hint.", "hint");
-        manual.add(k, "solution", "Restarts the task and runs a solution.", "solution");
-        manual.add(k, "retry", "Restarts the task.", "retry");
-        manual.add(k, "next", "Continues with the next task or lesson.", "next");
-        manual.add(k, "lessons", "Lists the lessons with your progress.", "lessons");
-        manual.add(k, "lesson LESSON", "Starts a lesson.", "lesson figure8");
-        manual.add(k, "quit", "Leaves, like Ctrl-D.", "quit");
-        return manual;
+    private static CommandReference reference() {
+        CommandReference reference = CommandReference.ofLab();
+        CommandGroup group = CommandGroup.LESSON;
+        reference.add(group, "task", "Shows the task again.", "task");
+        reference.add(group, "hint", "Shows a hint.", "hint");
+        reference.add(group, "solution", "Restarts the task and runs a solution.", "solution");
+        reference.add(group, "retry", "Restarts the task.", "retry");
+        reference.add(group, "next", "Continues with the next task or lesson.", "next");
+        reference.add(group, "lessons", "Lists the lessons with your progress.", "lessons");
+        reference.add(group, "lesson LESSON", "Starts a lesson.", "lesson figure8");
+        reference.add(group, "quit", "Exits the lab, like Ctrl-D.", "quit");
+        return reference;
     }
 
     /// Prints the first lesson's introduction and first task.
     public LessonLanguage begin() {
         printLesson();
-        out.line(Style.FAINT, "'hint' and 'solution' help with the task, 'help' lists all commands, 'quit' leaves.");
+        out.line(Style.FAINT, "'hint' and 'solution' help with the task, 'help' lists all commands, 'quit' exits.");
         return this;
     }
 
@@ -94,8 +94,8 @@ public final class LessonLanguage implements LineInterpreter {
         if (language.isInsideDirective()) {
             return Stream.of();
         }
-        boolean name = before.size() == 1 && before.getFirst().equals("lesson");
-        return name ? Lesson.NAMES.stream() : completions.of(before, word);
+        boolean wantsLesson = before.size() == 1 && before.getFirst().equals("lesson");
+        return wantsLesson ? Lesson.NAMES.stream() : completions.of(before, word);
     }
 
     @Override
@@ -122,8 +122,8 @@ public final class LessonLanguage implements LineInterpreter {
         return lesson.tasks().get(taskIndex);
     }
 
-    private String key(Lesson of, int task) {
-        return of.name() + " " + task;
+    private String key(Lesson taskLesson, int task) {
+        return taskLesson.name() + " " + task;
     }
 
     private int runInLab(String line) {
@@ -147,15 +147,15 @@ public final class LessonLanguage implements LineInterpreter {
         out.line(Style.FAINT, !last
                 ? "'next' continues."
                 : nextLesson() == null
-                        ? "This was the last lesson. 'quit' leaves. 'raftctl lab' lets you continue on your own."
+                        ? "This was the last lesson. 'quit' exits. 'raftctl lab' lets you continue on your own."
                         : "This lesson is complete. 'next' starts the lesson '" + nextLesson() + "'.");
     }
 
     /// Prints a note when the task becomes impossible to solve from the current state.
     private void reportIfImpossible() {
-        boolean was = impossible;
+        boolean wasImpossible = impossible;
         impossible = task().check().isImpossible(lab);
-        if (impossible && !was) {
+        if (impossible && !wasImpossible) {
             out.line(Style.BAD, "The task can no longer be solved from this state.");
             out.line(Style.FAINT, "'undo' undoes the last step, 'retry' restarts the task.");
         }
@@ -189,8 +189,8 @@ public final class LessonLanguage implements LineInterpreter {
         taskIndex = newIndex;
         impossible = false;
         lab = lesson.begin(taskIndex);
-        language = new LabLanguage(lab, out, err, style, manual);
-        completions = new Completions(manual, lab);
+        language = new LabLanguage(lab, out, err, style, reference);
+        completions = new Completions(reference, lab);
     }
 
     private int retry() {
@@ -215,14 +215,14 @@ public final class LessonLanguage implements LineInterpreter {
 
     private int next() {
         if (!solved.contains(key(lesson, taskIndex))) {
-            return refuse("this task is not solved yet", "'hint' and 'solution' help");
+            return refuse("this task is not solved yet", "try 'hint' or 'solution'");
         }
         if (taskIndex + 1 < lesson.tasks().size()) {
             startTask(taskIndex + 1);
             return printTask();
         }
         String name = nextLesson();
-        return name == null ? refuse("this was the last lesson", "'lessons' lists them, 'quit' leaves") : begin(name);
+        return name == null ? refuse("this was the last lesson", "'lessons' lists them, 'quit' exits") : begin(name);
     }
 
     private @Nullable String nextLesson() {
@@ -246,11 +246,11 @@ public final class LessonLanguage implements LineInterpreter {
 
     private int list() {
         for (String name : Lesson.NAMES) {
-            Lesson some = Lesson.read(name);
-            long done = Stream.iterate(0, i -> i + 1).limit(some.tasks().size()).filter(i -> solved.contains(key(some, i))).count();
+            Lesson other = Lesson.read(name);
+            long done = Stream.iterate(0, i -> i + 1).limit(other.tasks().size()).filter(i -> solved.contains(key(other, i))).count();
             out.line(String.format(Locale.ROOT, "%s %-12s %d of %d  %s", name.equals(lesson.name()) ? "*" : " ", name, done,
-                    some.tasks().size(),
-                    some.title()));
+                    other.tasks().size(),
+                    other.title()));
         }
         return 0;
     }

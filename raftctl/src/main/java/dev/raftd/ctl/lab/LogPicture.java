@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
 /// Draws all logs side by side, with one row per node and one column per index, followed by the leaders' Progress of their peers.
 ///
 ///     node          term | 2    3    4    5
-///        1 leader      3 |<1>  [1]  (3)   3+      <snapshot>  [applied]  (committed)   3 neither   + not stored
+///        1 leader      3 |<1>  [1]  (3)   3+      <snapshot>  [applied]  (committed)   3 uncommitted   + not stored
 final class LogPicture {
     private static final String ROW = "%4s %-12s %4s %s";
     private static final int CELLS_FROM = 24;
@@ -52,8 +52,8 @@ final class LogPicture {
         }
         line(text, "term t: <t> snapshot  [t] applied  (t) committed  t+ not stored  t~ being stored");
         nodes.stream().filter(NodeState::isUp).filter(n -> n.basic().state() == StateType.LEADER).forEach(n -> progress(text, n));
-        optional(text, "partition: ", lab.partition());
-        optional(text, "to do: ", toDo());
+        lineIfNotEmpty(text, "partition: ", lab.partition());
+        lineIfNotEmpty(text, "to do: ", pendingWork());
         return text.toString();
     }
 
@@ -61,7 +61,7 @@ final class LogPicture {
         text.append(style.cut(line.stripTrailing())).append('\n');
     }
 
-    private void optional(StringBuilder text, String title, String what) {
+    private void lineIfNotEmpty(StringBuilder text, String title, String what) {
         if (!what.isEmpty()) {
             line(text, title + what);
         }
@@ -183,7 +183,7 @@ final class LogPicture {
     }
 
     /// The directives that currently have something to process.
-    private String toDo() {
+    private String pendingWork() {
         List<String> todo = new ArrayList<>();
         addIfAny(todo, "process-ready", nodes.stream().filter(n -> n.work().hasReady()).map(NodeState::id).toList());
         addIfAny(todo, "process-append-thread", nodes.stream().filter(n -> n.work().append() > 0).map(NodeState::id).toList());

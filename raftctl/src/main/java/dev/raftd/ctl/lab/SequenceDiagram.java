@@ -34,7 +34,7 @@ final class SequenceDiagram {
 
     String draw() {
         if (events.isEmpty()) {
-            return "nothing happened since the last stable state\n";
+            return "nothing has happened since the group was last idle\n";
         }
         StringBuilder text = new StringBuilder(header()).append('\n');
         for (LabEvent event : events) {
@@ -87,7 +87,7 @@ final class SequenceDiagram {
         for (int i = column(from) + step; i != end; i += step) {
             line[i] = i % spacing == 0 ? style.unicode() ? '┼' : '|' : style.unicode() ? '─' : '-';
         }
-        line[end] = tip(passed.fate(), step);
+        line[end] = arrowhead(passed.fate(), step);
         return new String(line);
     }
 
@@ -99,7 +99,7 @@ final class SequenceDiagram {
         return isOutsideGroup(m) ? " to " + m.to() : "";
     }
 
-    private char tip(MessageFate fate, int step) {
+    private char arrowhead(MessageFate fate, int step) {
         return switch (fate) {
             case DELIVERED -> style.unicode() ? step > 0 ? '▶' : '◀' : step > 0 ? '>' : '<';
             case DROPPED, LOST -> style.unicode() ? '✗' : 'x';

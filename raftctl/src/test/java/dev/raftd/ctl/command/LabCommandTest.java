@@ -41,12 +41,12 @@ class LabCommandTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '!', value = {"campaign 9 ! usage: unknown node 9; see 'help campaign'",
-            "tick-election 1 3 ! usage: unexpected argument '3'; the command is: tick-election ID; see 'help tick-election'",
+            "tick-election 1 3 ! usage: unexpected argument '3'; expected: tick-election ID; see 'help tick-election'",
             "nonsense ! usage: unknown command nonsense; see 'help'", "help nonsense ! usage: unknown command nonsense; see 'help'",
-            "undo x ! usage: the command is: undo N; see 'help undo'", "switch x ! usage: branch x does not exist; see 'branches'",
+            "undo x ! usage: expected: undo N; see 'help undo'", "switch x ! usage: branch x does not exist; see 'branches'",
             "branch main ! usage: branch main already exists; use 'switch main'",
-            "diagram --svg ! usage: the command is: diagram [--mermaid]; see 'help diagram'",
-            "save ! usage: the command is: save FILE [--force]; see 'help save'",
+            "diagram --svg ! usage: expected: diagram [--mermaid]; see 'help diagram'",
+            "save ! usage: expected: save FILE [--force]; see 'help save'",
             "propose-conf-change 1 ! usage: 'propose-conf-change 1' needs configuration changes; add them after the id or on the next line"})
     void reportsInvalidCommandsInOneLine(String line, String message) {
         Run run = lab(GROUP + line + "\n");

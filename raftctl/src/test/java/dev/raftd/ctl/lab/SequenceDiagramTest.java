@@ -72,6 +72,6 @@ class SequenceDiagramTest {
 
     @Test
     void reportsThatNothingHappened() {
-        assertThat(diagram(PictureStyle.PLAIN).draw()).isEqualTo("nothing happened since the last stable state\n");
+        assertThat(diagram(PictureStyle.PLAIN).draw()).isEqualTo("nothing has happened since the group was last idle\n");
     }
 }
