@@ -6,8 +6,8 @@ import java.util.Map;
 
 /// Characters for drawing: block characters if the terminal can show them, otherwise ASCII.
 public enum Glyphs {
-    BLOCKS("█", "░", "│", "→", "±", "µs", "…"),
-    ASCII("#", "-", "|", "->", "+-", "us", "...");
+    BLOCKS("█", "░", "│", "→", "±", "µs"),
+    ASCII("#", "-", "|", "->", "+-", "us");
 
     private final String full;
     private final String light;
@@ -15,19 +15,17 @@ public enum Glyphs {
     private final String arrow;
     private final String plusMinus;
     private final String micros;
-    private final String ellipsis;
 
-    Glyphs(String full, String light, String edge, String arrow, String plusMinus, String micros, String ellipsis) {
+    Glyphs(String full, String light, String edge, String arrow, String plusMinus, String micros) {
         this.full = full;
         this.light = light;
         this.edge = edge;
         this.arrow = arrow;
         this.plusMinus = plusMinus;
         this.micros = micros;
-        this.ellipsis = ellipsis;
     }
 
-    /// Chooses by the locale, in POSIX's order of variables, and by the terminal type.
+    /// Returns [#BLOCKS] if the locale is UTF-8 and the terminal type is not `dumb`.
     public static Glyphs of(Map<String, String> environment) {
         String locale = List.of("LC_ALL", "LC_CTYPE", "LANG").stream().map(name -> environment.getOrDefault(name, ""))
                 .filter(value -> !value.isEmpty()).findFirst().orElse("").toLowerCase(Locale.ROOT);
@@ -53,14 +51,6 @@ public enum Glyphs {
 
     public String plusMinus() {
         return plusMinus;
-    }
-
-    public String micros() {
-        return micros;
-    }
-
-    public String ellipsis() {
-        return ellipsis;
     }
 
     /// A duration with about three digits, such as `85 µs` and `2.41 ms`.

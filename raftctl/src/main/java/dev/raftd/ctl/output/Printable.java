@@ -7,8 +7,8 @@ import java.util.function.IntPredicate;
 /// Makes any text safe to show on a terminal: unprintable characters are escaped in the notation of Go's `%q`.
 public final class Printable {
     private static final int INVALID = -1;
-    private static final String ESCAPED = "\u0007\b\f\n\r\t\u000b";
-    private static final String LETTERS = "abfnrtv";
+    private static final String CONTROL_CHARACTERS = "\u0007\b\f\n\r\t\u000b";
+    private static final String ESCAPE_LETTERS = "abfnrtv";
 
     private Printable() {}
 
@@ -108,11 +108,11 @@ public final class Printable {
     }
 
     private static void append(StringBuilder out, int codePoint) {
-        int letter = ESCAPED.indexOf(codePoint);
+        int letter = CONTROL_CHARACTERS.indexOf(codePoint);
         if (isPrintable(codePoint)) {
             out.appendCodePoint(codePoint);
         } else if (letter >= 0) {
-            out.append('\\').append(LETTERS.charAt(letter));
+            out.append('\\').append(ESCAPE_LETTERS.charAt(letter));
         } else if (codePoint < 0x80) {
             hex(out, codePoint);
         } else {

@@ -15,7 +15,7 @@ public final class TextTable {
 
     private final List<String> headings;
     private final List<TextRow> rows = new ArrayList<>();
-    private final boolean[] right;
+    private final boolean[] rightAligned;
     private List<String> cut = List.of();
     private List<String> optional = List.of();
 
@@ -23,7 +23,7 @@ public final class TextTable {
 
     public TextTable(String... headings) {
         this.headings = List.of(headings);
-        this.right = new boolean[headings.length];
+        this.rightAligned = new boolean[headings.length];
     }
 
     /// Cuts the cells of these columns if the table does not fit on the screen.
@@ -48,7 +48,7 @@ public final class TextTable {
         }
         List<String> texts = new ArrayList<>(cells.length);
         for (int i = 0; i < cells.length; i++) {
-            right[i] |= cells[i] instanceof Number;
+            rightAligned[i] |= cells[i] instanceof Number;
             texts.add(Printable.line(cells[i].toString()));
         }
         rows.add(new TextRow(texts, style));
@@ -80,7 +80,7 @@ public final class TextTable {
                 int i = headings.indexOf(column);
                 widths[i] = isScreen ? widths[i] : Math.min(widths[i], PADDED_COLUMNS_MAX);
             }
-            for (int i = widest(); i >= 0 && columns(1) > columnsMax; i = widest()) {
+            for (int i = widestCuttableColumn(); i >= 0 && columns(1) > columnsMax; i = widestCuttableColumn()) {
                 widths[i]--;
             }
             gap = " ".repeat(columns(GAP) > columnsMax && columns(1) <= columnsMax ? 1 : GAP);
@@ -91,7 +91,7 @@ public final class TextTable {
         }
 
         /// Index of the widest column that can still be cut, or -1.
-        private int widest() {
+        private int widestCuttableColumn() {
             return cut.stream().map(headings::indexOf).filter(i -> widths[i] > CUT_COLUMNS_MIN)
                     .max(Comparator.comparingInt(i -> widths[i])).orElse(-1);
         }
@@ -102,7 +102,7 @@ public final class TextTable {
                 if (widths[i] > 0) {
                     String cell = isScreen ? shortened(cells.get(i), widths[i]) : cells.get(i);
                     String padding = " ".repeat(Math.max(0, widths[i] - width(cell)));
-                    line.add(right[i] ? padding + cell : cell + padding);
+                    line.add(rightAligned[i] ? padding + cell : cell + padding);
                 }
             }
             return String.join(gap, line).stripTrailing();
