@@ -50,12 +50,12 @@ public final class Player {
         return members() + (members() == 1 ? " member, " : " members, ") + size() + " events: " + number(0) + " to " + number(size() - 1);
     }
 
-    /// Describes missing events of a member; null if there are none.
+    /// Describes the first recording that has missing events; null if all are complete.
     public @Nullable String gap() {
         for (Replay replay : replays) {
             Recording r = replay.recording();
             if (r.lastSeq() - r.firstSeq() + 1 != r.eventCount()) {
-                return "the recording of " + MemberIds.member(r.about().node()) + " lacks events between " + r.firstSeq()
+                return "the recording of " + MemberIds.member(r.about().node()) + " is missing events between " + r.firstSeq()
                         + " and "
                         + r.lastSeq();
             }
@@ -97,12 +97,12 @@ public final class Player {
         return position == timeline.size();
     }
 
-    /// The number of the event at a position of the timeline. Position -1 has the number before the first event.
-    long number(int place) {
+    /// The number of the event at a position of the timeline. For position -1, returns the number of the first event minus one.
+    long number(int at) {
         if (replays.size() > 1) {
-            return place + 1;
+            return at + 1;
         }
-        return place < 0 ? timeline.at(0).seq() - 1 : timeline.at(place).seq();
+        return at < 0 ? timeline.at(0).seq() - 1 : timeline.at(at).seq();
     }
 
     /// The number of the last replayed event.
@@ -139,13 +139,13 @@ public final class Player {
         if (isAtEnd()) {
             return null;
         }
-        MergedTimeline.TimelineEvent place = timeline.at(position);
-        Replay.ReplayStep step = replays.get(place.recording()).next();
+        MergedTimeline.TimelineEvent event = timeline.at(position);
+        Replay.ReplayStep step = replays.get(event.recording()).next();
         if (step == null) {
             throw new IllegalStateException("the timeline has more events than the recording");
         }
         position++;
-        return new ReplayedStep(number(), place.recording(), step, place.sentAt() < 0 ? 0 : number(place.sentAt()));
+        return new ReplayedStep(number(), event.recording(), step, event.sentAt() < 0 ? 0 : number(event.sentAt()));
     }
 
     /// The last replayed event; null if it is not available.
@@ -154,9 +154,9 @@ public final class Player {
         if (position == 0) {
             return null;
         }
-        MergedTimeline.TimelineEvent place = timeline.at(position - 1);
-        Replay.ReplayStep step = replays.get(place.recording()).last();
-        return step == null ? null : new ReplayedStep(number(), place.recording(), step, place.sentAt() < 0 ? 0 : number(place.sentAt()));
+        MergedTimeline.TimelineEvent event = timeline.at(position - 1);
+        Replay.ReplayStep step = replays.get(event.recording()).last();
+        return step == null ? null : new ReplayedStep(number(), event.recording(), step, event.sentAt() < 0 ? 0 : number(event.sentAt()));
     }
 
     void goTo(int target) throws RecordingException {
@@ -169,14 +169,14 @@ public final class Player {
     }
 
     /// Number of a member's events before a position of the timeline.
-    private int eventsBefore(int member, int place) {
-        int found = Arrays.binarySearch(eventPositions[member], place);
+    private int eventsBefore(int member, int at) {
+        int found = Arrays.binarySearch(eventPositions[member], at);
         return found < 0 ? -found - 1 : found;
     }
 
     /// The position after the first event at which the predicate holds for the event's member, or -1. Uses binary search, so the predicate
     /// must stay true once it holds.
-    int first(Predicate<RawNode> lasting) throws RecordingException {
+    int first(Predicate<RawNode> reached) throws RecordingException {
         int first = -1;
         for (int i = 0; i < replays.size(); i++) {
             Recording recording = replays.get(i).recording();
@@ -188,7 +188,7 @@ public final class Player {
             while (low < high) {
                 int middle = (low + high) / 2;
                 replays.get(i).goTo(timeline.at(eventPositions[i][middle - 1]).seq());
-                if (lasting.test(node(i))) {
+                if (reached.test(node(i))) {
                     high = middle;
                 } else {
                     low = middle + 1;
@@ -208,8 +208,8 @@ public final class Player {
     }
 
     boolean takeInterrupted() {
-        boolean was = interrupted;
+        boolean wasInterrupted = interrupted;
         interrupted = false;
-        return was;
+        return wasInterrupted;
     }
 }

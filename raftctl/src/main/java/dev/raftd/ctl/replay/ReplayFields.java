@@ -46,7 +46,7 @@ final class ReplayFields {
     }
 
     /// Whether the field belongs to the event and not to the member.
-    static boolean isOfEvent(String name) {
+    static boolean isEventField(String name) {
         String full = ALIASES.getOrDefault(name, name);
         return full.startsWith("event.") || full.startsWith("message.");
     }

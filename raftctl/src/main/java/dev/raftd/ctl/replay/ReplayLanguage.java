@@ -33,8 +33,8 @@ public final class ReplayLanguage implements LineInterpreter {
             goto NUMBER        go to the state after this event
             goto index I       go to the first event after which index I is committed
             goto term T        go to the first event in term T or higher
-            break when EXPR    make 'continue' stop when EXPR becomes true; an EXPR with a
-                               field of the event stops at every event that matches
+            break when EXPR    make 'continue' stop when EXPR becomes true; if EXPR uses an
+                               event or message field, stop at every matching event
             break              list the breakpoints; 'break clear' deletes them
             continue           replay to the next breakpoint or to the end
             state [ID]         show term, vote, leader, log positions and configuration
@@ -43,22 +43,22 @@ public final class ReplayLanguage implements LineInterpreter {
             progress [ID]      show a leader's Progress of each member
             diff A B           compare the states after events A and B
             help               show this help
-            quit               leave
+            quit               exit
             EXPR compares fields with numbers or words (== != < <= > >=). Combine
             comparisons with &&, ||, ! and parentheses:
               role == Leader      committed >= 100      message.type == MsgVote && from == 2
             """;
 
-    /// A breakpoint, with the members for which its condition held after the last event. If the condition has a field of the event, the
+    /// A breakpoint, with the members for which its condition held after the last event. If the condition uses an event field, the
     /// breakpoint stops at every event for which it holds.
     private static final class Breakpoint {
         private final Condition<ReplaySubject> condition;
-        private final boolean ofEvent;
+        private final boolean usesEventField;
         private final boolean[] held;
 
         Breakpoint(Condition<ReplaySubject> condition, int members) {
             this.condition = condition;
-            this.ofEvent = condition.fields().stream().anyMatch(ReplayFields::isOfEvent);
+            this.usesEventField = condition.fields().stream().anyMatch(ReplayFields::isEventField);
             this.held = new boolean[members];
         }
     }
@@ -66,7 +66,7 @@ public final class ReplayLanguage implements LineInterpreter {
     private final Player player;
     private final LineOutput out;
     private final LineOutput err;
-    private final List<Breakpoint> breaks = new ArrayList<>();
+    private final List<Breakpoint> breakpoints = new ArrayList<>();
 
     public ReplayLanguage(Player player, LineOutput out, LineOutput err) {
         this.player = player;
@@ -135,9 +135,9 @@ public final class ReplayLanguage implements LineInterpreter {
             case "goto" -> goTo(target(words));
             case "break" -> breakWhen(line, words);
             case "continue" -> continueReplay(words);
-            case "state" -> ofMembers(words, ReplayText::state);
-            case "log" -> ofMembers(words, ReplayText::log);
-            case "progress" -> ofMembers(words, ReplayText::progress);
+            case "state" -> printMembers(words, ReplayText::state);
+            case "log" -> printMembers(words, ReplayText::log);
+            case "progress" -> printMembers(words, ReplayText::progress);
             case "ready" -> ready(words);
             case "diff" -> diff(words);
             case "help" -> help();
@@ -173,30 +173,30 @@ public final class ReplayLanguage implements LineInterpreter {
 
     private int step(int count) throws RecordingException {
         for (int i = 0; i < count && !player.takeInterrupted(); i++) {
-            Player.ReplayedStep shown = player.next();
-            if (shown == null) {
-                return atEnd();
+            Player.ReplayedStep replayed = player.next();
+            if (replayed == null) {
+                return reportEnd();
             }
-            ReplayText.event(shown, player, out);
-            if (shown.step().difference() != null) {
+            ReplayText.event(replayed, player, out);
+            if (replayed.step().difference() != null) {
                 return REFUSED;
             }
         }
         return OK;
     }
 
-    private int atEnd() {
+    private int reportEnd() {
         out.line(Style.FAINT, "end of the recording");
         return OK;
     }
 
     private int goTo(int position) throws RecordingException {
         player.goTo(position);
-        Player.ReplayedStep shown = player.last();
-        if (shown == null) {
+        Player.ReplayedStep replayed = player.last();
+        if (replayed == null) {
             out.line(Style.FAINT, position == 0 ? "before the first event" : "after event " + player.number());
         } else {
-            ReplayText.event(shown, player, out);
+            ReplayText.event(replayed, player, out);
         }
         return OK;
     }
@@ -227,17 +227,17 @@ public final class ReplayLanguage implements LineInterpreter {
 
     private int breakWhen(String line, List<String> words) throws ReplayUsageException {
         if (words.size() == 1) {
-            breaks.forEach(b -> out.line("break when " + b.condition));
+            breakpoints.forEach(b -> out.line("break when " + b.condition));
             return OK;
         }
         if (words.size() == 2 && words.get(1).equals("clear")) {
-            breaks.clear();
+            breakpoints.clear();
             return OK;
         }
         require(words.size() > 2 && words.get(1).equals("when"), "'break' takes 'when' and an expression, or 'clear'");
         String expression = line.substring(line.indexOf("when", "break".length()) + "when".length());
         try {
-            breaks.add(initialized(new Breakpoint(Condition.parse(expression, ReplayFields::named), player.members())));
+            breakpoints.add(initialized(new Breakpoint(Condition.parse(expression, ReplayFields::named), player.members())));
             return OK;
         } catch (Condition.SyntaxException e) {
             int column = line.length() - expression.length() + e.column();
@@ -248,7 +248,7 @@ public final class ReplayLanguage implements LineInterpreter {
     /// Records for which members the condition already holds, so that only a change stops the replay.
     private Breakpoint initialized(Breakpoint b) {
         Player.ReplayedStep last = player.last();
-        for (int i = 0; i < player.members() && last != null && !b.ofEvent; i++) {
+        for (int i = 0; i < player.members() && last != null && !b.usesEventField; i++) {
             b.held[i] = b.condition.holds(new ReplaySubject(player.id(i), player.node(i), last.step().event().input(), last.number()));
         }
         return b;
@@ -256,48 +256,48 @@ public final class ReplayLanguage implements LineInterpreter {
 
     private int continueReplay(List<String> words) throws ReplayUsageException, RecordingException {
         require(words.size() == 1, "'continue' takes no arguments");
-        breaks.forEach(this::initialized);
-        for (Player.ReplayedStep shown = player.next(); shown != null; shown = player.next()) {
-            Breakpoint hit = hit(shown);
-            if (hit != null || shown.step().difference() != null || player.takeInterrupted()) {
+        breakpoints.forEach(this::initialized);
+        for (Player.ReplayedStep replayed = player.next(); replayed != null; replayed = player.next()) {
+            Breakpoint hit = findHit(replayed);
+            if (hit != null || replayed.step().difference() != null || player.takeInterrupted()) {
                 if (hit != null) {
                     out.line(Style.HEADING, hit.condition.toString());
                 }
-                ReplayText.event(shown, player, out);
-                return shown.step().difference() == null ? OK : REFUSED;
+                ReplayText.event(replayed, player, out);
+                return replayed.step().difference() == null ? OK : REFUSED;
             }
         }
-        return atEnd();
+        return reportEnd();
     }
 
-    private @Nullable Breakpoint hit(Player.ReplayedStep shown) {
-        ReplaySubject subject = new ReplaySubject(player.id(shown.member()), player.node(shown.member()),
-                shown.step().event().input(), shown.number());
+    private @Nullable Breakpoint findHit(Player.ReplayedStep replayed) {
+        ReplaySubject subject = new ReplaySubject(player.id(replayed.member()), player.node(replayed.member()),
+                replayed.step().event().input(), replayed.number());
         Breakpoint hit = null;
-        for (Breakpoint b : breaks) {
+        for (Breakpoint b : breakpoints) {
             boolean holds = b.condition.holds(subject);
-            if (holds && (b.ofEvent || !b.held[shown.member()]) && hit == null) {
+            if (holds && (b.usesEventField || !b.held[replayed.member()]) && hit == null) {
                 hit = b;
             }
-            b.held[shown.member()] = holds;
+            b.held[replayed.member()] = holds;
         }
         return hit;
     }
 
-    private interface Picture {
-        void draw(Player player, int member, LineOutput out);
+    private interface MemberPrinter {
+        void print(Player player, int member, LineOutput out);
     }
 
-    private int ofMembers(List<String> words, Picture picture) throws ReplayUsageException {
+    private int printMembers(List<String> words, MemberPrinter printer) throws ReplayUsageException {
         require(words.size() <= 2, "'" + words.getFirst() + "' takes the id of a member");
-        int drawn = 0;
+        int printed = 0;
         for (int i = 0; i < player.members(); i++) {
             if (words.size() == 1 || player.name(i).equals(words.get(1))) {
-                picture.draw(player, i, out);
-                drawn++;
+                printer.print(player, i, out);
+                printed++;
             }
         }
-        require(drawn > 0, "there is no recording of member " + words.getLast());
+        require(printed > 0, "there is no recording of member " + words.getLast());
         return OK;
     }
 
@@ -320,7 +320,7 @@ public final class ReplayLanguage implements LineInterpreter {
         int differences = 0;
         for (int i = 0; i < before.size(); i++) {
             String member = player.members() > 1 ? "member " + player.name(i) + "  " : "";
-            differences += show(member, before.get(i), after.get(i));
+            differences += printDifferences(member, before.get(i), after.get(i));
         }
         if (differences == 0) {
             out.line(Style.FAINT, "no differences");
@@ -333,7 +333,7 @@ public final class ReplayLanguage implements LineInterpreter {
         return IntStream.range(0, player.members()).mapToObj(i -> ReplayText.state(player.node(i))).toList();
     }
 
-    private int show(String member, Map<String, String> before, Map<String, String> after) {
+    private int printDifferences(String member, Map<String, String> before, Map<String, String> after) {
         List<String> names = Stream.concat(before.keySet().stream(), after.keySet().stream()).distinct().toList();
         int shown = 0;
         for (String name : names) {

@@ -32,15 +32,15 @@ final class ReplayText {
     private ReplayText() {}
 
     /// Prints an event on one line: number, time, member, input, and the member's state afterwards.
-    static void event(Player.ReplayedStep shown, Player player, LineOutput out) {
-        long micros = shown.step().event().timeMicros();
+    static void event(Player.ReplayedStep replayed, Player player, LineOutput out) {
+        long micros = replayed.step().event().timeMicros();
         String time = TIME.format(Instant.ofEpochSecond(micros / 1_000_000, micros % 1_000_000 * 1_000));
-        String member = player.members() > 1 ? "  member " + player.name(shown.member()) : "";
-        String sent = shown.sent() == 0 ? "" : "  (sent at " + shown.sent() + ")";
-        out.line(Printable.line(shown.number() + "  " + time + member + "  " + input(shown.step().event().input()) + sent + "  | "
-                + brief(player.node(shown.member()))));
-        if (shown.step().difference() != null) {
-            out.line(Style.BAD, Printable.line("difference at event " + shown.number() + ": " + shown.step().difference()));
+        String member = player.members() > 1 ? "  member " + player.name(replayed.member()) : "";
+        String sent = replayed.sent() == 0 ? "" : "  (sent at " + replayed.sent() + ")";
+        out.line(Printable.line(replayed.number() + "  " + time + member + "  " + input(replayed.step().event().input()) + sent + "  | "
+                + brief(player.node(replayed.member()))));
+        if (replayed.step().difference() != null) {
+            out.line(Style.BAD, Printable.line("difference at event " + replayed.number() + ": " + replayed.step().difference()));
         }
     }
 
@@ -173,17 +173,17 @@ final class ReplayText {
         return is ? "yes" : "";
     }
 
-    static void ready(Player.ReplayedStep shown, LineOutput out) {
-        if (shown.step().ready() == null) {
+    static void ready(Player.ReplayedStep replayed, LineOutput out) {
+        if (replayed.step().ready() == null) {
             out.line(Style.FAINT,
-                    "event " + shown.number() + " is not a Ready but: " + Printable.line(input(shown.step().event().input())));
+                    "event " + replayed.number() + " is not a Ready; it is: " + Printable.line(input(replayed.step().event().input())));
             return;
         }
-        Describe.ready(shown.step().ready(), Describe::quoted).lines().forEach(line -> out.line(Printable.line(line)));
-        if (shown.step().difference() == null) {
+        Describe.ready(replayed.step().ready(), Describe::quoted).lines().forEach(line -> out.line(Printable.line(line)));
+        if (replayed.step().difference() == null) {
             out.line(Style.GOOD, "matches the recording byte for byte");
         } else {
-            out.line(Style.BAD, Printable.line("differs from the recording: " + shown.step().difference()));
+            out.line(Style.BAD, Printable.line("differs from the recording: " + replayed.step().difference()));
         }
     }
 }

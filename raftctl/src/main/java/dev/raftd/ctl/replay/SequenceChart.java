@@ -34,24 +34,24 @@ public final class SequenceChart {
             before[i] = player.node(i).basicStatus();
             diagram.member(player.id(i), "");
         }
-        for (Player.ReplayedStep shown = player.next(); shown != null; shown = player.next()) {
-            draw(shown);
+        for (Player.ReplayedStep replayed = player.next(); replayed != null; replayed = player.next()) {
+            draw(replayed);
         }
         diagram.print(out);
     }
 
-    private void draw(Player.ReplayedStep shown) {
-        long member = player.id(shown.member());
-        Message m = received(shown.step().event().input());
+    private void draw(Player.ReplayedStep replayed) {
+        long member = player.id(replayed.member());
+        Message m = received(replayed.step().event().input());
         if (m != null && (heartbeats || m.type() != MessageType.MSG_HEARTBEAT && m.type() != MessageType.MSG_HEARTBEAT_RESP)) {
             diagram.message(m.from(), Arrow.ARRIVED, member, MessageLabel.of(m));
         }
-        BasicStatus now = player.node(shown.member()).basicStatus();
-        BasicStatus was = before[shown.member()];
+        BasicStatus now = player.node(replayed.member()).basicStatus();
+        BasicStatus was = before[replayed.member()];
         if (now.state() != was.state() || now.term() != was.term() && now.state() != StateType.FOLLOWER) {
             diagram.note(member, ReplayFields.role(now.state()) + ", term " + now.term());
         }
-        before[shown.member()] = now;
+        before[replayed.member()] = now;
     }
 
     private static @Nullable Message received(RecordedInput input) {
