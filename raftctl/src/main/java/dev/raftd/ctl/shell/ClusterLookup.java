@@ -73,7 +73,7 @@ final class ClusterLookup implements AutoCloseable {
         return members == null ? List.of() : members.stream().map(m -> Long.toUnsignedString(m.id())).toList();
     }
 
-    /// Keys that are text and start with the prefix.
+    /// The keys that start with the prefix and are valid UTF-8.
     List<String> keys(String prefix) {
         List<KeyValue> kvs = callWithin(COMPLETION_TIMEOUT,
                 () -> cluster.with(cluster.endpoints(), COMPLETION_TIMEOUT).range(Bytes.utf8(prefix), KEYS_MAX, true).kvs());

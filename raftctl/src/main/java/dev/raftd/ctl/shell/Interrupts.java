@@ -5,7 +5,7 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.Terminal.Signal;
 import org.jline.utils.Signals;
 
-/// The current actions for Ctrl-C. Thread-safe.
+/// A stack of actions for Ctrl-C. Only the most recently registered one runs. Thread-safe.
 public final class Interrupts {
     private final ConcurrentLinkedDeque<Runnable> actions = new ConcurrentLinkedDeque<>();
     private final InterruptSource source;

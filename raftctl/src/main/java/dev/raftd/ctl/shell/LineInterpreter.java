@@ -29,7 +29,7 @@ public interface LineInterpreter {
     /// Called for Ctrl-C while a line runs, on the terminal's signal thread.
     default void interrupt() {}
 
-    /// Called for Ctrl-C or the end of the input at the prompt.
+    /// Called when the user presses Ctrl-C at the prompt, or the input ends there.
     default void lineCancelled() {}
 
     /// Called at the end of a script.

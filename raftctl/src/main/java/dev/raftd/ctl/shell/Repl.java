@@ -128,7 +128,7 @@ public final class Repl {
         }
     }
 
-    /// Turns off bracketed paste mode, as JLine does at the end of a line. Needed if the process ends in the middle of one, because the
+    /// Turns off bracketed paste mode, as JLine does at the end of a line. Needed if the process ends during a line, because the
     /// terminal would otherwise stay in that mode.
     public static void leave(Terminal terminal) {
         if (!terminal.getType().startsWith(Terminal.TYPE_DUMB)) {

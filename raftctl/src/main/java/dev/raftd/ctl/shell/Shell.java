@@ -62,7 +62,7 @@ public final class Shell {
         }
 
         private int unclosed(String line) {
-            err.line("raftctl: usage: open quote in: " + Printable.line(line) + "; close it on the same line");
+            err.line("raftctl: usage: unclosed quote in: " + Printable.line(line) + "; close it on the same line");
             return 2;
         }
 

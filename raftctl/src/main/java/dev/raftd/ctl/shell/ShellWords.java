@@ -7,36 +7,30 @@ import org.jspecify.annotations.Nullable;
 /// A line split into words like in a POSIX shell, without expansion. Text in `'...'` is literal. In `"..."`, a backslash escapes `"`, `\`,
 /// `$` and a backquote. Outside quotes, it escapes any character. `#` at the start of a word starts a comment.
 ///
-/// @param cursor   position of the cursor in the line
 /// @param unclosed the quote or backslash that is still open at the end, or null
-public record ShellWords(List<Word> words, int cursor, @Nullable Character unclosed) {
+public record ShellWords(List<Word> words, @Nullable Character unclosed) {
     private static final String ESCAPED_IN_DOUBLE_QUOTES = "\"\\$`";
-    private static final String PLAIN = "-._~/:,=@%+";
+    private static final String SAFE_PUNCTUATION = "-._~/:,=@%+";
 
     /// @param start position of its first character in the line
     /// @param end   position after its last character
-    /// @param quote quote that is still open at its end, or null
-    record Word(String text, int start, int end, @Nullable Character quote) {}
+    record Word(String text, int start, int end) {}
 
     public List<String> texts() {
         return words.stream().map(Word::text).toList();
     }
 
     public static ShellWords of(String line) {
-        return of(line, line.length());
-    }
-
-    static ShellWords of(String line, int cursor) {
-        return new Scan(line).words(cursor);
+        return new Tokenizer(line).words();
     }
 
     /// Quotes the word if necessary, so that parsing returns the same word.
     static String quote(String text) {
-        boolean plain = !text.isEmpty() && text.chars().allMatch(c -> Character.isLetterOrDigit(c) || PLAIN.indexOf(c) >= 0);
+        boolean plain = !text.isEmpty() && text.chars().allMatch(c -> Character.isLetterOrDigit(c) || SAFE_PUNCTUATION.indexOf(c) >= 0);
         return plain ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
-    private static final class Scan {
+    private static final class Tokenizer {
         private final String line;
         private final List<Word> words = new ArrayList<>();
         private final StringBuilder text = new StringBuilder();
@@ -44,18 +38,18 @@ public record ShellWords(List<Word> words, int cursor, @Nullable Character unclo
         private @Nullable Character quote;
         private int at;
 
-        Scan(String line) {
+        Tokenizer(String line) {
             this.line = line;
         }
 
-        ShellWords words(int cursor) {
+        ShellWords words() {
             boolean comment = false;
             for (at = 0; at < line.length() && !comment; at++) {
                 char c = line.charAt(at);
                 if (quote != null) {
                     quoted(c, quote);
                 } else if (Character.isWhitespace(c)) {
-                    end();
+                    endWord();
                 } else if (c == '#' && start < 0) {
                     comment = true;
                 } else {
@@ -63,8 +57,8 @@ public record ShellWords(List<Word> words, int cursor, @Nullable Character unclo
                 }
             }
             Character unclosed = quote;
-            end();
-            return new ShellWords(List.copyOf(words), cursor, unclosed);
+            endWord();
+            return new ShellWords(List.copyOf(words), unclosed);
         }
 
         private void unquoted(char c) {
@@ -103,11 +97,11 @@ public record ShellWords(List<Word> words, int cursor, @Nullable Character unclo
             }
         }
 
-        private void end() {
+        private void endWord() {
             if (start < 0) {
                 return;
             }
-            words.add(new Word(text.toString(), start, at, quote));
+            words.add(new Word(text.toString(), start, at));
             text.setLength(0);
             start = -1;
         }

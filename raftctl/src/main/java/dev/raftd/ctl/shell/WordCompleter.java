@@ -27,15 +27,15 @@ final class WordCompleter {
     private record CompletionContext(CommandSpec command, int positionals, @Nullable OptionSpec openOption) {}
 
     Stream<String> candidates(List<String> before, String word) {
-        CompletionContext position = walk(before);
-        if (position.openOption != null) {
-            return values(position.openOption, word);
+        CompletionContext context = walk(before);
+        if (context.openOption != null) {
+            return values(context.openOption, word);
         }
         if (word.startsWith("-")) {
-            return position.command.options().stream().filter(o -> !o.hidden()).flatMap(o -> Stream.of(o.names()));
+            return context.command.options().stream().filter(o -> !o.hidden()).flatMap(o -> Stream.of(o.names()));
         }
-        Stream<String> names = position.positionals == 0 ? names(position.command) : Stream.of();
-        return Stream.concat(names, position.command.positionalParameters().stream().filter(p -> p.index().contains(position.positionals))
+        Stream<String> names = context.positionals == 0 ? names(context.command) : Stream.of();
+        return Stream.concat(names, context.command.positionalParameters().stream().filter(p -> p.index().contains(context.positionals))
                 .flatMap(p -> values(p, word)));
     }
 

@@ -531,7 +531,7 @@ class CommandsTest {
         assertThat(run.err()).isEqualTo("""
                 raftctl: key_not_found: test rejection; check the key, or list the keys with its prefix
                 raftctl: usage: unknown command 'frobnicate'; see 'raftctl --help'
-                raftctl: usage: open quote in: put b "open; close it on the same line
+                raftctl: usage: unclosed quote in: put b "open; close it on the same line
                 raftctl: usage: commands in a shell cannot read standard input; use --file, or run the command outside the shell
                 """);
         assertThat(member.requests()).extracting(r -> r.getBody() == null ? "" : r.getBody().utf8()).contains("{\"value\":\"two  words\"}",
