@@ -51,7 +51,7 @@ final class Controls {
         return switch (key) {
             case Special special -> new KeyPressResult(move(special, state, frame), NOTHING);
             case Key.Char(char c) ->
-                c == 'q' ? new KeyPressResult(state, new UserAction.Quit()) : new KeyPressResult(command(c, state, frame), NOTHING);
+                c == 'q' ? new KeyPressResult(state, new UserAction.Quit()) : new KeyPressResult(onCharacter(c, state, frame), NOTHING);
         };
     }
 
@@ -60,15 +60,15 @@ final class Controls {
         if (rows.isEmpty()) {
             return state;
         }
-        int at = selected(rows, state);
+        int index = selected(rows, state);
         return switch (key) {
-            case UP -> select(state, rows, at - 1);
-            case DOWN -> select(state, rows, at + 1);
-            case PAGE_UP -> select(state, rows, at - PAGE_LINES);
-            case PAGE_DOWN -> select(state, rows, at + PAGE_LINES);
+            case UP -> select(state, rows, index - 1);
+            case DOWN -> select(state, rows, index + 1);
+            case PAGE_UP -> select(state, rows, index - PAGE_LINES);
+            case PAGE_DOWN -> select(state, rows, index + PAGE_LINES);
             case HOME -> select(state, rows, 0);
             case END -> select(state, rows, rows.size() - 1);
-            case ENTER, RIGHT -> open(state, rows.get(at).id());
+            case ENTER, RIGHT -> open(state, rows.get(index).id());
             case LEFT, ESCAPE, STOP, REDRAW -> state.withMessage("");
         };
     }
@@ -78,15 +78,15 @@ final class Controls {
         return IntStream.range(0, rows.size()).filter(i -> rows.get(i).id() == state.selected()).findFirst().orElse(0);
     }
 
-    private static ViewState select(ViewState state, List<MemberRow> rows, int at) {
-        return state.select(rows.get(Math.clamp(at, 0, rows.size() - 1)).id());
+    private static ViewState select(ViewState state, List<MemberRow> rows, int index) {
+        return state.select(rows.get(Math.clamp(index, 0, rows.size() - 1)).id());
     }
 
     private static ViewState open(ViewState state, long id) {
         return state.select(id).with(new Mode.Details(id, 0));
     }
 
-    private static ViewState command(char c, ViewState state, Frame frame) {
+    private static ViewState onCharacter(char c, ViewState state, Frame frame) {
         return switch (c) {
             case 'k' -> move(Special.UP, state, frame);
             case 'j' -> move(Special.DOWN, state, frame);
@@ -96,7 +96,7 @@ final class Controls {
             case 'f', ' ' -> freeze(state, frame);
             case 't' -> transfer(state, frame);
             case '?', 'h' -> state.with(new Mode.Help(0));
-            default -> c >= '1' && c <= '9' ? digit(c - '0', state, frame) : state.withMessage("");
+            default -> c >= '1' && c <= '9' ? openById(c - '0', state, frame) : state.withMessage("");
         };
     }
 
@@ -104,7 +104,7 @@ final class Controls {
         return state.freeze(state.frozen() == null ? frame : null);
     }
 
-    private static ViewState digit(long id, ViewState state, Frame frame) {
+    private static ViewState openById(long id, ViewState state, Frame frame) {
         return frame.row(id).isPresent() ? open(state, id) : state.withMessage("member " + id + " does not exist");
     }
 
@@ -127,15 +127,15 @@ final class Controls {
     private static ViewState choose(Key key, ViewState state, Mode.Choose choose) {
         int count = choose.targets().size();
         return switch (key) {
-            case Special.LEFT, Special.UP -> state.with(chosen(choose, Math.floorMod(choose.chosen() - 1, count)));
-            case Special.RIGHT, Special.DOWN -> state.with(chosen(choose, (choose.chosen() + 1) % count));
+            case Special.LEFT, Special.UP -> state.with(withChoice(choose, Math.floorMod(choose.chosen() - 1, count)));
+            case Special.RIGHT, Special.DOWN -> state.with(withChoice(choose, (choose.chosen() + 1) % count));
             case Special.ENTER -> state.with(new Mode.Confirm(choose.from(), choose.target()));
             case Special.ESCAPE -> state.with(new Mode.Overview());
             case Special _ -> state;
             case Key.Char(char c) -> {
-                int at = choose.targets().indexOf((long) (c - '0'));
-                yield at >= 0
-                        ? state.with(new Mode.Confirm(choose.from(), choose.targets().get(at)))
+                int index = choose.targets().indexOf((long) (c - '0'));
+                yield index >= 0
+                        ? state.with(new Mode.Confirm(choose.from(), choose.targets().get(index)))
                         : c == 'q' || c == 'n'
                                 ? state.with(new Mode.Overview())
                                 : state;
@@ -143,8 +143,8 @@ final class Controls {
         };
     }
 
-    private static Mode chosen(Mode.Choose choose, int at) {
-        return new Mode.Choose(choose.from(), choose.targets(), at);
+    private static Mode withChoice(Mode.Choose choose, int index) {
+        return new Mode.Choose(choose.from(), choose.targets(), index);
     }
 
     /// Only `y` confirms.

@@ -131,7 +131,7 @@ final class DetailsPanel {
         String rest = Printable.line(text);
         String heading = " " + label;
         do {
-            String part = rest.substring(0, end(rest, Math.max(1, width - LABEL_COLUMNS)));
+            String part = rest.substring(0, lineBreak(rest, Math.max(1, width - LABEL_COLUMNS)));
             lines.add(style.line().put(Tone.HEADING, heading).to(LABEL_COLUMNS).put(tone, part).end());
             rest = rest.substring(part.length()).stripLeading();
             heading = "";
@@ -139,7 +139,7 @@ final class DetailsPanel {
     }
 
     /// Finds the line break for the available width: at a space if there is one.
-    private static int end(String text, int columnsMax) {
+    private static int lineBreak(String text, int columnsMax) {
         if (text.length() <= columnsMax) {
             return text.length();
         }

@@ -50,7 +50,7 @@ record Frame(List<MemberRow> rows) {
         return answers().filter(s -> s.raft().role().equals(StateName.LEADER)).max(Comparator.comparingLong(s -> s.raft().term()));
     }
 
-    /// The leader that followers in the newest term report, if it does not answer itself.
+    /// The leader according to the followers in the newest term. Empty if a leader answered directly.
     Optional<ReportedLeader> reportedLeader() {
         long term = answers().mapToLong(s -> s.raft().term()).max().orElse(0);
         List<StatusResponse> followers = answers().filter(s -> s.raft().term() == term && s.raft().lead() != 0).toList();

@@ -25,11 +25,11 @@ final class Grid<T> {
     /// @param all   columns from left to right
     /// @param width available width in characters
     Grid(List<Column<T>> all, int width) {
-        List<Column<T>> left = new ArrayList<>(all);
-        while (left.size() > 1 && width(left) > width) {
-            left.remove(left.stream().max((a, b) -> Integer.compare(a.rank, b.rank)).orElseThrow());
+        List<Column<T>> kept = new ArrayList<>(all);
+        while (kept.size() > 1 && width(kept) > width) {
+            kept.remove(kept.stream().max((a, b) -> Integer.compare(a.rank, b.rank)).orElseThrow());
         }
-        columns = List.copyOf(left);
+        columns = List.copyOf(kept);
     }
 
     private static <T> int width(List<Column<T>> columns) {
@@ -48,7 +48,7 @@ final class Grid<T> {
         return line(c -> c.cell.apply(row));
     }
 
-    /// Only the cell of the first column, for rows that continue with a text.
+    /// The cell of the first column, for rows that show a message instead of the other cells.
     String first(T row) {
         return cell(columns.getFirst(), columns.getFirst().cell.apply(row));
     }

@@ -14,7 +14,7 @@ final class HelpPanel {
             "t             transfer leadership, with a confirmation",
             "q  Ctrl-C     quit", "",
             "MEMBERS",
-            "LAG        entries that the leader has committed and the member not applied",
+            "LAG        entries committed by the leader but not applied by this member",
             "ENTRIES/S  entries applied per second", "BATCH      entries per fsync",
             "FSYNC      mean time of a log fsync; MAX10S longest one in 10 s",
             "WAITING    open requests: w writes, r reads",

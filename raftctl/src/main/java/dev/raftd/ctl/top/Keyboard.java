@@ -67,9 +67,9 @@ final class Keyboard {
     }
 
     private void bind(Terminal terminal, Key key, Capability capability, String... sequences) {
-        String described = KeyMap.key(terminal, capability);
-        if (described != null) {
-            keys.bind(key, described);
+        String terminfoSequence = KeyMap.key(terminal, capability);
+        if (terminfoSequence != null) {
+            keys.bind(key, terminfoSequence);
         }
         keys.bind(key, sequences);
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jline.utils.AttributedString;
 
-/// One bar per member's log on a common axis, with its positions as numbers.
+/// Draws each member's log as a bar on a common axis, followed by its snapshot, applied, committed and stable indexes.
 final class LogPanel {
     private static final int BAR_CELLS_MIN = 24;
     private static final int INDEX_COLUMNS_MIN = 8;
@@ -23,17 +23,17 @@ final class LogPanel {
         }
         int idColumns = CellText.idColumns(frame);
         int barFrom = idColumns + 2;
-        Grid<RaftLogStatus> marks = marks(frame, width - barFrom - BAR_CELLS_MIN - 1);
-        int marksFrom = Math.max(barFrom + 2, width - marks.width());
-        Axis axis = state.end() ? Axis.end(logs, marksFrom - barFrom - 1) : Axis.whole(logs, marksFrom - barFrom - 1);
+        Grid<RaftLogStatus> indexGrid = indexGrid(frame, width - barFrom - BAR_CELLS_MIN - 1);
+        int gridFrom = Math.max(barFrom + 2, width - indexGrid.width());
+        Axis axis = state.end() ? Axis.end(logs, gridFrom - barFrom - 1) : Axis.whole(logs, gridFrom - barFrom - 1);
         List<AttributedString> lines = new ArrayList<>();
-        lines.add(style.line().put(Tone.HEADING, heading(axis, state, marksFrom - 2)).to(marksFrom).put(marks.heading(style)).end());
+        lines.add(style.line().put(Tone.HEADING, heading(axis, state, gridFrom - 2)).to(gridFrom).put(indexGrid.heading(style)).end());
         for (MemberRow row : state.sort().of(frame, state.reversed())) {
             if (row.status() != null) {
                 lines.add(
                         bar(style.line().put(" ".repeat(idColumns + 1 - CellText.id(row.id()).length()) + CellText.id(row.id()) + " "),
                                 axis,
-                                row.status().log(), style).to(marksFrom).put(marks.cells(row.status().log())).end());
+                                row.status().log(), style).to(gridFrom).put(indexGrid.cells(row.status().log())).end());
             }
         }
         lines.add(legend(style));
@@ -73,15 +73,16 @@ final class LogPanel {
         return line.end();
     }
 
-    private static Grid<RaftLogStatus> marks(Frame frame, int width) {
+    private static Grid<RaftLogStatus> indexGrid(Frame frame, int width) {
         int columns = CellText.indexColumns(frame, INDEX_COLUMNS_MIN);
-        return new Grid<>(List.of(mark("SNAPSHOT", columns, 4, log -> log.snapshot().snapshotIndex()),
-                mark("APPLIED", columns, 1, RaftLogStatus::applied), mark("COMMITTED", columns + 1, 0, RaftLogStatus::committed),
-                mark("STABLE", columns, 3, log -> log.stable().stableIndex()),
+        return new Grid<>(List.of(indexColumn("SNAPSHOT", columns, 4, log -> log.snapshot().snapshotIndex()),
+                indexColumn("APPLIED", columns, 1, RaftLogStatus::applied),
+                indexColumn("COMMITTED", columns + 1, 0, RaftLogStatus::committed),
+                indexColumn("STABLE", columns, 3, log -> log.stable().stableIndex()),
                 Column.number("UNSTABLE", 8, 2, log -> Numbers.count(log.stable().unstableLength()))), width);
     }
 
-    private static Column<RaftLogStatus> mark(String heading, int columns, int rank, ToLongFunction<RaftLogStatus> index) {
+    private static Column<RaftLogStatus> indexColumn(String heading, int columns, int rank, ToLongFunction<RaftLogStatus> index) {
         return Column.number(heading, columns, rank, log -> Long.toString(index.applyAsLong(log)));
     }
 }

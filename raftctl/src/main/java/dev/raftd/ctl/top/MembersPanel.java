@@ -42,26 +42,26 @@ final class MembersPanel {
     private static Grid<MemberRow> grid(Frame frame, int width) {
         return new Grid<>(List.of(
                 Column.number("ID", CellText.idColumns(frame), 0, row -> CellText.id(row.id())),
-                Column.text("ROLE", 12, 1, row -> known(row, CellText::role)),
-                Column.number("TERM", 6, 3, row -> known(row, s -> Long.toString(s.raft().term()))),
-                Column.number("LAG", 6, 4, row -> known(row, s -> Numbers.count(frame.lag(s)))),
-                Column.number("ENTRIES/S", 9, 2, row -> rate(row, Rates::applied)),
-                Column.number("BATCH", 5, 7, row -> rate(row, Rates::entriesPerBatch)),
+                Column.text("ROLE", 12, 1, row -> statusCell(row, CellText::role)),
+                Column.number("TERM", 6, 3, row -> statusCell(row, s -> Long.toString(s.raft().term()))),
+                Column.number("LAG", 6, 4, row -> statusCell(row, s -> Numbers.count(frame.lag(s)))),
+                Column.number("ENTRIES/S", 9, 2, row -> rateCell(row, Rates::applied)),
+                Column.number("BATCH", 5, 7, row -> rateCell(row, Rates::entriesPerBatch)),
                 Column.number("FSYNC", 7, 5, row -> row.rates() == null ? "-" : Numbers.millis(row.rates().syncMillis())),
-                Column.number("MAX10S", 7, 8, row -> known(row, s -> longestSync(s.activity()))),
-                Column.number("WAITING", 9, 6, row -> known(row, s -> waiting(s.activity()))),
-                Column.number("ELECT", 5, 9, row -> known(row, s -> Numbers.count(s.activity().totals().elections())))), width);
+                Column.number("MAX10S", 7, 8, row -> statusCell(row, s -> longestSync(s.activity()))),
+                Column.number("WAITING", 9, 6, row -> statusCell(row, s -> waiting(s.activity()))),
+                Column.number("ELECT", 5, 9, row -> statusCell(row, s -> Numbers.count(s.activity().totals().elections())))), width);
     }
 
     private interface Text {
         String of(StatusResponse member);
     }
 
-    private static String known(MemberRow row, Text text) {
+    private static String statusCell(MemberRow row, Text text) {
         return row.status() == null ? "-" : text.of(row.status());
     }
 
-    private static String rate(MemberRow row, ToDoubleFunction<Rates> value) {
+    private static String rateCell(MemberRow row, ToDoubleFunction<Rates> value) {
         return row.rates() == null ? "-" : Numbers.count(value.applyAsDouble(row.rates()));
     }
 

@@ -44,11 +44,11 @@ final class Painter {
 
     List<AttributedString> paint(Frame frame, ViewState state) {
         if (columns < COLUMNS_MIN || rows < ROWS_MIN) {
-            return sized(List.of(style.text(Tone.PLAIN, columns + "x" + rows), style.text(Tone.PLAIN, "too small")), rows);
+            return cutOrPad(List.of(style.text(Tone.PLAIN, columns + "x" + rows), style.text(Tone.PLAIN, "too small")), rows);
         }
-        List<AttributedString> lines = new ArrayList<>(sized(List.of(header(frame, state)), 1));
-        lines.addAll(sized(body(frame, state), bodyRows()));
-        lines.addAll(sized(List.of(footer(state)), 1));
+        List<AttributedString> lines = new ArrayList<>(cutOrPad(List.of(header(frame, state)), 1));
+        lines.addAll(cutOrPad(body(frame, state), bodyRows()));
+        lines.addAll(cutOrPad(List.of(footer(state)), 1));
         return lines;
     }
 
@@ -57,7 +57,7 @@ final class Painter {
         Painter painter = new Painter(style, columns, Integer.MAX_VALUE, interval);
         List<AttributedString> lines = new ArrayList<>(List.of(painter.header(frame, ViewState.START)));
         lines.addAll(painter.overview(frame, ViewState.START));
-        return painter.sized(lines, lines.size());
+        return painter.cutOrPad(lines, lines.size());
     }
 
     /// Limits the scroll position to the end of the text.
@@ -80,8 +80,8 @@ final class Painter {
     private List<AttributedString> body(Frame frame, ViewState state) {
         return switch (state.mode()) {
             case Mode.Overview _,Mode.Choose _,Mode.Confirm _ -> overview(frame, state);
-            case Mode.Details(long id, int top) -> from(top, details(frame, id));
-            case Mode.Help(int top) -> from(top, HelpPanel.lines(style));
+            case Mode.Details(long id, int top) -> scrolled(top, details(frame, id));
+            case Mode.Help(int top) -> scrolled(top, HelpPanel.lines(style));
         };
     }
 
@@ -89,7 +89,7 @@ final class Painter {
         return DetailsPanel.lines(frame, id, style, columns);
     }
 
-    private List<AttributedString> from(int top, List<AttributedString> lines) {
+    private List<AttributedString> scrolled(int top, List<AttributedString> lines) {
         return lines.subList(fit(top, lines.size()), lines.size());
     }
 
@@ -103,12 +103,12 @@ final class Painter {
         int wanted = lines.size() + frame.rows().size() + 1 + logs.size() + peers.size();
         boolean blankLines = wanted + 2 <= bodyRows();
         lines.addAll(MembersPanel.lines(frame, state, style, columns, bodyRows() - lines.size(), rows < Integer.MAX_VALUE));
-        panel(lines, logs, blankLines);
-        panel(lines, peers, blankLines);
+        addPanel(lines, logs, blankLines);
+        addPanel(lines, peers, blankLines);
         return lines;
     }
 
-    private void panel(List<AttributedString> lines, List<AttributedString> panel, boolean blankLines) {
+    private void addPanel(List<AttributedString> lines, List<AttributedString> panel, boolean blankLines) {
         if (panel.isEmpty() || bodyRows() - lines.size() < PANEL_ROWS_MIN) {
             return;
         }
@@ -131,7 +131,7 @@ final class Painter {
         return problems.subList(0, Math.min(problems.size(), PROBLEMS_MAX));
     }
 
-    /// Reports whether a majority is missing. The voters are taken from the member that has applied the most.
+    /// Compares the number of answering voters with the quorum. The voters are taken from the member that has applied the most.
     private static String noLeader(Frame frame) {
         List<Long> voters = frame.answers().max(Comparator.comparingLong(s -> s.log().applied())).map(s -> s.config().voters())
                 .orElse(List.of());
@@ -154,7 +154,7 @@ final class Painter {
         String right = frozen
                 ? " FROZEN "
                 : " by " + state.sort().label + (state.reversed() ? " reversed" : "") + ", every " + interval + " ";
-        String left = joined(frozen ? columns - right.length() : columns, members(frame.rows().size()) + leader,
+        String left = joinToFit(frozen ? columns - right.length() : columns, members(frame.rows().size()) + leader,
                 total(frame, Rates::writes) + " writes/s", total(frame, Rates::reads) + " reads/s");
         TextStyle.StyledLine line = style.line().put(Tone.HEADING, left);
         return left.length() + right.length() > columns
@@ -171,7 +171,7 @@ final class Painter {
     }
 
     /// Joins as many parts as fit, but always the first one.
-    private static String joined(int columnsMax, String... parts) {
+    private static String joinToFit(int columnsMax, String... parts) {
         StringBuilder text = new StringBuilder(" ").append(parts[0]);
         for (int i = 1; i < parts.length && text.length() + 2 + parts[i].length() < columnsMax; i++) {
             text.append("  ").append(parts[i]);
@@ -190,11 +190,11 @@ final class Painter {
                     " transfer leadership from " + CellText.id(from) + " to " + CellText.id(to) + "? y/n ");
             case Mode.Overview _ -> state.message().isEmpty()
                     ? style.text(Tone.FAINT,
-                            joined(columns, "q quit", "? help", "enter open", "s sort", "z zoom", "f freeze", "t transfer"))
+                            joinToFit(columns, "q quit", "? help", "enter open", "s sort", "z zoom", "f freeze", "t transfer"))
                     : style.text(Tone.NOTE, " " + Printable.line(state.message()));
             case Mode.Details(long id, int _) -> style.text(Tone.FAINT,
-                    joined(columns, MemberIds.member(id), "escape back", "up down scroll", "q quit"));
-            case Mode.Help _ -> style.text(Tone.FAINT, joined(columns, "escape back", "up down scroll", "Ctrl-C quit"));
+                    joinToFit(columns, MemberIds.member(id), "escape back", "up down scroll", "q quit"));
+            case Mode.Help _ -> style.text(Tone.FAINT, joinToFit(columns, "escape back", "up down scroll", "Ctrl-C quit"));
         };
     }
 
@@ -209,7 +209,7 @@ final class Painter {
     }
 
     /// Cuts or pads the lines to the height and width of the screen.
-    private List<AttributedString> sized(List<AttributedString> lines, int count) {
+    private List<AttributedString> cutOrPad(List<AttributedString> lines, int count) {
         List<AttributedString> sized = new ArrayList<>();
         lines.stream().limit(count).map(line -> line.columnLength() <= columns ? line : line.columnSubSequence(0, columns))
                 .forEach(sized::add);

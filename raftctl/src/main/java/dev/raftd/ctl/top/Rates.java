@@ -8,11 +8,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param applied         entries applied to the store
 /// @param appended        entries appended to the log
-/// @param entriesPerBatch average number of entries per fsync, 0 without one
-/// @param syncMillis      average duration of an fsync, negative without one
-/// @param elections       number of leader changes, not per second
+/// @param entriesPerBatch average number of entries per fsync, 0 if there was no fsync
+/// @param syncMillis      average duration of an fsync, negative if there was no fsync
 record Rates(double applied, double appended, double writes, double reads, double sent, double received, double syncs, double syncMillis,
-        double entriesPerBatch, long elections) {
+        double entriesPerBatch) {
     private static final double SECOND_NANOS = 1e9;
     private static final double MILLI_NANOS = 1e6;
 
@@ -20,7 +19,7 @@ record Rates(double applied, double appended, double writes, double reads, doubl
     static @Nullable Rates between(StatusResponse before, StatusResponse after, long nanos) {
         ActivityStatus a = before.activity();
         ActivityStatus b = after.activity();
-        if (nanos <= 0 || after.uptimeMillis() < before.uptimeMillis() || isLess(b, a)) {
+        if (nanos <= 0 || after.uptimeMillis() < before.uptimeMillis() || anyCounterDecreased(b, a)) {
             return null;
         }
         double seconds = nanos / SECOND_NANOS;
@@ -32,12 +31,11 @@ record Rates(double applied, double appended, double writes, double reads, doubl
                 (b.messages().messagesSent() - a.messages().messagesSent()) / seconds,
                 (b.messages().messagesReceived() - a.messages().messagesReceived()) / seconds, syncs / seconds,
                 syncs == 0 ? -1 : (b.disk().syncNanos() - a.disk().syncNanos()) / MILLI_NANOS / syncs,
-                batches == 0 ? 0 : (double) (b.totals().entriesAppended() - a.totals().entriesAppended()) / batches,
-                b.totals().elections() - a.totals().elections());
+                batches == 0 ? 0 : (double) (b.totals().entriesAppended() - a.totals().entriesAppended()) / batches);
     }
 
-    /// Detects a restart even if the uptime has grown in the meantime: the counters that always grow are then smaller.
-    private static boolean isLess(ActivityStatus b, ActivityStatus a) {
+    /// Counters only grow, so a smaller one reveals a restart even if the new uptime already exceeds the old one.
+    private static boolean anyCounterDecreased(ActivityStatus b, ActivityStatus a) {
         return b.totals().entriesAppended() < a.totals().entriesAppended() || b.totals().entriesApplied() < a.totals().entriesApplied()
                 || b.totals().writes() < a.totals().writes()
                 || b.totals().reads() < a.totals().reads() || b.disk().syncs() < a.disk().syncs()

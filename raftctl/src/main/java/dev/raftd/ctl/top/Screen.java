@@ -21,15 +21,15 @@ final class Screen implements AutoCloseable {
     /// Limits the wait in [#close]: a terminal with stopped output must not keep the process from exiting.
     private static final long CLOSE_WAIT_MILLIS = 1000;
     /// Ends a synchronized update. Terminals show nothing until it arrives, and a failure may have prevented the display from sending it.
-    private static final String UPDATE_ENDS = "\u001b[?2026l";
+    private static final String END_SYNCHRONIZED_UPDATE = "\u001b[?2026l";
 
     private final Terminal terminal;
     private final Display display;
-    private final Attributes before;
-    private final SignalHandler interruptedBefore;
-    private final SignalHandler resizedBefore;
-    private final SignalHandler continuedBefore;
-    private final AtomicBoolean stale = new AtomicBoolean();
+    private final Attributes previousAttributes;
+    private final SignalHandler previousIntHandler;
+    private final SignalHandler previousWinchHandler;
+    private final SignalHandler previousContHandler;
+    private final AtomicBoolean needsRedraw = new AtomicBoolean();
     private final ReentrantLock lock = new ReentrantLock();
     private boolean restored;
     private Size size;
@@ -38,11 +38,11 @@ final class Screen implements AutoCloseable {
     Screen(Terminal terminal, Runnable interrupted) {
         this.terminal = terminal;
         display = new Display(terminal, true);
-        before = terminal.getAttributes();
+        previousAttributes = terminal.getAttributes();
         size = sizeOf(terminal);
-        interruptedBefore = terminal.handle(Signal.INT, _ -> interrupted.run());
-        resizedBefore = terminal.handle(Signal.WINCH, _ -> stale.set(true));
-        continuedBefore = terminal.handle(Signal.CONT, _ -> stale.set(true));
+        previousIntHandler = terminal.handle(Signal.INT, _ -> interrupted.run());
+        previousWinchHandler = terminal.handle(Signal.WINCH, _ -> needsRedraw.set(true));
+        previousContHandler = terminal.handle(Signal.CONT, _ -> needsRedraw.set(true));
         enter();
     }
 
@@ -75,7 +75,7 @@ final class Screen implements AutoCloseable {
 
     /// Returns true if the whole screen must be painted again, because the size or the contents may have changed.
     boolean refresh() {
-        if (!stale.getAndSet(false)) {
+        if (!needsRedraw.getAndSet(false)) {
             return false;
         }
         redraw();
@@ -127,15 +127,15 @@ final class Screen implements AutoCloseable {
     }
 
     private void leave() {
-        terminal.writer().write(UPDATE_ENDS);
+        terminal.writer().write(END_SYNCHRONIZED_UPDATE);
         terminal.puts(Capability.exit_attribute_mode);
         terminal.puts(Capability.keypad_local);
         terminal.puts(Capability.cursor_normal);
         terminal.puts(Capability.exit_ca_mode);
         terminal.flush();
-        terminal.setAttributes(before);
-        terminal.handle(Signal.INT, interruptedBefore);
-        terminal.handle(Signal.WINCH, resizedBefore);
-        terminal.handle(Signal.CONT, continuedBefore);
+        terminal.setAttributes(previousAttributes);
+        terminal.handle(Signal.INT, previousIntHandler);
+        terminal.handle(Signal.WINCH, previousWinchHandler);
+        terminal.handle(Signal.CONT, previousContHandler);
     }
 }

@@ -25,8 +25,9 @@ enum Sort {
     /// Unreachable members come last, except when sorting by id. Equal members are ordered by id.
     List<MemberRow> of(Frame frame, boolean reversed) {
         Comparator<MemberRow> order = reversed ? order(frame).reversed() : order(frame);
-        Comparator<MemberRow> known = Comparator.comparing(r -> this != ID && r.status() == null);
-        return frame.rows().stream().sorted(known.thenComparing(order).thenComparing(MemberRow::id, Long::compareUnsigned)).toList();
+        Comparator<MemberRow> unreachableLast = Comparator.comparing(r -> this != ID && r.status() == null);
+        return frame.rows().stream().sorted(unreachableLast.thenComparing(order).thenComparing(MemberRow::id, Long::compareUnsigned))
+                .toList();
     }
 
     private Comparator<MemberRow> order(Frame frame) {

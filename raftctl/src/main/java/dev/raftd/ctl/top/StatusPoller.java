@@ -102,7 +102,7 @@ public final class StatusPoller {
                 try {
                     put(answers, PolledMember.of(status(endpoint)));
                 } catch (RequestException e) {
-                    // the member's row already has a reason
+                    // the member's row already shows why it is unreachable
                 }
                 return null;
             });

@@ -43,7 +43,7 @@ public final class Top {
 
         record Transferred(String text) implements TopEvent {}
 
-        record ScreenFailure(RuntimeException cause) implements TopEvent {}
+        record RequestThreadFailure(RuntimeException cause) implements TopEvent {}
     }
 
     public Top(StatusPoller poller, Cluster cluster, Duration interval, boolean colour, boolean ascii) {
@@ -58,7 +58,7 @@ public final class Top {
         tracker.add(poller.take());
         LockSupport.parkNanos(interval.toNanos());
         Frame frame = tracker.add(poller.take());
-        Painter.whole(frame, style, ONCE_COLUMNS, text(interval))
+        Painter.whole(frame, style, ONCE_COLUMNS, formatInterval(interval))
                 .forEach(line -> out.line(style.colour() ? line.toAnsi() : line.toString().stripTrailing()));
     }
 
@@ -103,7 +103,7 @@ public final class Top {
     }
 
     private void paint(Screen openScreen) {
-        Painter painter = new Painter(style, openScreen.columns(), openScreen.rows(), text(interval));
+        Painter painter = new Painter(style, openScreen.columns(), openScreen.rows(), formatInterval(interval));
         Frame frame = visible();
         state = painter.fit(frame, state);
         openScreen.show(painter.paint(frame, state));
@@ -121,7 +121,7 @@ public final class Top {
             switch (next) {
                 case TopEvent.Polled(Poll poll) -> live = tracker.add(poll);
                 case TopEvent.Transferred(String text) -> state = state.withMessage(text);
-                case TopEvent.ScreenFailure(RuntimeException cause) -> throw cause;
+                case TopEvent.RequestThreadFailure(RuntimeException cause) -> throw cause;
             }
         }
         return any;
@@ -149,7 +149,7 @@ public final class Top {
         } catch (RequestException e) {
             publish(new TopEvent.Transferred(e.problem().code() + ": " + e.problem().detail() + "; " + e.problem().next()));
         } catch (RuntimeException e) {
-            publish(new TopEvent.ScreenFailure(e));
+            publish(new TopEvent.RequestThreadFailure(e));
         }
     }
 
@@ -170,11 +170,11 @@ public final class Top {
                 LockSupport.parkNanos(dueNanos - System.nanoTime());
             }
         } catch (RuntimeException e) {
-            publish(new TopEvent.ScreenFailure(e));
+            publish(new TopEvent.RequestThreadFailure(e));
         }
     }
 
-    private static String text(Duration interval) {
+    private static String formatInterval(Duration interval) {
         long millis = interval.toMillis();
         return millis % 1000 == 0 ? Numbers.duration(millis / 1000) : millis + "ms";
     }

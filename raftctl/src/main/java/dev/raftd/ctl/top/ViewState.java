@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The user's view settings.
 ///
-/// @param selected member at the marker, 0 for the first one
+/// @param selected id of the member at the marker, 0 for the first row
 /// @param end      whether the bars show only the end of the logs
 /// @param frozen   the frozen frame, null if the view is live
 /// @param message  result of the last action, or empty
@@ -53,8 +53,8 @@ record ViewState(Mode mode, Sort sort, boolean reversed, long selected, boolean 
         return new ViewState(mode, sort, reversed, id, end, frozen, "");
     }
 
-    ViewState withEnd(boolean now) {
-        return new ViewState(mode, sort, reversed, selected, now, frozen, "");
+    ViewState withEnd(boolean onlyEnd) {
+        return new ViewState(mode, sort, reversed, selected, onlyEnd, frozen, "");
     }
 
     ViewState freeze(@Nullable Frame frame) {

@@ -1,7 +1,7 @@
 /// `raftctl top`: a live full-screen view of members, logs and replication.
 ///
 ///     StatusPoller ── Poll ──> ChangeTracker ── Frame ────────┐
-///     Keyboard ── Key ──> Controls ── ViewState, Action ──────┴──> Painter ── lines ──> Screen (the terminal)
+///     Keyboard ── Key ──> Controls ── ViewState, UserAction ──┴──> Painter ── lines ──> Screen (the terminal)
 ///
 /// 1. The results of [ChangeTracker], [Controls] and [Painter] depend only on their inputs: no clock, no terminal, no network.
 /// 2. Columns keep their position from frame to frame; long numbers are shortened.

@@ -31,7 +31,6 @@ class RatesTest {
         assertThat(rates.syncs()).isEqualTo(25, EXACT);
         assertThat(rates.syncMillis()).isEqualTo(4, EXACT);
         assertThat(rates.entriesPerBatch()).isEqualTo(40, EXACT);
-        assertThat(rates.elections()).isEqualTo(1);
     }
 
     @Test
