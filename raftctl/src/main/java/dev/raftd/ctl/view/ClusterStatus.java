@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Status reports of all members that answered.
 ///
-/// @param busy           members that answered although their raft loop does not
+/// @param busy           members that answered although their raft loop is busy
 /// @param pendingRoles   members whose role is about to change
 /// @param reportedLeader the leader if it did not answer and its followers did; null otherwise
 public record ClusterStatus(List<StatusResponse> members, List<UnreachableMember> unreachable, List<BusyMember> busy,
         List<Member> pendingRoles,
         @Nullable ReportedLeader reportedLeader) {
 
-    /// A member without a report.
+    /// A member that did not answer.
     public record UnreachableMember(long id, @Nullable String clientUrl, String reason) {}
 
     /// A member that responds although its raft loop is busy.

@@ -39,20 +39,20 @@ public final class JourneyDiagram {
     }
 
     private void add(JourneyMember member, JourneyStage stage) {
-        long here = member.id();
+        long memberId = member.id();
         switch (stage.stage()) {
-            case "received" -> line(stage, () -> diagram.request(here, "request at " + at(stage)));
-            case "answered" -> line(stage, () -> diagram.answer(here, "answer at " + at(stage)));
+            case "received" -> line(stage, () -> diagram.request(memberId, "request at " + at(stage)));
+            case "answered" -> line(stage, () -> diagram.answer(memberId, "answer at " + at(stage)));
             case "proposal-received" -> message(member, stage, "MsgProp");
             case "append-received" -> message(member, stage, "MsgApp");
             case "ack-received" -> message(member, stage, "MsgAppResp");
-            case "forwarded" -> lost(member, stage, journey.leader(), "proposal-received", "MsgProp");
-            case "sent" -> lost(member, stage, stage.peer(), "append-received", "MsgApp");
-            case "ack-sent" -> lost(member, stage, stage.peer(), "ack-received", "MsgAppResp");
-            case "committed" -> note(here, stage, stage.peer() == 0 || stage.peer() == member.id()
+            case "forwarded" -> messageIfNotReceived(member, stage, journey.leader(), "proposal-received", "MsgProp");
+            case "sent" -> messageIfNotReceived(member, stage, stage.peer(), "append-received", "MsgApp");
+            case "ack-sent" -> messageIfNotReceived(member, stage, stage.peer(), "ack-received", "MsgAppResp");
+            case "committed" -> note(memberId, stage, stage.peer() == 0 || stage.peer() == member.id()
                     ? "committed"
                     : "committed after the acknowledgement of member " + JourneyView.id(stage.peer()));
-            default -> note(here, stage, stage.stage());
+            default -> note(memberId, stage, stage.stage());
         }
     }
 
@@ -67,7 +67,7 @@ public final class JourneyDiagram {
     }
 
     /// Draws a sent message if its arrival is not recorded.
-    private void lost(JourneyMember member, JourneyStage stage, long to, String arrival, String type) {
+    private void messageIfNotReceived(JourneyMember member, JourneyStage stage, long to, String arrival, String type) {
         boolean arrived = journey.members().stream().filter(m -> m.id() == to).flatMap(m -> m.stages().stream())
                 .anyMatch(s -> s.stage().equals(arrival) && s.peer() == member.id());
         if (!arrived && isShown(to)) {

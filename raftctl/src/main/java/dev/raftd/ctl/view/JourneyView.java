@@ -15,7 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// A journey as bars on one axis of time.
+/// Draws a journey (the times at which an entry passed each stage on each member) as bars on a common time axis.
 ///
 ///     STAGE                      AT       TOOK  │ the axis: from the first stage to the last                      │
 ///     * ack-received 2       2.01 ms      95 µs │                                             ███                 │
@@ -28,18 +28,18 @@ public final class JourneyView {
     private static final int AXIS_MIN = 20;
     private static final int COLUMNS = 100;
     private static final int TEXT_CHARACTERS_MAX = 60;
-    private static final int LONGEST = 3;
+    private static final int LONGEST_STEPS = 3;
 
     private final Journey journey;
     private final Glyphs glyphs;
     private final LineOutput out;
-    private final int axis;
+    private final int axisWidth;
 
     private JourneyView(Journey journey, Glyphs glyphs, LineOutput out) {
         this.journey = journey;
         this.glyphs = glyphs;
         this.out = out;
-        axis = Math.max(AXIS_MIN, out.columns(COLUMNS) - LEFT_CHARACTERS - 2);
+        axisWidth = Math.max(AXIS_MIN, out.columns(COLUMNS) - LEFT_CHARACTERS - 2);
     }
 
     public static void print(Journey journey, Glyphs glyphs, LineOutput out) {
@@ -48,22 +48,21 @@ public final class JourneyView {
 
     private void print() {
         out.line(Style.HEADING, "entry " + journey.index() + "  term " + journey.term() + "  " + description(journey));
-        out.line(committed());
-        axis();
+        out.line(commitSummary());
+        printAxis();
         for (JourneyMember member : journey.members()) {
             out.line(Style.HEADING, member(member));
             for (JourneyStage stage : member.stages()) {
                 row(member, stage);
             }
         }
-        longest();
+        printLongestSteps();
         for (JourneyMissing missing : journey.missing()) {
             out.line(Style.BAD, "member " + id(missing.member()) + ": " + Printable.line(missing.reason()));
         }
         journey.notes().forEach(note -> out.line(Style.FAINT, "note: " + Printable.line(note)));
     }
 
-    /// Description of the entry.
     static String description(Journey journey) {
         String text = journey.text();
         if (text == null) {
@@ -80,7 +79,7 @@ public final class JourneyView {
         return members.stream().map(Long::toUnsignedString).collect(Collectors.joining(",", "{", "}"));
     }
 
-    private String committed() {
+    private String commitSummary() {
         JourneyQuorum quorum = journey.quorum();
         if (quorum == null) {
             boolean known = journey.members().stream().flatMap(m -> m.stages().stream())
@@ -99,9 +98,10 @@ public final class JourneyView {
         return "committed at " + glyphs.nanos(quorum.nanos()) + " with " + ids(quorum.acknowledged()) + " of " + voters + ", " + by;
     }
 
-    private void axis() {
+    private void printAxis() {
         String end = glyphs.nanos(journey.totalNanos());
-        out.line(Style.FAINT, "  " + pad("STAGE", 20) + left("AT", 9) + left("TOOK", 10) + "  " + pad("0", axis + 1 - end.length()) + end);
+        out.line(Style.FAINT, "  " + padRight("STAGE", 20) + padLeft("AT", 9) + padLeft("TOOK", 10) + "  "
+                + padRight("0", axisWidth + 1 - end.length()) + end);
     }
 
     private String member(JourneyMember member) {
@@ -119,7 +119,7 @@ public final class JourneyView {
         long startNanos = StageWait.begin(journey, member, stage);
         String name = stage.stage() + (stage.peer() == 0 || stage.stage().equals("committed") ? "" : " " + id(stage.peer()));
         String took = startNanos < 0 ? "" : "+" + glyphs.nanos(stage.nanos() - startNanos);
-        String text = (critical ? "* " : "  ") + pad(name, 20) + left(glyphs.nanos(stage.nanos()), 9) + left(took, 10) + " "
+        String text = (critical ? "* " : "  ") + padRight(name, 20) + padLeft(glyphs.nanos(stage.nanos()), 9) + padLeft(took, 10) + " "
                 + glyphs.edge() + bar(startNanos < 0 ? stage.nanos() : startNanos, stage.nanos(), critical) + glyphs.edge();
         out.line(critical ? Style.GOOD : Style.PLAIN, text);
     }
@@ -136,23 +136,23 @@ public final class JourneyView {
     }
 
     private String bar(long fromNanos, long toNanos, boolean critical) {
-        int from = Math.min(column(fromNanos), axis - 1);
+        int from = Math.min(column(fromNanos), axisWidth - 1);
         int to = Math.max(from + 1, column(toNanos));
-        return " ".repeat(from) + (critical ? glyphs.full() : glyphs.light()).repeat(to - from) + " ".repeat(axis - to);
+        return " ".repeat(from) + (critical ? glyphs.full() : glyphs.light()).repeat(to - from) + " ".repeat(axisWidth - to);
     }
 
     private int column(long nanos) {
-        return journey.totalNanos() == 0 ? 0 : (int) Math.round((double) nanos / journey.totalNanos() * axis);
+        return journey.totalNanos() == 0 ? 0 : (int) Math.round((double) nanos / journey.totalNanos() * axisWidth);
     }
 
-    private void longest() {
+    private void printLongestSteps() {
         long total = journey.critical().stream().mapToLong(JourneyStep::nanos).sum();
         if (total == 0) {
             return;
         }
         out.line("longest steps of the critical path (*), which takes " + glyphs.nanos(total) + ":");
-        journey.critical().stream().sorted(Comparator.comparingLong(JourneyStep::nanos).reversed()).limit(LONGEST)
-                .forEach(step -> out.line(left(Math.round(100.0 * step.nanos() / total) + " %", 6) + "  " + step(step)));
+        journey.critical().stream().sorted(Comparator.comparingLong(JourneyStep::nanos).reversed()).limit(LONGEST_STEPS)
+                .forEach(step -> out.line(padLeft(Math.round(100.0 * step.nanos() / total) + " %", 6) + "  " + step(step)));
     }
 
     private String step(JourneyStep step) {
@@ -160,11 +160,11 @@ public final class JourneyView {
         return "member " + id(step.fromMember()) + " " + step.fromStage() + " " + glyphs.arrow() + " " + to;
     }
 
-    private static String pad(String text, int width) {
+    private static String padRight(String text, int width) {
         return text + " ".repeat(Math.max(0, width - text.length()));
     }
 
-    private static String left(String text, int width) {
+    private static String padLeft(String text, int width) {
         return " ".repeat(Math.max(0, width - text.length())) + text;
     }
 }

@@ -33,7 +33,7 @@ public final class KeyValueView {
         out.line(Long.toString(answer.count()));
     }
 
-    /// A line for each key.
+    /// Prints one line per key.
     public static void lines(RangeResponse page, boolean keysOnly, LineOutput out) {
         for (KeyValue kv : page.kvs()) {
             out.line(Printable.word(kv.key()) + (keysOnly ? "" : " " + Printable.word(kv.value())));
@@ -57,7 +57,7 @@ public final class KeyValueView {
     }
 
     public static void deleted(WriteResponse answer, LineOutput out) {
-        out.line("deleted  " + "revision " + answer.revision() + "  index " + answer.index() + "  term " + answer.term());
+        out.line("deleted  revision " + answer.revision() + "  index " + answer.index() + "  term " + answer.term());
     }
 
     /// A change of a key on one line.

@@ -7,7 +7,7 @@ import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.TextTable;
 import java.util.stream.Collectors;
 
-/// Leases.
+/// Results of the lease commands.
 public final class LeaseView {
     private LeaseView() {}
 

@@ -17,13 +17,13 @@ final class StageWait {
             case "received" -> NONE;
             case "proposed" -> latest(member, stage, "received");
             case "forwarded" -> latest(member, stage, "proposed");
-            case "proposal-received" -> of(journey, stage.peer(), "forwarded", 0, stage);
-            case "append-received" -> of(journey, stage.peer(), "sent", member.id(), stage);
+            case "proposal-received" -> timeOnMember(journey, stage.peer(), "forwarded", 0, stage);
+            case "append-received" -> timeOnMember(journey, stage.peer(), "sent", member.id(), stage);
             case "appended" -> latest(member, stage, "append-received", "proposal-received", "proposed");
             case "sent", "write-begun" -> latest(member, stage, "appended");
             case "synced" -> latest(member, stage, "write-begun");
             case "ack-sent" -> latest(member, stage, "synced");
-            case "ack-received" -> of(journey, stage.peer(), "ack-sent", member.id(), stage);
+            case "ack-received" -> timeOnMember(journey, stage.peer(), "ack-sent", member.id(), stage);
             case "committed" -> committed(journey, member, stage);
             case "applied" -> latest(member, stage, "committed");
             case "answered", "reported" -> latest(member, stage, "applied");
@@ -31,14 +31,14 @@ final class StageWait {
         };
     }
 
-    /// The leader commits after an acknowledgement or its own disk write, a follower after the leader has committed.
+    /// The leader's commit waits for an acknowledgement or for its own disk write. A follower's commit waits for the leader's.
     private static long committed(Journey journey, JourneyMember member, JourneyStage stage) {
         if (member.id() != journey.leader()) {
-            return of(journey, journey.leader(), "committed", 0, stage);
+            return timeOnMember(journey, journey.leader(), "committed", 0, stage);
         }
         return stage.peer() == member.id()
                 ? latest(member, stage, "synced")
-                : of(List.of(member), member.id(), "ack-received", stage.peer(), stage);
+                : timeOnMember(List.of(member), member.id(), "ack-received", stage.peer(), stage);
     }
 
     private static long latest(JourneyMember member, JourneyStage stage, String... causes) {
@@ -46,12 +46,12 @@ final class StageWait {
                 .mapToLong(JourneyStage::nanos).max().orElse(NONE);
     }
 
-    private static long of(Journey journey, long member, String cause, long peer, JourneyStage stage) {
-        return of(journey.members(), member, cause, peer, stage);
+    private static long timeOnMember(Journey journey, long member, String cause, long peer, JourneyStage stage) {
+        return timeOnMember(journey.members(), member, cause, peer, stage);
     }
 
     /// @param peer 0 for any
-    private static long of(List<JourneyMember> members, long member, String cause, long peer, JourneyStage stage) {
+    private static long timeOnMember(List<JourneyMember> members, long member, String cause, long peer, JourneyStage stage) {
         return members.stream().filter(m -> m.id() == member).flatMap(m -> m.stages().stream())
                 .filter(s -> s.stage().equals(cause) && (peer == 0 || s.peer() == peer) && s.nanos() <= stage.nanos())
                 .mapToLong(JourneyStage::nanos).max().orElse(NONE);

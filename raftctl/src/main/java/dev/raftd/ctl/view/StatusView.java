@@ -53,7 +53,7 @@ public final class StatusView {
         rows.values().forEach(Runnable::run);
         out.table(table);
         status.busy().forEach(member -> out.line(Style.BAD, MemberIds.member(member.id())
-                + ": it responds, but its raft loop is busy; see 'raftctl why'"));
+                + " responds, but its raft loop is busy; see 'raftctl why'"));
         for (UnreachableMember member : status.unreachable()) {
             out.line(Style.BAD, Printable.line(MemberIds.member(member.id()) + ": "
                     + (member.clientUrl() == null ? "" : member.clientUrl() + ": ") + member.reason()));
@@ -114,7 +114,7 @@ public final class StatusView {
                 + (ids.size() == 1 ? " " : "s ") + String.join(", ", ids) + ": " + alarm.detail() + "; " + alarm.next())));
     }
 
-    /// Reports whether a majority is missing. The voters are taken from the member that has applied the most.
+    /// Compares the number of answering voters with the quorum. The voters are taken from the member that has applied the most.
     private static void noLeader(ClusterStatus status, LineOutput out) {
         out.line("");
         List<Long> voters = status.members().stream().max(Comparator.comparingLong(m -> m.log().applied()))

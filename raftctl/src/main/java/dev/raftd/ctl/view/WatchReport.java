@@ -10,7 +10,7 @@ import java.util.List;
 
 /// The watches of each member, and how far the slowest one is behind.
 public record WatchReport(List<MemberWatches> members) {
-    /// @param missing           revisions that the slowest client has not received
+    /// @param missing           number of revisions that the slowest client has not received
     /// @param compactedRevision the oldest revision that can be read
     public record MemberWatches(long id, WatchStatus watches, long missing, long compactedRevision) {}
 
@@ -32,7 +32,8 @@ public record WatchReport(List<MemberWatches> members) {
                 : behind + (behind == 1 ? " watch is" : " watches are")
                         + " behind: the client reads changes more slowly than they are made");
         out.line("");
-        TextTable table = new TextTable("MEMBER", "WATCHES", "BEHIND", "SLOWEST", "LACKS REVISIONS", "ENDED BY COMPACTION").cut("SLOWEST");
+        TextTable table = new TextTable("MEMBER", "WATCHES", "BEHIND", "SLOWEST", "MISSING REVISIONS", "ENDED BY COMPACTION")
+                .cut("SLOWEST");
         for (MemberWatches member : members) {
             WatchStatus watches = member.watches;
             table.row(watches.behind() == 0 ? Style.PLAIN : Style.BAD, Long.toUnsignedString(member.id), watches.count(), watches.behind(),
@@ -41,12 +42,12 @@ public record WatchReport(List<MemberWatches> members) {
         }
         out.table(table);
         if (behind > 0) {
-            out.line("next      make the client faster, or watch fewer keys; a watch ends when changes that it lacks are compacted");
+            out.line("next      make the client faster, or watch fewer keys; a watch ends when its undelivered changes are compacted");
         }
         if (compacted > 0) {
             out.line(
-                    "next      a client whose watch was ended reads its keys again and watches from the revision of that read; keep more history"
-                            + " with 'raftd start --auto-compaction-retention'");
+                    "next      after a compaction ends a watch, the client must read its keys again and watch from the revision"
+                            + " of that read; keep more history with 'raftd start --auto-compaction-retention'");
         }
     }
 }

@@ -23,16 +23,16 @@ public final class WhyView {
         out.line(diagnosis.healthy() ? Style.GOOD : Style.BAD, Printable.line(diagnosis.answer()));
         diagnosis.quorum().forEach(line -> out.line("  " + Printable.line(line)));
         if (!diagnosis.healthy() || diagnosis.first().code() != CauseCode.NOTHING_WAITS) {
-            first(diagnosis.first(), out);
+            printFirstCause(diagnosis.first(), out);
         }
-        voters(diagnosis, out);
-        others(diagnosis, out);
+        printVoters(diagnosis, out);
+        printOtherCauses(diagnosis, out);
         for (SilentMember silent : diagnosis.silent()) {
             out.line(Style.FAINT, Printable.line(MemberIds.member(silent.id()) + " did not answer: " + silent.detail()));
         }
     }
 
-    private static void first(Cause cause, LineOutput out) {
+    private static void printFirstCause(Cause cause, LineOutput out) {
         out.line("");
         out.line(Style.HEADING, Printable.line("cause     " + cause.code() + ": " + cause.sentence()));
         for (int i = 0; i < cause.evidence().size(); i++) {
@@ -41,7 +41,7 @@ public final class WhyView {
         out.line(Printable.line("next      " + cause.next()));
     }
 
-    private static void voters(Diagnosis diagnosis, LineOutput out) {
+    private static void printVoters(Diagnosis diagnosis, LineOutput out) {
         if (diagnosis.voters().isEmpty()) {
             return;
         }
@@ -54,7 +54,7 @@ public final class WhyView {
         out.table(table);
     }
 
-    private static void others(Diagnosis diagnosis, LineOutput out) {
+    private static void printOtherCauses(Diagnosis diagnosis, LineOutput out) {
         if (diagnosis.causes().size() == 1) {
             return;
         }

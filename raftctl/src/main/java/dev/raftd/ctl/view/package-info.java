@@ -9,7 +9,7 @@
 ///
 /// This package never sends requests.
 ///
-/// Threads: all classes are stateless and thread-safe.
+/// Threads: a [MermaidSequence] is confined to one thread. The static methods are thread-safe.
 @NullMarked
 package dev.raftd.ctl.view;
 

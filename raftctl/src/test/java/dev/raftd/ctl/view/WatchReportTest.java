@@ -23,9 +23,9 @@ class WatchReportTest {
         assertThat(printed(new MemberWatches(1, new WatchStatus(3, 1, 100, "config/*", 0), 5, 90)).replaceAll(" +", " ")).isEqualTo("""
                 1 watch is behind: the client reads changes more slowly than they are made
 
-                MEMBER WATCHES BEHIND SLOWEST LACKS REVISIONS ENDED BY COMPACTION
+                MEMBER WATCHES BEHIND SLOWEST MISSING REVISIONS ENDED BY COMPACTION
                 1 3 1 config/* 100 and 4 more 0
-                next make the client faster, or watch fewer keys; a watch ends when changes that it lacks are compacted
+                next make the client faster, or watch fewer keys; a watch ends when its undelivered changes are compacted
                 """);
     }
 
@@ -33,7 +33,7 @@ class WatchReportTest {
     void watchesThatEndedByCompactionAreReportedWithTheNextStep() {
         assertThat(printed(new MemberWatches(1, new WatchStatus(3, 0, 0, "", 2), 0, 90)))
                 .startsWith("every watch has reported all changes\n")
-                .contains("next      a client whose watch was ended reads its keys again")
+                .contains("next      after a compaction ends a watch, the client must read its keys again")
                 .doesNotContain("make the client faster");
     }
 }
