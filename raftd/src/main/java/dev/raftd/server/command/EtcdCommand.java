@@ -108,11 +108,11 @@ final class EtcdCommand implements Callable<Integer> {
     private StartCommand.CompactionMode compactionMode = StartCommand.CompactionMode.periodic;
 
     @Option(names = "--auto-compaction-retention", paramLabel = "TIME|N", defaultValue = "0", description = {
-            "Hours, a duration such as 5m, or number of revisions to keep; 0 to keep all (default: ${DEFAULT-VALUE})."})
+            "History to keep: hours, a duration such as 5m, or a number of revisions; 0 keeps all (default: ${DEFAULT-VALUE})."})
     private String compactionRetention = "";
 
     @Option(names = "--snapshot-count", paramLabel = "N", defaultValue = "0", description = {
-            "Number of entries after which to take a snapshot if the log since the last one is larger than it",
+            "Take a snapshot after this many entries, but not before they take more space than the last snapshot",
             "(default: decided by the size of the log)."})
     private long snapshotCount;
 
@@ -163,7 +163,7 @@ final class EtcdCommand implements Callable<Integer> {
 
     @Option(names = "--unsafe-no-fsync", arity = "1", paramLabel = "BOOL", defaultValue = "false", description = {
             "Do not sync files to disk: a crash of the machine can lose or damage data. For tests only."})
-    private boolean unsynced;
+    private boolean noFsync;
 
     @Option(names = "--log-level", paramLabel = "LEVEL", defaultValue = "info", description = {
             "Minimum log level: debug, info, warn, error, panic or fatal (default: ${DEFAULT-VALUE})."})
@@ -236,7 +236,7 @@ final class EtcdCommand implements Callable<Integer> {
         line.log("starting with these flags");
     }
 
-    /// Creates a new cluster with `--force-new-cluster`. Completes or discards an interrupted attempt, also without the flag.
+    /// Implements `--force-new-cluster`. Even without the flag, it first completes or discards an earlier, interrupted attempt.
     void replaceCluster() throws UsageException, RecoveryException {
         Path data = dataPath();
         Path parent = data.getParent();
@@ -267,7 +267,7 @@ final class EtcdCommand implements Callable<Integer> {
 
     /// The validated configuration. A joining member requests its id from the cluster.
     RaftdConfig config() throws UsageException, UnavailableException {
-        List<Address> clients = listening();
+        List<Address> clients = clientAddresses();
         List<Address> peers = new ArrayList<>();
         for (String url : listenPeers) {
             peers.add(Address.parseListening("--listen-peer-urls", url));
@@ -282,18 +282,18 @@ final class EtcdCommand implements Callable<Integer> {
         long id = stored != null ? stored.memberId() : joins() ? joiningId(initial) : initial.id(name);
 
         RaftdConfig.Addresses addresses = new RaftdConfig.Addresses(clients.getFirst(), advertised.getFirst(), peers.getFirst());
-        return start(id, data, initial, addresses).config().forEtcd(name, addresses,
+        return startCommand(id, data, initial, addresses).config().forEtcd(name, addresses,
                 new RaftdConfig.EtcdOptions(clients.subList(1, clients.size()), peers.subList(1, peers.size()),
-                        advertised.stream().skip(1).map(Address::url).toList(), hosts(clients), !unsynced, limits(), snapshotEntries(),
-                        quota(), process()));
+                        advertised.stream().skip(1).map(Address::url).toList(), hosts(clients), !noFsync, limits(), snapshotEntries(),
+                        quota(), processOptions()));
     }
 
     private EtcdServices.Limits limits() throws UsageException {
-        return new EtcdServices.Limits(requestBytes(), operationsMax, learnersMax, progress());
+        return new EtcdServices.Limits(requestBytes(), operationsMax, learnersMax, progressNotifyInterval());
     }
 
-    /// The `raftd start` command with the same effect as the flags that both commands have.
-    private StartCommand start(long id, Path data, InitialCluster initial, RaftdConfig.Addresses addresses) throws UsageException {
+    /// Translates the flags that have an equivalent in `raftd start` into that command.
+    private StartCommand startCommand(long id, Path data, InitialCluster initial, RaftdConfig.Addresses addresses) throws UsageException {
         List<String> options = new ArrayList<>(List.of("--id", Long.toString(id), "--data-dir", data.toString(), "--cluster-token",
                 clusterToken, "--retain", Long.toString(retainEntries), "--heartbeat", heartbeatMillis + "ms", "--election",
                 electionMillis + "ms", "--request-timeout",
@@ -312,12 +312,12 @@ final class EtcdCommand implements Callable<Integer> {
     }
 
     /// Like etcd, exits with status 0 after the member was removed.
-    private RaftdConfig.ProcessOptions process() throws UsageException {
+    private RaftdConfig.ProcessOptions processOptions() throws UsageException {
         return new RaftdConfig.ProcessOptions(duration("--wait-cluster-ready-timeout", readyTimeout),
                 duration("--warning-unary-request-duration", slowRequest), ExitStatus.OK);
     }
 
-    /// `raftd start` validates the address, but supports neither port 0 nor Unix domain sockets.
+    /// Passes the address to `raftd start` for validation. Skips port 0 and Unix domain sockets, which that command does not support.
     private static void addAddress(String option, Address address, List<String> options) {
         if (address.port() > 0) {
             options.addAll(List.of(option, address.url()));
@@ -326,7 +326,7 @@ final class EtcdCommand implements Callable<Integer> {
 
     // Addresses.
 
-    private List<Address> listening() throws UsageException {
+    private List<Address> clientAddresses() throws UsageException {
         List<Address> all = new ArrayList<>();
         addClientUrls("--listen-client-urls", listenClients, all);
         addClientUrls("--listen-client-http-urls", listenHttp, all);
@@ -343,7 +343,7 @@ final class EtcdCommand implements Callable<Integer> {
         }
     }
 
-    private static String single(String flag, List<String> urls) throws UsageException {
+    private static String singlePeerUrl(String flag, List<String> urls) throws UsageException {
         if (urls.size() != 1) {
             throw new UsageException(
                     flag + ": " + String.join(",", urls) + " are " + urls.size() + " URLs, but a member can have only one peer URL");
@@ -401,7 +401,7 @@ final class EtcdCommand implements Callable<Integer> {
                         + "' occurs twice; each member needs its own name, and has one peer URL");
             }
         }
-        String advertised = advertisePeers.isEmpty() ? null : single("--initial-advertise-peer-urls", advertisePeers);
+        String advertised = advertisePeers.isEmpty() ? null : singlePeerUrl("--initial-advertise-peer-urls", advertisePeers);
         if (urls.isEmpty()) {
             urls.put(name, Address.parse("--initial-advertise-peer-urls", advertised == null ? "http://localhost:2380" : advertised));
         }
@@ -450,13 +450,13 @@ final class EtcdCommand implements Callable<Integer> {
 
     // Limits.
 
-    /// The quota, or 0 for the default quota without an alarm. If the requested quota does not fit into memory, the member compacts early
-    /// to stay below the default one, because an alarm would block writes much sooner than in etcd.
+    /// Returns the requested quota, or 0 to use the default quota, which compacts early instead of raising an alarm. Also returns 0 if the
+    /// requested quota does not fit into memory, because an alarm at a lower quota would block writes much sooner than in etcd.
     private long quota() {
-        long possible = StartCommand.defaultQuotaBytes(Runtime.getRuntime().maxMemory());
-        if (quotaBytes > possible) {
+        long quotaMax = StartCommand.defaultQuotaBytes(Runtime.getRuntime().maxMemory());
+        if (quotaBytes > quotaMax) {
             log().warn("--quota-backend-bytes is reduced from {} to {}, because the store is in memory; increase the Java heap to raise it",
-                    quotaBytes, possible);
+                    quotaBytes, quotaMax);
             return 0;
         }
         return Math.max(0, quotaBytes);
@@ -488,7 +488,7 @@ final class EtcdCommand implements Callable<Integer> {
         return time.isZero() ? "0" : time.toMillis() + "ms";
     }
 
-    private Duration progress() throws UsageException {
+    private Duration progressNotifyInterval() throws UsageException {
         Duration interval = duration("--watch-progress-notify-interval", progressInterval);
         if (interval.compareTo(PROGRESS_MIN) < 0) {
             log().warn("--watch-progress-notify-interval is raised from {} to 100ms, the minimum", progressInterval);

@@ -22,22 +22,22 @@ final class EtcdConfigFile {
 
     private final Map<String, String> flags = new LinkedHashMap<>();
     private String prefix = "";
-    private String current = "";
+    private String currentFlag = "";
 
     private EtcdConfigFile() {}
 
-    /// The values by flag name, without those that are empty.
+    /// Returns the non-empty values by flag name.
     static Map<String, String> flags(List<String> lines) throws UsageException {
         EtcdConfigFile file = new EtcdConfigFile();
         for (int i = 0; i < lines.size(); i++) {
             String line = withoutComment(lines.get(i));
-            int first = i;
+            int firstLine = i;
             while (line.indexOf('[') >= 0 && line.indexOf(']') < 0 && i + 1 < lines.size()) {
                 i++;
                 line += withoutComment(lines.get(i)).strip();
             }
             if (!line.isBlank() && !line.equals("---")) {
-                file.add(line, first + 1);
+                file.add(line, firstLine + 1);
             }
         }
         file.flags.values().removeIf(String::isEmpty);
@@ -47,16 +47,16 @@ final class EtcdConfigFile {
     private void add(String line, int number) throws UsageException {
         Matcher item = ITEM.matcher(line);
         Matcher entry = ENTRY.matcher(line);
-        if (item.matches() && !current.isEmpty()) {
-            flags.merge(current, value(item.group(1)), (list, next) -> list.isEmpty() ? next : list + "," + next);
+        if (item.matches() && !currentFlag.isEmpty()) {
+            flags.merge(currentFlag, value(item.group(1)), (list, next) -> list.isEmpty() ? next : list + "," + next);
         } else if (!entry.matches()) {
             throw new UsageException("--config-file: line " + number + " is '" + line.strip() + "'; write it as NAME: VALUE");
         } else if (SECTIONS.containsKey(entry.group(2))) {
             prefix = SECTIONS.get(entry.group(2));
         } else {
             prefix = entry.group(1).isEmpty() ? "" : prefix;
-            current = prefix + entry.group(2);
-            flags.put(current, entry.group(3) == null ? "" : value(entry.group(3)));
+            currentFlag = prefix + entry.group(2);
+            flags.put(currentFlag, entry.group(3) == null ? "" : value(entry.group(3)));
         }
     }
 

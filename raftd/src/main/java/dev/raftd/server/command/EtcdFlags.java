@@ -25,10 +25,10 @@ import picocli.CommandLine.ParameterException;
 /// Parses etcd's flags as Go does: `--flag=value`, `--flag value`, `-flag=value`, and switches without a value. If a flag is repeated,
 /// the last value applies. The default of a flag is its environment variable, such as `ETCD_DATA_DIR`.
 ///
-/// Flags that raftd does not need are accepted with a warning, so that scripts work unchanged. Flags are rejected if ignoring them would
+/// Flags that raftd does not need are accepted with a warning, so that scripts work unchanged. A flag is rejected if ignoring it would
 /// make the cluster less secure than the operator expects.
 final class EtcdFlags implements IParameterPreprocessor, IDefaultValueProvider {
-    private static final String VARIABLES = "ETCD_";
+    private static final String VARIABLE_PREFIX = "ETCD_";
     private static final String EXPERIMENTAL = "experimental-";
     private static final String CONFIG_FILE = "config-file";
 
@@ -52,7 +52,7 @@ final class EtcdFlags implements IParameterPreprocessor, IDefaultValueProvider {
             "self-signed-cert-validity", "tls-max-version", "tls-min-version",
             "wal-dir", "warning-apply-duration");
 
-    /// Flags whose value in a configuration file is a number of nanoseconds, because etcd decodes Go's durations from it.
+    /// Duration flags. In a configuration file, etcd reads a plain number for these as nanoseconds.
     private static final Set<String> DURATIONS = Set.of("wait-cluster-ready-timeout", "warning-unary-request-duration",
             "watch-progress-notify-interval");
 
@@ -67,7 +67,7 @@ final class EtcdFlags implements IParameterPreprocessor, IDefaultValueProvider {
             Map.entry("peer-trusted-ca-file", NO_TLS), Map.entry("trusted-ca-file", NO_TLS),
             Map.entry("discovery", NO_DISCOVERY), Map.entry("discovery-srv", NO_DISCOVERY), Map.entry("discovery-endpoints", NO_DISCOVERY));
 
-    /// Flags that have no effect, with etcd's explanation, which some programs look for in the log.
+    /// Flags that have no effect, with the message that etcd logs for them. Some programs look for these messages in the log.
     private static final Map<String, String> NOTICES = Map.of(
             "max-snapshots", "--max-snapshots is deprecated in 3.6 and will be decommissioned in 3.8",
             "v2-deprecation", "--v2-deprecation is deprecated and scheduled for removal in v3.8. The default value is enforced, ignoring "
@@ -93,12 +93,12 @@ final class EtcdFlags implements IParameterPreprocessor, IDefaultValueProvider {
 
     /// The log message for a flag or variable that has no effect.
     static String notice(String given) {
-        String name = canonical(given.startsWith(VARIABLES) ? flag(given) : given.substring(2));
+        String name = canonical(given.startsWith(VARIABLE_PREFIX) ? flag(given) : given.substring(2));
         return NOTICES.getOrDefault(name, given + " has no effect in raftd");
     }
 
     @Override
-    public boolean preprocess(Stack<String> args, CommandSpec command, @Nullable ArgSpec none, Map<String, Object> info) {
+    public boolean preprocess(Stack<String> args, CommandSpec command, @Nullable ArgSpec unused, Map<String, Object> info) {
         EtcdCommand target = (EtcdCommand) command.userObject();
         GivenFlags flags = new GivenFlags(command, target);
         while (!args.isEmpty() && args.peek().startsWith("-")) {
@@ -150,7 +150,7 @@ final class EtcdFlags implements IParameterPreprocessor, IDefaultValueProvider {
         private final CommandSpec command;
         private final EtcdCommand target;
         private final Map<String, String> names = new HashMap<>();
-        /// The values, also of flags that have no effect.
+        /// The values of all flags, including those that have no effect.
         private final Map<String, String> values = new LinkedHashMap<>();
         /// The arguments for picocli.
         private final Map<String, String> arguments = new LinkedHashMap<>();
@@ -196,18 +196,18 @@ final class EtcdFlags implements IParameterPreprocessor, IDefaultValueProvider {
     }
 
     private static String flag(String variable) {
-        return variable.substring(VARIABLES.length()).toLowerCase(Locale.ROOT).replace('_', '-');
+        return variable.substring(VARIABLE_PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     private static String variable(String flag) {
-        return VARIABLES + flag.replace('-', '_').toUpperCase(Locale.ROOT);
+        return VARIABLE_PREFIX + flag.replace('-', '_').toUpperCase(Locale.ROOT);
     }
 
     /// The environment variables that have no effect.
     static List<String> ignoredVariables(Map<String, String> environment, CommandSpec command) {
         List<String> ignored = new ArrayList<>();
         for (String variable : new TreeSet<>(environment.keySet())) {
-            if (variable.startsWith(VARIABLES)) {
+            if (variable.startsWith(VARIABLE_PREFIX)) {
                 String name = canonical(flag(variable));
                 String refusal = refusal(name, environment.get(variable));
                 if (refusal != null) {

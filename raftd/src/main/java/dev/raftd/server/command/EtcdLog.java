@@ -36,7 +36,7 @@ final class EtcdLog extends LayoutBase<ILoggingEvent> {
     static void configure(LoggerContext context, String level, List<String> outputs) throws UsageException {
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(level(level));
-        // the other appender of logback.xml keeps the recent lines for 'raftctl bundle'
+        // logback.xml's other appender stays attached: it keeps the recent lines for 'raftctl bundle'
         root.detachAppender("STDERR");
         for (String output : outputs) {
             OutputStreamAppender<ILoggingEvent> appender = appender(output);

@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `raftd log`: inspects the log of a stopped or running member on disk, without locking or changing it.
+/// `raftd log`: inspects the log files of a stopped or running member, without locking or changing it.
 @Command(name = "log", description = "Inspects the log and the snapshots of a stopped or running member without changing them.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND")
 final class LogFilesCommand {
     @Spec

@@ -20,7 +20,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         SimulateCommand.class}, versionProvider = Main.VersionText.class, mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", exitCodeListHeading = "%nExit status:%n", exitCodeList = {
                 "0:stopped normally", "1:'log verify' or 'recover inspect' found damage, or 'simulate' found a violation",
                 "3:out of memory", "64:invalid command line",
-                "69:an address cannot be bound, or no member responded to a joining one", "70:bug: an invariant is broken",
+                "69:an address cannot be bound, or a joining member cannot reach the cluster", "70:bug: an invariant is broken",
                 "73:the data directory is in use, missing, or cannot be created", "74:reading, writing or syncing a file failed",
                 "75:a disk write did not complete in time",
                 "76:the data directory belongs to another member or cluster, was emptied, or was restored from an older copy",

@@ -38,7 +38,8 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--seeds", paramLabel = "COUNT", description = "Number of seeds (default: 1 with --seed, otherwise 100; unlimited with --time).")
     private @Nullable Long seeds;
 
-    @Option(names = "--time", paramLabel = "TIME", converter = Units.TimeSpanConverter.class, description = "Time after which to start no new seeds.")
+    @Option(names = "--time", paramLabel = "TIME", converter = Units.TimeSpanConverter.class, //
+            description = "Stop starting new seeds after this time.")
     private @Nullable Duration time;
 
     @Option(names = "--threads", paramLabel = "COUNT", description = "Number of seeds to run in parallel (default: number of CPU cores).")
@@ -56,10 +57,10 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--faults", paramLabel = "N", split = ",", description = "Numbers of the faults to inject, as shown by --trace (default: all).")
     private @Nullable Set<Integer> faults;
 
-    @Option(names = "--trace", description = "Show the last events of each member in columns; for a single seed.")
+    @Option(names = "--trace", description = "Show the last events of each member in columns. Use it with a single seed.")
     private boolean trace;
 
-    @Option(names = "--shrink", description = "Search up to two minutes for a smaller run with the same violation.")
+    @Option(names = "--shrink", description = "Spend up to two minutes searching for a smaller run with the same violation.")
     private boolean shrink;
 
     @Option(names = "--coverage", description = "Show how often each situation occurred.")
@@ -130,7 +131,7 @@ final class SimulateCommand implements Callable<Integer> {
 
     private void summary(long first, SeedRun.Summary s) {
         double seconds = (System.nanoTime() - startNanos) / 1e9;
-        out().printf(Locale.ROOT, "%d %s from %d: %s; %d steps, %.0f a second, %s of virtual time in %s%n", s.seeds(),
+        out().printf(Locale.ROOT, "%d %s from %d: %s; %d steps, %.0f per second, %s of virtual time in %s%n", s.seeds(),
                 s.seeds() == 1 ? "seed" : "seeds",
                 first, s.violations().isEmpty() ? "no violations" : s.violations().size() + " violations", s.steps(), s.steps() / seconds,
                 duration(s.virtualNanos() / 1e9), duration(seconds));

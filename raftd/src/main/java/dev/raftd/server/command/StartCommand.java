@@ -140,8 +140,8 @@ final class StartCommand implements Callable<Integer> {
     private long reserveSizeBytes;
 
     @Option(names = "--scrub-rate", paramLabel = "SIZE", defaultValue = "256KiB", converter = Units.SizeConverter.class, description = {
-            "Bytes per second at which to verify the log and the snapshots in the background, 0B to disable it; raised if a pass would take more than a day (default: "
-                    + "${DEFAULT-VALUE})."})
+            "Bytes per second at which to verify the log and snapshots in the background, 0B to disable it (default: ${DEFAULT-VALUE}).",
+            "The member raises the rate if a full pass would take more than a day."})
     private long scrubBytesPerSecond;
 
     @Option(names = "--snapshot-rate", paramLabel = "SIZE", defaultValue = "64MiB", converter = Units.SizeConverter.class, description = {
@@ -183,7 +183,7 @@ final class StartCommand implements Callable<Integer> {
     RaftdConfig config() throws UsageException {
         long self = parseId("--id", id);
         SortedMap<Long, Address> members = parsePeers();
-        checkMode(members);
+        checkJoinOrPeers(members);
         Address client = Address.parse("--listen-client", listenClient);
         Address advertised = advertiseClient == null ? client : Address.parse("--advertise-client", advertiseClient);
         Address peer = peerAddress(self, members);
@@ -216,7 +216,7 @@ final class StartCommand implements Callable<Integer> {
                         RaftdConfig.EtcdOptions.DEFAULT));
     }
 
-    /// Small enough to load a snapshot from another member while the old store is still in memory.
+    /// The default quota leaves enough heap to load a snapshot from another member while the old store is still in memory.
     static long defaultQuotaBytes(long heapBytes) {
         return Math.max(heapBytes / 16, (heapBytes - OTHER_BYTES) / 10 * 3);
     }
@@ -268,7 +268,7 @@ final class StartCommand implements Callable<Integer> {
         return Collections.unmodifiableSortedMap(members);
     }
 
-    private void checkMode(SortedMap<Long, Address> members) throws UsageException {
+    private void checkJoinOrPeers(SortedMap<Long, Address> members) throws UsageException {
         check(join.isEmpty() || members.isEmpty(),
                 "--join and --peers are mutually exclusive; use --join for an existing cluster and --peers for a new one");
     }
