@@ -7,7 +7,7 @@ import java.net.UnknownHostException;
 
 /// An address to listen on or connect to: `http://HOST:PORT`, or `unix://PATH` for clients on this machine.
 ///
-/// @param host the path of a Unix domain socket if [#isUnix]
+/// @param host host name, or the path of the socket if [#isUnix]
 public record Address(String host, int port) {
     private static final String UNIX = "unix://";
     private static final int UNIX_PORT = -1;

@@ -7,11 +7,11 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Map;
 import java.util.SortedMap;
 
-/// Ids that all members of a new cluster compute independently from their common start options. Never 0, which means none.
+/// Ids that all members of a new cluster compute independently from their common start options. An id is never 0, which means "no id".
 public final class DerivedIds {
     private DerivedIds() {}
 
-    /// The id of a cluster with these first members.
+    /// The id of a cluster with these initial members.
     static long cluster(SortedMap<Long, Address> peers, String token) {
         StringBuilder text = new StringBuilder("raftd cluster\n").append(token.length()).append(':').append(token);
         for (Map.Entry<Long, Address> peer : peers.entrySet()) {
@@ -20,7 +20,7 @@ public final class DerivedIds {
         return hash(text.toString());
     }
 
-    /// The id of a member that is known by name; positive.
+    /// The id of a member that is identified by name, as with `raftd etcd`. Always positive.
     public static long member(String name, Address peer, String token) {
         long id = hash("raftd member\n" + token.length() + ":" + token + "\n" + name + "=" + peer.url()) & Long.MAX_VALUE;
         return id == 0 ? 1 : id;

@@ -10,7 +10,7 @@ import java.util.Locale;
 
 /// The error message and exit status when the process cannot start or continue.
 ///
-/// @param code    stable, in lower case
+/// @param code    stable error code, in lower case
 /// @param message one sentence and the next step
 public record ExitReason(String code, String message, int exitStatus) {
     public static ExitReason of(Throwable e) {
@@ -33,8 +33,8 @@ public record ExitReason(String code, String message, int exitStatus) {
 
     /// Converts a sentence to a clause that can follow a semicolon.
     private static String clause(String sentence) {
-        String open = sentence.endsWith(".") ? sentence.substring(0, sentence.length() - 1) : sentence;
-        return open.substring(0, 1).toLowerCase(Locale.ROOT) + open.substring(1);
+        String withoutPeriod = sentence.endsWith(".") ? sentence.substring(0, sentence.length() - 1) : sentence;
+        return withoutPeriod.substring(0, 1).toLowerCase(Locale.ROOT) + withoutPeriod.substring(1);
     }
 
     private static String code(StorageException e) {

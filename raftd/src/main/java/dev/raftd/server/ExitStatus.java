@@ -8,7 +8,7 @@ public final class ExitStatus {
     public static final int FINDINGS = 1;
     /// The command line is invalid.
     public static final int USAGE = 64;
-    /// An address cannot be bound, or no member responded to a joining one.
+    /// An address cannot be bound, or a joining member cannot reach the cluster.
     public static final int UNAVAILABLE = 69;
     /// A broken invariant: a bug.
     public static final int BUG = 70;

@@ -15,7 +15,7 @@ final class HistoryFiles {
     private final DataDir dir;
     private final Map<String, SavedRecords<?>> records;
 
-    /// @param records by name of their file
+    /// @param records the records to save, by file name
     HistoryFiles(DataDir dir, Map<String, SavedRecords<?>> records) {
         this.dir = dir;
         this.records = records;
@@ -23,11 +23,11 @@ final class HistoryFiles {
 
     /// Reads what earlier processes saved.
     void restore() {
-        records.forEach((name, recent) -> {
+        records.forEach((name, saved) -> {
             try {
                 String text = dir.readNote(name);
                 if (text != null) {
-                    recent.restore(text);
+                    saved.restore(text);
                 }
             } catch (StorageException e) {
                 LOG.warn("cannot read the {} that earlier processes saved: {}", name, e.getMessage());
@@ -37,14 +37,14 @@ final class HistoryFiles {
 
     /// Writes the files whose records have changed. If another thread is saving, waits for it and retries what it could not write.
     synchronized void save() {
-        records.forEach((name, recent) -> {
-            String text = recent.unsaved();
+        records.forEach((name, saved) -> {
+            String text = saved.unsaved();
             try {
                 if (text != null) {
                     dir.writeNote(name, text);
                 }
             } catch (StorageException e) {
-                recent.notSaved();
+                saved.notSaved();
                 LOG.debug("cannot write the {} to the data directory", name, e);
             }
         });

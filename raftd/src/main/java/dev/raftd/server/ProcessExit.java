@@ -21,7 +21,7 @@ final class ProcessExit implements FatalHandler {
     private static final Duration NOTICE_TIMEOUT = Duration.ofMillis(300);
     /// Limits the time for reporting the reason, because a stalled disk must not keep the process alive.
     private static final Duration HALT_TIMEOUT = Duration.ofMillis(500);
-    /// Errors that mean that another process of this member is running. The other members must not be notified.
+    /// Errors that mean this member is already running in another process. Its peers must not hear that it has exited.
     private static final Set<String> ALREADY_RUNNING = Set.of("address_in_use", "locked");
 
     private final long id;
@@ -39,19 +39,19 @@ final class ProcessExit implements FatalHandler {
     }
 
     /// Sets the opened data directory. Logs and returns how the previous process ended.
-    String opened(DataDir own) {
-        dir = own;
-        String previousEnd = previousEnd(own);
+    String opened(DataDir dataDir) {
+        dir = dataDir;
+        String previousEnd = previousEnd(dataDir);
         LOG.info("{}", previousEnd);
         return previousEnd;
     }
 
-    private static String previousEnd(DataDir own) {
-        String reason = own.takeExit();
+    private static String previousEnd(DataDir dataDir) {
+        String reason = dataDir.takeExit();
         if (reason != null) {
             return "the previous process ended at " + reason;
         }
-        return own.isNew()
+        return dataDir.isNew()
                 ? "the data directory is new"
                 : "the previous process stored no reason for its end: it was killed, or the machine stopped";
     }
@@ -70,7 +70,7 @@ final class ProcessExit implements FatalHandler {
         ExitReason reason = ExitReason.of(cause);
         try {
             Thread reporter = Thread.ofPlatform().daemon().name("exit").start(() -> {
-                // the other members must receive no more messages of this one
+                // disconnect first, so that this member sends no more Raft messages
                 disconnect.run();
                 report(reason);
             });
@@ -102,15 +102,15 @@ final class ProcessExit implements FatalHandler {
 
     private void report(ExitReason reason) {
         new ProcessNotice(reason.exitStatus(), reason.code(), reason.message()).send(id, peerUrls.get(), NOTICE_TIMEOUT);
-        DataDir own = dir;
-        if (own != null) {
-            write(own, reason);
+        DataDir dataDir = dir;
+        if (dataDir != null) {
+            write(dataDir, reason);
         }
     }
 
-    private static void write(DataDir own, ExitReason reason) {
+    private static void write(DataDir dataDir, ExitReason reason) {
         try {
-            own.writeExit(
+            dataDir.writeExit(
                     Instant.now().truncatedTo(ChronoUnit.SECONDS) + " with status " + reason.exitStatus() + ", " + reason.code() + ": "
                             + reason.message());
         } catch (StorageException e) {

@@ -83,7 +83,7 @@ public record RaftdConfig(long id, String name, ClusterOptions cluster, Addresse
                 new EtcdServices.Limits(3 << 19, 128, Integer.MAX_VALUE, Duration.ofMinutes(10)), 0, 0, ProcessOptions.DEFAULT);
     }
 
-    /// Startup, logging and exit status, on which programs that run etcd rely.
+    /// Behaviour at startup, in the log and at exit that programs which launch etcd rely on.
     ///
     /// @param readyTimeout  time after which the member reports that it is ready even without a leader; zero for no limit
     /// @param slowRequest   duration above which a request of etcd's API is logged; zero to disable it
@@ -98,14 +98,14 @@ public record RaftdConfig(long id, String name, ClusterOptions cluster, Addresse
                 new ClientOptions(clients.connections, options));
     }
 
-    /// The flight recording of the core.
+    /// Recording of the Raft core's events, for `raftctl replay`.
     ///
     /// @param events    maximum number of events in memory; 0 to disable recording
     /// @param directory directory for files with all events, null for none
     /// @param sizeBytes maximum total size of the files
     public record RecordingConfig(int events, @Nullable Path directory, long sizeBytes) {}
 
-    /// Required only for the first start; later ones read the members from the log and ignore `peers`.
+    /// Checks that `--peers` lists this member. Only the first start needs this; later starts read the members from the log.
     void requireNamedInPeers() throws UsageException {
         if (!cluster.peers.isEmpty() && !cluster.peers.containsKey(id)) {
             throw new UsageException(

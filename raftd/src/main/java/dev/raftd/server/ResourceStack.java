@@ -14,7 +14,7 @@ public final class ResourceStack implements Closeable {
         return resource;
     }
 
-    /// Everything was opened successfully; the caller is now responsible for closing it.
+    /// Leaves the resources open. Call it when all are opened; the caller is then responsible for closing them.
     public void keep() {
         resources.clear();
     }

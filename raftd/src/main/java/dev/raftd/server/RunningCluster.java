@@ -5,7 +5,7 @@ import dev.raftd.server.transport.ClusterClient;
 import java.io.IOException;
 import java.util.List;
 
-/// Requests the members of the cluster that a new member joins.
+/// Fetches the member list of the cluster that a new member wants to join.
 public final class RunningCluster {
     private static final int TIMEOUT_MILLIS = 3_000;
 

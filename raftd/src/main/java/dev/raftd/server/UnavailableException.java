@@ -1,12 +1,12 @@
 package dev.raftd.server;
 
-/// An external condition prevents the start, for example an address in use or no responding member.
+/// An external condition prevents the start, for example when an address is in use or no member responds.
 public final class UnavailableException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final String code;
 
-    /// @param code stable, in lower case
+    /// @param code stable error code, in lower case
     public UnavailableException(String code, String message) {
         super(message);
         this.code = code;

@@ -2,7 +2,7 @@
 ///
 ///     RaftdConfig ──> Raftd ── opens ──> storage, replica, transport, http
 ///
-/// 1. Components are opened starting with the disk and closed starting with the client port.
+/// 1. The disk is opened first at startup. The client port is closed first at shutdown.
 /// 2. Each reason for termination has its own [ExitStatus].
 ///
 /// This package only connects the components and contains no other logic.
