@@ -61,7 +61,7 @@ final class MemberChangeFaults {
                 }));
     }
 
-    private static Host added(Scene scene) throws IOException, InterruptedException {
+    static Host added(Scene scene) throws IOException, InterruptedException {
         Host joining = scene.cluster().newHost();
         accepted(scene, Paths.MEMBERS, joining, ",\"learner\":true");
         return joining;
@@ -75,7 +75,7 @@ final class MemberChangeFaults {
         }
     }
 
-    private static ActiveFault removal(Scene scene, Host joining) {
+    static ActiveFault removal(Scene scene, Host joining) {
         return () -> {
             if (!MembershipNemesis.remove(scene.cluster(), joining)) {
                 throw new IOException(joining + " cannot be removed");

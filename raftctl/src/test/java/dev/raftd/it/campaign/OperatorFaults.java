@@ -64,7 +64,8 @@ final class OperatorFaults {
     private OperatorFaults() {}
 
     static Stream<OperatorFault> all() {
-        return Stream.of(processes(), networks(), disks(), machines(), StartFaults.all(), SiteFaults.all(), MemberChangeFaults.all())
+        return Stream.of(processes(), networks(), disks(), machines(), StartFaults.all(), SiteFaults.all(), MemberChangeFaults.all(),
+                ProductionFaults.all())
                 .flatMap(List::stream);
     }
 

@@ -28,8 +28,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /// Combined failures, and faults outside the members: firewalls, cables, disks, processors, clocks and misbehaving clients.
 final class SiteFaults {
-    private static final Set<CauseCode> NONE = Set.of(CauseCode.NOTHING_WAITS, CauseCode.IN_FLIGHT);
-    private static final Set<CauseCode> SLOW_DISK = Set.of(CauseCode.DISK_STALLED, CauseCode.LOG_WRITER_QUEUE);
+    static final Set<CauseCode> NONE = Set.of(CauseCode.NOTHING_WAITS, CauseCode.IN_FLIGHT);
+    static final Set<CauseCode> SLOW_DISK = Set.of(CauseCode.DISK_STALLED, CauseCode.LOG_WRITER_QUEUE);
     private static final long FOREIGN_ID = 99;
     private static final int HOUR_MILLIS = 3_600_000;
     /// How often a fault happens before the first diagnosis.
@@ -67,7 +67,7 @@ final class SiteFaults {
                 }));
     }
 
-    private static ActiveFault both(ActiveFault one, ActiveFault other) {
+    static ActiveFault both(ActiveFault one, ActiveFault other) {
         return () -> {
             one.end();
             other.end();
@@ -115,13 +115,13 @@ final class SiteFaults {
                         })));
     }
 
-    private interface Repetition {
+    interface Repetition {
         /// @param number 0, 1, 2 and so on
         void run(int number) throws IOException, InterruptedException;
     }
 
     /// Injects a short fault every second.
-    private static ActiveFault repeated(Repetition fault) throws IOException, InterruptedException {
+    static ActiveFault repeated(Repetition fault) throws IOException, InterruptedException {
         for (int i = 0; i < REPETITIONS; i++) {
             fault.run(i);
             LockSupport.parkNanos(REPETITION_NANOS);
@@ -143,12 +143,12 @@ final class SiteFaults {
         };
     }
 
-    private static ActiveFault unplugged(Scene scene) throws IOException {
+    static ActiveFault unplugged(Scene scene) throws IOException {
         scene.network().setLinkUp(scene.victim().id, false);
         return () -> scene.network().setLinkUp(scene.victim().id, true);
     }
 
-    private static ActiveFault firewall(Scene scene, List<Host> hosts, String rule) throws IOException {
+    static ActiveFault firewall(Scene scene, List<Host> hosts, String rule) throws IOException {
         for (Host host : hosts) {
             scene.network().firewall(host.id, rule);
         }

@@ -102,7 +102,7 @@ final class StartFaults {
         return started(scene, command -> with(command, name, value));
     }
 
-    private static ActiveFault started(Scene scene, UnaryOperator<List<String>> change) throws IOException {
+    static ActiveFault started(Scene scene, UnaryOperator<List<String>> change) throws IOException {
         return started(scene, change, Map.of());
     }
 
@@ -120,7 +120,7 @@ final class StartFaults {
     }
 
     /// Returns the command with this option set to a value.
-    private static List<String> with(List<String> command, String name, String value) {
+    static List<String> with(List<String> command, String name, String value) {
         List<String> changed = new ArrayList<>(command);
         int at = changed.indexOf(name);
         if (at < 0) {
