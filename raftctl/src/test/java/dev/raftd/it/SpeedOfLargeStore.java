@@ -49,6 +49,22 @@ final class SpeedOfLargeStore {
         }
     }
 
+    /// With the default options, each round contains about one compaction and one snapshot.
+    @Test
+    void latencyWithAndWithoutCompactionsAndSnapshots() throws Exception {
+        try (RealCluster with = filled("with", FEW_KEYS);
+                RealCluster without = filled("without", FEW_KEYS, "--auto-compaction-retention", "0", "--snapshot-log-size", "4GiB")) {
+            bench(with, FEW_KEYS, "--duration", "30s");
+            bench(without, FEW_KEYS, "--duration", "30s");
+            for (int round = 0; round < ROUNDS; round++) {
+                JsonNode first = bench(with, FEW_KEYS, "--rate", "5000", "--duration", "40s");
+                JsonNode second = bench(without, FEW_KEYS, "--rate", "5000", "--duration", "40s");
+                print("p99 with and without: %s µs at %.0f puts per second, %s µs at %.0f", first.get("p99Micros"),
+                        first.get("opsPerSecond").asDouble(), second.get("p99Micros"), second.get("opsPerSecond").asDouble());
+            }
+        }
+    }
+
     /// Overwrites random keys in transactions, so that even a small machine reaches the rate.
     @Test
     void memoryWhileKeysAreOverwritten() throws Exception {
@@ -68,8 +84,8 @@ final class SpeedOfLargeStore {
         }
     }
 
-    private RealCluster filled(String name, int keys) throws Exception {
-        RealCluster cluster = new RealCluster(Files.createDirectory(dir.resolve(name)), 3);
+    private RealCluster filled(String name, int keys, String... options) throws Exception {
+        RealCluster cluster = new RealCluster(Files.createDirectory(dir.resolve(name)), 3, options);
         Member leader = cluster.awaitLeader();
         try {
             IntStream.range(0, keys / KEYS_PER_TRANSACTION).parallel().forEach(
