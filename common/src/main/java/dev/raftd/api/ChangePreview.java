@@ -19,13 +19,13 @@ public record ChangePreview(String change, List<ConfigStage> stages, @Nullable S
 
     /// The configuration before, during or after the change.
     ///
-    /// @param name           when it is in force: `now`, `then`, `caught up` or `after that`
+    /// @param name           label that says when this configuration applies: `now`, `then`, `caught up` or `after that`
     /// @param voters         the voters; in a joint configuration those of the incoming half
     /// @param votersOutgoing the voters of the outgoing half of a joint configuration, which must also reach a quorum
     /// @param quorum         quorum size among the voters
     /// @param quorumOutgoing quorum size among the outgoing voters, 0 if there are none
     /// @param survives       how many voters may fail, in the worst case, if all the others are healthy
-    /// @param healthy        voters that were heard from recently; a new voter must also have caught up
+    /// @param healthy        voters that the leader heard from recently; a new voter must also have caught up
     /// @param survivesNow    how many healthy voters may fail, in the worst case; negative if there is no quorum
     public record ConfigStage(String name, List<Long> voters, List<Long> votersOutgoing, List<Long> learners, int quorum,
             int quorumOutgoing,

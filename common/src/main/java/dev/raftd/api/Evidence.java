@@ -6,10 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /// One member's data for `raftctl why`. Durations are measured by the member's own clock; -1 means never.
 ///
-/// If the raft loop does not answer, because its mailbox is full or a turn takes too long, the values that only it knows are null.
+/// If the raft loop does not answer, because its mailbox is full or a turn (one iteration) takes too long, the values that come from the
+/// loop are null.
 ///
 /// @param notServingReason code of the reason why this member does not serve requests; null if it does
-/// @param role             last published value, like term and lead
+/// @param role             the role that the raft loop last published; the same holds for `term` and `lead`
 /// @param leaderChanges    how often the leader changed in the last minute; 0 if it has not changed for 20 seconds
 /// @param status           from the raft loop; null if it does not answer
 /// @param election         from the raft loop; null if it does not answer
@@ -31,7 +32,7 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param quietMillis     time since it last heard from a leader, granted a vote or started a campaign
     /// @param timeoutMillis   election timeout after which it campaigns if it can
     /// @param leaseHeld       whether it rejects all vote requests because it recently heard from a leader
-    /// @param electable       whether it is a voter with a complete log
+    /// @param electable       whether it is a voter and has no snapshot waiting to be installed
     /// @param changeUnapplied whether a committed but unapplied configuration change keeps it from campaigning
     /// @param lastTerm        term of its last log entry
     /// @param votes           responses to its own campaign
@@ -45,7 +46,7 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// A refused vote.
     ///
     /// @param pre     whether it was a pre-vote
-    /// @param reason  lease, given, log_older or term_over
+    /// @param reason  `lease`, `given`, `log_older` or `term_over`; see [dev.raftd.raft.VoteRefusal.Reason]
     /// @param logTerm term of the candidate's last entry
     /// @param index   index of the candidate's last entry
     public record RefusedVote(long candidate, boolean pre, long term, String reason, long logTerm, long index, long agoMillis) {}
@@ -54,7 +55,7 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     ///
     /// @param inflightsMax      maximum number of unacknowledged appends per peer
     /// @param pendingChange     the next configuration change must wait until this index is applied
-    /// @param firstIndexOfTerm  the first entry of the leader's term; nothing is committed before it is
+    /// @param firstIndexOfTerm  the first entry of the leader's term; the commit index cannot advance until this entry is committed
     /// @param readsUnconfirmed  reads waiting for a quorum to confirm the leadership
     /// @param readsEarly        reads waiting for the first commit of the term
     /// @param transferMillis    time since the running leadership transfer started
@@ -77,7 +78,7 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// Entries that a member lacks.
     ///
     /// @param bytes   their size
-    /// @param atLeast whether counting stopped early, so there may be more bytes
+    /// @param atLeast whether `bytes` is only a lower bound, because counting stopped early
     /// @param millis  age of the oldest one, rounded down by up to two seconds; -1 if unknown
     public record Lag(long peer, long entries, long bytes, boolean atLeast, long millis) {}
 
@@ -106,8 +107,8 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param full          whether the mailbox rejects further events
     /// @param turnMillis    duration of the current turn, 0 between turns
     /// @param applying      the first entry that the current turn applies, 0 for none
-    /// @param lateMillis    last delay of at least an election timeout, which means that the process was suspended or starved
-    /// @param lateAgoMillis time since that delay
+    /// @param lateMillis    length of the last pause of an election timeout or more; the process was suspended or starved of CPU
+    /// @param lateAgoMillis time since that pause
     public record Loop(int queued, boolean full, long turnMillis, long applying, long lateMillis, long lateAgoMillis) {}
 
     /// Time that the process lost in the last ten seconds.
@@ -148,7 +149,7 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// Durations of the log's syncs in the last ten seconds.
     ///
     /// @param lastMillis     duration of the last sync, even if it is older
-    /// @param repeatedMillis duration that syncs reached repeatedly, so that a single slow one does not count
+    /// @param repeatedMillis duration that a sync reached in both five-second halves, so that a single slow sync does not count
     /// @param steadyMillis   the shortest of the last five syncs
     public record RecentSyncs(long lastMillis, long repeatedMillis, long steadyMillis) {}
 
@@ -166,8 +167,8 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     ///                         if unknown
     /// @param lossPercent      share of recent connection attempts that lost a packet
     /// @param snapshot         the snapshot being sent; null for none
-    /// @param exit             how that member's process ended; null if it has not reported it, or has connected since
-    /// @param shortage         what that member lacks; null if it has not reported it in the last 15 seconds
+    /// @param exit             why the peer's process ended; null if the peer reported no exit or has reconnected since
+    /// @param shortage         the peer's lack of CPU or memory; null if the peer reported none in the last 15 seconds
     public record Link(long peer, String url, boolean connected, long sinceMillis, int breaks, String cause, String detail, int queued,
             int queuedMax,
             long droppedAgoMillis, long connectMillis, int lossPercent, @Nullable SnapshotProgress snapshot, @Nullable Exit exit,
@@ -186,7 +187,7 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// A lack of CPU or memory that a running member reported to its peers, because it may be too slow to answer `raftctl` itself.
     ///
     /// @param code    `cpu_starved` or `memory_short`
-    /// @param message a clause about the last ten seconds
+    /// @param message describes the last ten seconds, as part of a sentence
     public record Shortage(String code, String message, long agoMillis) {}
 
     /// Progress of a snapshot transfer.

@@ -18,20 +18,20 @@ public record IncidentsResponse(long id, List<Incident> incidents, List<LoadSamp
     /// @param member   the member concerned, 0 for the whole cluster
     /// @param detail   a description; at the end of a problem, it starts with `ended after`
     public record Incident(long atMillis, String code, long member, String detail) {
-        private static final String END = "ended after ";
+        private static final String ENDED_PREFIX = "ended after ";
 
         public Incident {
             Objects.requireNonNull(code);
             Objects.requireNonNull(detail);
         }
 
-        /// The end of this problem.
+        /// Creates the incident that marks the end of this problem.
         public Incident ended(long nowMillis) {
-            return new Incident(nowMillis, code, member, END + (nowMillis - atMillis) / 1_000 + " s");
+            return new Incident(nowMillis, code, member, ENDED_PREFIX + (nowMillis - atMillis) / 1_000 + " s");
         }
 
         public boolean endsProblem() {
-            return detail.startsWith(END);
+            return detail.startsWith(ENDED_PREFIX);
         }
     }
 

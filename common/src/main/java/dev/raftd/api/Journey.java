@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///                    member creates for itself
 /// @param startMicros time of the first stage, in microseconds since 1970
 /// @param totalNanos  time from the first to the last stage
-/// @param members     the leader first
-/// @param critical    the critical path: the steps that the response, or else the last known stage, had to wait for, in order
+/// @param members     the stages of each member, the leader first
+/// @param critical    the critical path: the steps that led to the response (or to the last known stage), in order
 /// @param quorum      how the entry was committed; null if it is not committed or the leader's record is missing
 /// @param missing     members without a recording of this entry
 /// @param notes       caveats for the reader
@@ -52,7 +52,7 @@ public record Journey(long index, long term, String type, @Nullable String text,
         }
     }
 
-    /// A member that contributes nothing to a journey.
+    /// A member whose stages are missing from a journey.
     ///
     /// @param reason the text after `member N: `, such as `did not answer within 1000 ms`
     public record JourneyMissing(long member, String reason) {}

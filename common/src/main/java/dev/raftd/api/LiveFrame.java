@@ -16,7 +16,7 @@ import java.util.Objects;
 /// @param terms           terms of the newest entries, oldest first
 /// @param sent            messages sent since the previous frame
 /// @param received        messages received since the previous frame
-/// @param messagesOmitted number of messages since the previous frame that are in neither list because there were too many kinds
+/// @param messagesOmitted number of messages left out of `sent` and `received` because these lists were full
 public record LiveFrame(long seq, String time, StatusResponse status, List<Member> members, List<TermRun> terms, List<LiveMessage> sent,
         List<LiveMessage> received, long messagesOmitted) {
     public LiveFrame {
@@ -40,7 +40,7 @@ public record LiveFrame(long seq, String time, StatusResponse status, List<Membe
 
     /// Totals of the combined messages.
     ///
-    /// @param index   of the last message
+    /// @param index   index of the last message
     /// @param entries total number of entries
     /// @param count   number of messages
     public record MessageTotal(long index, long entries, long count) {

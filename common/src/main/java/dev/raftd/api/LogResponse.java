@@ -3,7 +3,7 @@ package dev.raftd.api;
 import dev.raftd.api.StatusResponse.RaftLogStatus;
 import java.util.List;
 
-/// Entries of a member's log in order, with its commit, apply and durability positions.
+/// Entries of a member's log in order, with the log's committed, applied and stable indexes.
 public record LogResponse(long node, RaftLogStatus log, List<LogEntry> entries) {
     /// An entry of a member's log.
     ///

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// A member of the cluster.
 ///
 /// @param clientUrl         the client URL it advertises; null until it has announced one
-/// @param pendingRole       the automatic change of its role that is pending; null for none
+/// @param pendingRole       its pending automatic role change; null for none
 /// @param furtherClientUrls client URLs that it advertises besides the first one; `raftd etcd` can advertise several
 /// @param name              the name given with `raftd etcd --name`, or `member-ID`; null until it has announced one
 public record Member(long id, String peerUrl, @Nullable String clientUrl, boolean learner,

@@ -17,7 +17,7 @@ public record MembersResponse(String clusterId, long index, List<Member> members
         this(clusterId, index, members, null);
     }
 
-    public MembersResponse withNote(@Nullable String next) {
-        return new MembersResponse(clusterId, index, members, next);
+    public MembersResponse withNote(@Nullable String newNote) {
+        return new MembersResponse(clusterId, index, members, newNote);
     }
 }

@@ -44,7 +44,7 @@ package dev.raftd.api;
 ///     GET    /metrics                   Prometheus text
 ///
 /// Keys in paths and queries are percent-encoded bytes. Requests from web pages of another origin are rejected, except that pages of other
-/// members may GET `/v1/live`, `/v1/status`, `/v1/incidents`, `/v1/journey` and everything below it.
+/// members may GET `/v1/live`, `/v1/status`, `/v1/incidents`, `/v1/journey` and `/v1/journey/*`.
 public final class Paths {
     public static final String KV = "/v1/kv";
     public static final String HISTORY = "/v1/history";
@@ -82,8 +82,8 @@ public final class Paths {
     public static final String METRICS = "/metrics";
     /// Request header that identifies a write. A write that is repeated with the same header is applied only once.
     public static final String IDEMPOTENCY_KEY = "Idempotency-Key";
-    /// `SESSION/SEQUENCE`: the number of a write in a client session. The write is applied once while the session lives, and rejected
-    /// afterwards.
+    /// Request header `SESSION/SEQUENCE` that numbers a write within a client session. The write is applied at most once; after the session
+    /// has expired, it is rejected.
     public static final String SESSION = "Raftd-Session";
     /// Set by a member that forwards a membership request to the leader, so that the request is forwarded only once.
     public static final String FORWARDED_BY = "Raftd-Forwarded-By";

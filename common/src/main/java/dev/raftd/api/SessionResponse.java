@@ -1,6 +1,4 @@
 package dev.raftd.api;
 
-/// A new client session, see [Paths#SESSION].
-///
-/// @param session the session's id
+/// The id of a new client session; see [Paths#SESSION].
 public record SessionResponse(long session) {}

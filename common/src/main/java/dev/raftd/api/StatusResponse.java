@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param peers    replication progress of each member; empty unless it leads
 /// @param alarms   conditions that need an operator
-/// @param readySeq number of the last Ready
+/// @param readySeq sequence number of the last Ready
 public record StatusResponse(@JsonUnwrapped Self self, @JsonUnwrapped RaftState raft, RaftLogStatus log, ConfigStatus config,
         List<PeerStatus> peers, StoreStatus store, DiskStatus disk, List<Alarm> alarms, long readySeq, long uptimeMillis,
         ActivityStatus activity) {
@@ -123,7 +123,7 @@ public record StatusResponse(@JsonUnwrapped Self self, @JsonUnwrapped RaftState 
     /// The durable part of a member's log.
     ///
     /// @param stableIndex              the last index that is durable on this member
-    /// @param unstableOffset           the first index that is not
+    /// @param unstableOffset           the first index that is not durable yet
     /// @param unstableOffsetInProgress the first index not yet passed to the log writer
     public record StablePart(long stableIndex, long unstableOffset, long unstableOffsetInProgress, int unstableLength) {}
 
@@ -150,7 +150,7 @@ public record StatusResponse(@JsonUnwrapped Self self, @JsonUnwrapped RaftState 
     /// @param behind         number of watches whose clients have not accepted all changes yet
     /// @param oldestRevision the first revision that one of these clients has not received, 0 if none is behind
     /// @param oldestKeys     the keys of that watch, empty if none is behind
-    /// @param compacted      number of watches that ended because changes they had not reported were compacted, since the member started
+    /// @param compacted      number of watches since the member started that ended because their unsent changes were compacted
     public record WatchStatus(int count, int behind, long oldestRevision, String oldestKeys, long compacted) {
         public static final WatchStatus NONE = new WatchStatus(0, 0, 0, "", 0);
     }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction at one revision: runs `then` if every condition holds, else `otherwise`.
+/// An atomic transaction: runs `then` if every condition holds, else `otherwise`.
 ///
 ///     {"if": [{"key": "a", "modRevision": 7}], "then": [{"put": "a", "value": "2"}], "else": [{"get": "a"}]}
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -47,10 +47,11 @@ public record TxnRequest(@JsonProperty("if") @Nullable List<TxnCondition> condit
         ///
         /// @param lease hexadecimal, `0` for none
         public static TxnOperation change(Bytes key, Bytes value, String lease) {
-            TxnCondition same = new TxnCondition(key, null, null, null, null, null, value, null);
-            TxnCondition attached = new TxnCondition(key, null, null, null, null, lease, null, null);
+            TxnCondition sameValue = new TxnCondition(key, null, null, null, null, null, value, null);
+            TxnCondition sameLease = new TxnCondition(key, null, null, null, null, lease, null, null);
             TxnOperation put = put(key, value, lease.equals("0") ? null : lease);
-            return new TxnOperation(null, null, null, null, null, null, new TxnRequest(List.of(same, attached), List.of(), List.of(put)));
+            return new TxnOperation(null, null, null, null, null, null,
+                    new TxnRequest(List.of(sameValue, sameLease), List.of(), List.of(put)));
         }
 
         public static TxnOperation get(Bytes key, boolean prefix) {

@@ -22,6 +22,8 @@ public record TxnResponse(long revision, boolean succeeded, List<OperationOutput
         }
     }
 
+    /// The result of one operation.
+    ///
     /// @param kvs     the keys that `get` found
     /// @param deleted the number of keys that `delete` removed
     /// @param txn     the result of a nested transaction

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// One message of a watch. The first one contains no changes; it shows the revision after which the watch starts.
 ///
 /// @param revision  all changes up to this revision have been sent
-/// @param compacted null, or the oldest readable revision: the watch ended because the changes before it are compacted
+/// @param compacted the oldest readable revision if the watch ended because of a compaction; otherwise null
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record WatchFrame(long revision, List<KeyChange> changes, @Nullable Long compacted) {
     public WatchFrame {

@@ -8,7 +8,7 @@
 /// 2. Bytes (keys, values) are a JSON string if they are valid UTF-8, else `{"base64": "..."}`: see [Bytes].
 /// 3. Every failed request has a stable [ErrorCode], and a failed write an [Outcome].
 ///
-/// This package does no IO; [NoDelaySocketFactory] only creates sockets that clients connect.
+/// This package does no IO; [NoDelaySocketFactory] only creates unconnected sockets.
 ///
 /// Threads: everything here is immutable or thread-safe.
 @NullMarked

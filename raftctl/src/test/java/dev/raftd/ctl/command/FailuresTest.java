@@ -37,7 +37,7 @@ class FailuresTest {
     void rejectedRequestExitsWith1() {
         member.refuse("PUT /v1/kv/k", ErrorCode.NO_LEADER, Outcome.NOT_APPLIED);
         assertThat(run("put", "k", "v"))
-                .isEqualTo(new Run(1, "", "raftctl: no_leader: test rejection; retry; 'raftctl why' shows what holds up the election\n"));
+                .isEqualTo(new Run(1, "", "raftctl: no_leader: test rejection; retry; 'raftctl why' shows what blocks the election\n"));
     }
 
     @Test
