@@ -41,7 +41,7 @@ public final class BackupException extends Exception {
         return offset;
     }
 
-    /// The message with its position.
+    /// The message, prefixed with the offset.
     public String sentence() {
         return "damaged at offset " + offset + ": " + getMessage();
     }

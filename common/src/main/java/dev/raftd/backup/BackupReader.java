@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 ///     chunk     length 4, checksum 4, content                     any number of chunks
 ///     trailer   length 4 (zero), checksum 4, content's length 8, checksum 4 (of all bytes before the trailer)
 ///
-/// The checksum of a chunk and the first one of the trailer also cover the cluster, the snapshot's index and the position in the file.
+/// Each chunk's checksum and the trailer's first checksum also cover the cluster id, the snapshot's index and the position in the file.
 public final class BackupReader {
     private static final int VERSION = 1;
     private static final long MAGIC = 0x7261667464736e70L; // "raftdsnp"
-    private static final int CHECKSUM_AT = 12;
-    private static final int FIXED_BYTES = 28;
+    private static final int CHECKSUM_OFFSET = 12;
+    private static final int FIXED_HEADER_BYTES = 28;
     private static final int METADATA_BYTES_MAX = 1 << 20;
     private static final int CHUNK_HEADER_BYTES = 8;
     private static final int CHUNK_BYTES_MAX = 256 << 10;
@@ -34,8 +34,8 @@ public final class BackupReader {
 
     private final ByteSource source;
     private final long sizeBytes;
-    private final CRC32C whole = new CRC32C();
-    private final ByteBuffer seed = ByteBuffer.allocate(24);
+    private final CRC32C fileChecksum = new CRC32C();
+    private final ByteBuffer checksumPrefix = ByteBuffer.allocate(24);
     private final ByteBuffer chunk;
     private final SnapshotMetadata metadata;
     private final long clusterId;
@@ -48,16 +48,16 @@ public final class BackupReader {
         this.source = source;
         this.sizeBytes = sizeBytes;
         chunk = ByteBuffer.allocate(CHUNK_HEADER_BYTES + Math.clamp(sizeBytes, TRAILER_BYTES, CHUNK_BYTES_MAX));
-        ByteBuffer header = header();
+        ByteBuffer header = readHeader();
         clusterId = header.getLong(16);
-        metadata = metadata(header);
-        seed.putLong(0, clusterId).putLong(8, metadata.index());
-        whole.update(header.duplicate().position(0));
+        metadata = decodeMetadata(header);
+        checksumPrefix.putLong(0, clusterId).putLong(8, metadata.index());
+        fileChecksum.update(header.duplicate().position(0));
         offset = header.limit();
     }
 
-    private ByteBuffer header() throws IOException, BackupException {
-        ByteBuffer fixed = ByteBuffer.allocate(FIXED_BYTES);
+    private ByteBuffer readHeader() throws IOException, BackupException {
+        ByteBuffer fixed = ByteBuffer.allocate(FIXED_HEADER_BYTES);
         if (!fill(fixed, 0) || fixed.getLong(0) != MAGIC) {
             throw new BackupException(BackupException.BackupFault.NOT_A_SNAPSHOT, 0, "it does not start with a snapshot header");
         }
@@ -66,13 +66,13 @@ public final class BackupReader {
         if (metadataBytes < 0 || metadataBytes > METADATA_BYTES_MAX) {
             throw BackupException.damaged(24, "invalid metadata length " + metadataBytes);
         }
-        ByteBuffer header = ByteBuffer.allocate(FIXED_BYTES + metadataBytes);
+        ByteBuffer header = ByteBuffer.allocate(FIXED_HEADER_BYTES + metadataBytes);
         if (!fill(header, 0)) {
             throw BackupException.damaged(sizeBytes, "the file ends inside its header");
         }
         int actual = headerChecksum(header);
-        if (header.getInt(CHECKSUM_AT) != actual) {
-            throw BackupException.checksum(0, "header", header.getInt(CHECKSUM_AT), actual);
+        if (header.getInt(CHECKSUM_OFFSET) != actual) {
+            throw BackupException.checksum(0, "header", header.getInt(CHECKSUM_OFFSET), actual);
         }
         if (version != VERSION) {
             throw new BackupException(BackupException.BackupFault.NEWER_FORMAT, 8,
@@ -83,18 +83,18 @@ public final class BackupReader {
 
     private static int headerChecksum(ByteBuffer header) {
         CRC32C crc = new CRC32C();
-        crc.update(header.slice(0, CHECKSUM_AT));
-        crc.update(header.slice(CHECKSUM_AT + 4, header.limit() - CHECKSUM_AT - 4));
+        crc.update(header.slice(0, CHECKSUM_OFFSET));
+        crc.update(header.slice(CHECKSUM_OFFSET + 4, header.limit() - CHECKSUM_OFFSET - 4));
         return (int) crc.getValue();
     }
 
-    private static SnapshotMetadata metadata(ByteBuffer header) throws BackupException {
-        byte[] encoded = new byte[header.limit() - FIXED_BYTES];
-        header.get(FIXED_BYTES, encoded);
+    private static SnapshotMetadata decodeMetadata(ByteBuffer header) throws BackupException {
+        byte[] encoded = new byte[header.limit() - FIXED_HEADER_BYTES];
+        header.get(FIXED_HEADER_BYTES, encoded);
         try {
             return Codec.decodeSnapshotMetadata(encoded);
         } catch (CodecException e) {
-            throw BackupException.damaged(FIXED_BYTES, "cannot decode the metadata: " + e.getMessage());
+            throw BackupException.damaged(FIXED_HEADER_BYTES, "cannot decode the metadata: " + e.getMessage());
         }
     }
 
@@ -134,12 +134,12 @@ public final class BackupReader {
             return null;
         }
         if (length < 0 || length > chunk.capacity() - CHUNK_HEADER_BYTES) {
-            throw BackupException.damaged(offset, "a chunk of " + length + " bytes exceeds the file's size");
+            throw BackupException.damaged(offset, "invalid chunk length " + length);
         }
         read(CHUNK_HEADER_BYTES, length);
         int end = CHUNK_HEADER_BYTES + length;
         requireChecksum("chunk", end);
-        whole.update(chunk.slice(0, end));
+        fileChecksum.update(chunk.slice(0, end));
         offset += end;
         contentBytes += length;
         byte[] content = new byte[length];
@@ -156,7 +156,7 @@ public final class BackupReader {
 
     private void requireChecksum(String what, int end) throws BackupException {
         CRC32C crc = new CRC32C();
-        crc.update(seed.putLong(16, offset).array());
+        crc.update(checksumPrefix.putLong(16, offset).array());
         crc.update(chunk.slice(CHUNK_HEADER_BYTES, end - CHUNK_HEADER_BYTES));
         if (chunk.getInt(4) != (int) crc.getValue()) {
             throw BackupException.checksum(offset, what, chunk.getInt(4), (int) crc.getValue());
@@ -169,8 +169,8 @@ public final class BackupReader {
         if (chunk.getLong(8) != contentBytes) {
             throw BackupException.damaged(offset, "the content has " + contentBytes + " bytes, expected " + chunk.getLong(8));
         }
-        if (chunk.getInt(16) != (int) whole.getValue()) {
-            throw BackupException.checksum(offset, "whole file", chunk.getInt(16), (int) whole.getValue());
+        if (chunk.getInt(16) != (int) fileChecksum.getValue()) {
+            throw BackupException.checksum(offset, "whole file", chunk.getInt(16), (int) fileChecksum.getValue());
         }
         if (sizeBytes != offset + TRAILER_BYTES) {
             throw BackupException.damaged(offset + TRAILER_BYTES, "unexpected data after the end of the snapshot");

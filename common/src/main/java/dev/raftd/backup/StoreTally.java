@@ -4,40 +4,43 @@ import java.util.Arrays;
 
 /// Extracts the revision and the number of keys from a store's content while it is streamed, without buffering it.
 ///
-///     record*      record = length(varint) kind(1 byte) fields;  kind 1: format(1 byte) revision appliedIndex, kind 3: a key
+///     content = record*
+///     record  = length (varint), kind (1 byte), fields
+///     kind 1  = header: format (1 byte), revision (varint), applied index (varint)
+///     kind 3  = one key
 public final class StoreTally {
-    private static final int HEAD = 1;
-    private static final int KEY = 3;
-    private static final int HEAD_BYTES_MAX = 32;
+    private static final int HEADER_RECORD = 1;
+    private static final int KEY_RECORD = 3;
+    private static final int HEADER_BYTES_MAX = 32;
 
-    private final byte[] head = new byte[HEAD_BYTES_MAX];
-    private int headBytes;
-    private boolean inHead;
+    private final byte[] header = new byte[HEADER_BYTES_MAX];
+    private int headerBytes;
+    private boolean inHeader;
     private long length;
     private int lengthBits;
     /// Remaining bytes of the current record; -1 while its length is being read.
-    private long left = -1;
+    private long remainingBytes = -1;
     private boolean expectsKind;
     private long keys;
 
-    /// Processes the next piece.
+    /// Processes the next piece of the content.
     public void add(byte[] content) {
         for (int at = 0; at < content.length;) {
-            if (left < 0) {
-                lengthByte(content[at++]);
+            if (remainingBytes < 0) {
+                readLengthByte(content[at++]);
             } else if (expectsKind) {
-                kind(content[at++]);
+                readKind(content[at++]);
             } else {
-                at += fields(content, at);
+                at += readFields(content, at);
             }
         }
     }
 
-    private void lengthByte(byte b) {
+    private void readLengthByte(byte b) {
         length |= (long) (b & 0x7f) << lengthBits;
         lengthBits += 7;
         if (b >= 0 || lengthBits > 56) {
-            left = length;
+            remainingBytes = length;
             expectsKind = length > 0;
             length = 0;
             lengthBits = 0;
@@ -45,29 +48,29 @@ public final class StoreTally {
         }
     }
 
-    private void kind(byte kind) {
+    private void readKind(byte kind) {
         expectsKind = false;
-        inHead = kind == HEAD && headBytes == 0;
-        keys += kind == KEY ? 1 : 0;
-        left--;
+        inHeader = kind == HEADER_RECORD && headerBytes == 0;
+        keys += kind == KEY_RECORD ? 1 : 0;
+        remainingBytes--;
         endRecordIfComplete();
     }
 
-    private int fields(byte[] content, int at) {
-        int part = (int) Math.min(left, content.length - at);
-        if (inHead) {
-            int kept = Math.min(part, HEAD_BYTES_MAX - headBytes);
-            System.arraycopy(content, at, head, headBytes, kept);
-            headBytes += kept;
+    private int readFields(byte[] content, int at) {
+        int part = (int) Math.min(remainingBytes, content.length - at);
+        if (inHeader) {
+            int kept = Math.min(part, HEADER_BYTES_MAX - headerBytes);
+            System.arraycopy(content, at, header, headerBytes, kept);
+            headerBytes += kept;
         }
-        left -= part;
+        remainingBytes -= part;
         endRecordIfComplete();
         return part;
     }
 
     private void endRecordIfComplete() {
-        if (left == 0) {
-            left = -1;
+        if (remainingBytes == 0) {
+            remainingBytes = -1;
         }
     }
 
@@ -78,17 +81,17 @@ public final class StoreTally {
 
     /// The store's revision, 0 if there was no header record.
     public long revision() {
-        return varint(0);
+        return headerField(0);
     }
 
     /// The index of the last applied entry, 0 if there was no header record.
     public long appliedIndex() {
-        return varint(1);
+        return headerField(1);
     }
 
-    /// The n-th varint after the format byte.
-    private long varint(int position) {
-        byte[] fields = Arrays.copyOf(head, headBytes);
+    /// The header's varint at this position, counting from 0 after the format byte.
+    private long headerField(int position) {
+        byte[] fields = Arrays.copyOf(header, headerBytes);
         int at = 1;
         long value = 0;
         for (int i = 0; i <= position; i++) {
