@@ -58,7 +58,7 @@ final class ConfChangeSuite implements Suite {
         return directive.argument("autoleave").bool(0);
     }
 
-    /// A rejected directive, whose text a file can expect.
+    /// A rejected directive. The message becomes its output.
     private static final class DirectiveRefusedException extends Exception {
         private static final long serialVersionUID = 1L;
 

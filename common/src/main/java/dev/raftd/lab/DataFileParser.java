@@ -41,12 +41,12 @@ final class DataFileParser {
     }
 
     private void parseLine() throws DataFileException {
-        String line = Whitespace.trim(take());
+        String line = Whitespace.trim(takeLine());
         String position = position();
         if (line.startsWith("#")) {
             return;
         }
-        DirectiveLine directive = new DirectiveLine(position, joined(line));
+        DirectiveLine directive = new DirectiveLine(position, joinContinuations(line));
         String command = directive.command();
         if (command.isEmpty()) {
             return;
@@ -59,17 +59,17 @@ final class DataFileParser {
         }
     }
 
-    private String take() {
+    private String takeLine() {
         String line = lines.next();
         pending.add(line);
         return line;
     }
 
     /// Joins continuation lines: a backslash at the end of a line is replaced by a space and the next line.
-    private String joined(String first) {
+    private String joinContinuations(String first) {
         String line = first;
         while (line.endsWith("\\") && lines.hasNext()) {
-            line = line.substring(0, line.length() - 1) + " " + Whitespace.trim(take());
+            line = line.substring(0, line.length() - 1) + " " + Whitespace.trim(takeLine());
         }
         return line;
     }
@@ -88,7 +88,7 @@ final class DataFileParser {
             throw malformed(position, "the subtest has more than one name");
         }
         if (parent != null && !name.startsWith(parent + "/")) {
-            throw malformed(position, "a subtest in " + parent + " must begin with " + parent + "/");
+            throw malformed(position, "the name of a subtest inside " + parent + " must begin with " + parent + "/");
         }
         subtests.push(name);
     }
@@ -99,31 +99,31 @@ final class DataFileParser {
             throw malformed(position, "subtest end without a subtest");
         }
         if (arguments.size() > 2) {
-            throw malformed(position, "subtest end has at most one name");
+            throw malformed(position, "subtest end has more than one name");
         }
         String name = arguments.getLast().key();
         if (arguments.size() == 2 && !name.equals(open)) {
-            throw malformed(position, "subtest end " + name + " in subtest " + open);
+            throw malformed(position, "subtest end " + name + " does not match the open subtest " + open);
         }
     }
 
     private void block(String position, String command, List<Argument> arguments) throws DataFileException {
         StringBuilder input = new StringBuilder();
         while (lines.hasNext() && !SEPARATOR.equals(lines.peek())) {
-            input.append(take()).append('\n');
+            input.append(takeLine()).append('\n');
         }
         Directive directive = new Directive(position, command, arguments, Whitespace.trim(input.toString()));
-        List<String> copied = pending;
+        List<String> sourceLines = pending;
         pending = new ArrayList<>();
         if (lines.hasNext()) {
             lines.next();
         }
-        boolean blankLines = SEPARATOR.equals(lines.peek());
-        if (blankLines) {
+        boolean hasBlankLines = SEPARATOR.equals(lines.peek());
+        if (hasBlankLines) {
             lines.next();
         }
         int expectedLine = lines.number() + 1;
-        blocks.add(new DataFile.Block(copied, directive, blankLines ? expectedWithBlankLines() : expected(), expectedLine));
+        blocks.add(new DataFile.Block(sourceLines, directive, hasBlankLines ? expectedWithBlankLines() : expected(), expectedLine));
     }
 
     /// The lines up to a blank one, which is not included.

@@ -21,14 +21,14 @@ final class DirectiveLine {
 
     /// The text before the first space; empty if the line is empty.
     String command() {
-        return until(" ");
+        return readUntil(" ");
     }
 
     List<Argument> arguments() throws DataFileException {
         List<Argument> arguments = new ArrayList<>();
         skipWhitespace();
         while (at < line.length()) {
-            String key = until(" =");
+            String key = readUntil(" =");
             if (key.isEmpty()) {
                 throw unparsable();
             }
@@ -46,7 +46,7 @@ final class DirectiveLine {
         return switch (peek()) {
             case END, ' ' -> List.of("");
             case '(' -> valuesInParentheses();
-            default -> List.of(until(" "));
+            default -> List.of(readUntil(" "));
         };
     }
 
@@ -95,7 +95,7 @@ final class DirectiveLine {
         return at < line.length() ? line.charAt(at) : END;
     }
 
-    private String until(String stops) {
+    private String readUntil(String stops) {
         int from = at;
         while (at < line.length() && stops.indexOf(line.charAt(at)) < 0) {
             at++;

@@ -14,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Runs a Raft group in one thread, driven by commands: campaign, propose, process a Ready, deliver messages … In addition to etcd's
 /// commands, it has those of [LabFaults] and `read-index`.
@@ -24,7 +23,7 @@ final class InteractionSuite implements Suite {
             "raft-state", "report-unreachable", "send-snapshot", "set-randomized-election-timeout", "stabilize", "status", "tick-election",
             "tick-heartbeat", "transfer-leadership", "crash", "heal", "partition", "read-index", "restart");
 
-    /// Limits the damage of a mistyped number.
+    /// Keeps a mistyped `add-nodes` from exhausting memory.
     private static final int NODES_MAX = 1000;
 
     final LabGroup group = new LabGroup();
@@ -35,7 +34,7 @@ final class InteractionSuite implements Suite {
     public String run(Directive d) throws TestFailureException {
         out.take();
         if (group.isStable()) {
-            group.history.stable();
+            group.history.markStable();
         }
         String error = tryCommand(d);
         group.nodes.forEach(group.history::observe);
@@ -58,18 +57,18 @@ final class InteractionSuite implements Suite {
     private String command(Directive d) throws TestFailureException {
         return switch (d.command()) {
             case "_breakpoint" -> "";
-            case "add-nodes" -> NodeOptions.parse(d, 1).addTo(group, number(d));
+            case "add-nodes" -> NodeOptions.parse(d, 1).addTo(group, nodeCount(d));
             case "campaign" -> LabGroup.error(node(d).rawNode().campaign());
             case "compact" -> compact(d);
             case "deliver-msgs" -> deliver(d);
             case "forget-leader" -> forgetLeader(d);
-            case "log-level" -> out.level(first(d).key());
+            case "log-level" -> out.level(firstArgument(d).key());
             case "process-ready" -> process(d, "handling Ready", group::processReady);
             case "process-append-thread" -> process(d, "processing append thread", group::processAppendThread);
             case "process-apply-thread" -> process(d, "processing apply thread", group::processApplyThread);
             case "propose" -> propose(d);
             case "propose-conf-change" -> ConfChangeProposal.propose(d, node(d));
-            case "raft-log" -> raftLog(group.upOrDownNode(first(d).uint64Key()));
+            case "raft-log" -> raftLog(group.upOrDownNode(firstArgument(d).uint64Key()));
             case "raft-state" -> raftState();
             case "report-unreachable" -> reportUnreachable(d);
             case "send-snapshot" -> sendSnapshot(d);
@@ -79,35 +78,35 @@ final class InteractionSuite implements Suite {
             case "tick-election" -> tick(node(d), node(d).config().electionTick());
             case "tick-heartbeat" -> tick(node(d), node(d).config().heartbeatTick());
             case "transfer-leadership" -> transferLeadership(d);
-            case "crash" -> faults.crash(first(d).uint64Key());
+            case "crash" -> faults.crash(firstArgument(d).uint64Key());
             case "heal" -> faults.heal();
             case "partition" -> faults.partition(d);
             case "read-index" -> readIndex(d);
-            case "restart" -> faults.restart(first(d).uint64Key());
+            case "restart" -> faults.restart(firstArgument(d).uint64Key());
             default -> "unknown command";
         };
     }
 
     // arguments
 
-    private static Argument first(Directive d) throws TestFailureException {
+    private static Argument firstArgument(Directive d) throws TestFailureException {
         if (d.arguments().isEmpty()) {
             throw new TestFailureException(d.command() + " requires an argument");
         }
         return d.arguments().getFirst();
     }
 
-    private static int number(Directive d) throws TestFailureException {
-        long number = first(d).uint64Key();
+    private static int nodeCount(Directive d) throws TestFailureException {
+        long number = firstArgument(d).uint64Key();
         if (number < 0 || number > NODES_MAX) {
-            throw new TestFailureException("the number is too large: " + first(d).key());
+            throw new TestFailureException("cannot add " + firstArgument(d).key() + " nodes; the maximum is " + NODES_MAX);
         }
         return (int) number;
     }
 
     /// The node named by the first argument.
     private LabNode node(Directive d) throws TestFailureException {
-        return group.node(first(d).uint64Key());
+        return group.node(firstArgument(d).uint64Key());
     }
 
     /// The nodes named by arguments without values.
@@ -163,7 +162,7 @@ final class InteractionSuite implements Suite {
         }
     }
 
-    private static @Nullable MessageType messageType(String name) throws TestFailureException {
+    private static MessageType messageType(String name) throws TestFailureException {
         for (MessageType type : MessageType.values()) {
             if (type.toString().equals(name)) {
                 return type;
@@ -177,7 +176,6 @@ final class InteractionSuite implements Suite {
         return "";
     }
 
-    /// One step of a node.
     @FunctionalInterface
     private interface NodeStep {
         String run(LabNode node) throws TestFailureException;

@@ -35,7 +35,8 @@ public final class Lab {
     }
 
     public static final String FIRST_BRANCH = "main";
-    private static final String TYPED = "line";
+    /// Stands in for the file name when a typed line is parsed.
+    private static final String INTERACTIVE_PATH = "line";
 
     private final Map<String, List<LabStep>> branches = new LinkedHashMap<>();
     private String branch = FIRST_BRANCH;
@@ -84,16 +85,16 @@ public final class Lab {
     /// @param input the directive's input, empty for none
     public LineResult run(String line, String input) {
         if (line.endsWith("\\") || input.contains("\n")) {
-            return new LineResult(false, "enter the directive and its input on separate lines");
+            return new LineResult(false, "the directive and its input must each fit on one line");
         }
         try {
-            List<DataFile.Block> blocks = DataDriven.parse(TYPED, line + "\n" + input + "\n").blocks();
+            List<DataFile.Block> blocks = DataDriven.parse(INTERACTIVE_PATH, line + "\n" + input + "\n").blocks();
             if (blocks.size() != 1) {
                 return new LineResult(false, "the line contains no directive");
             }
             return run(blocks.getFirst());
         } catch (DataFileException e) {
-            return new LineResult(false, String.valueOf(e.getMessage()).replaceFirst("^" + TYPED + ":\\d+: ", ""));
+            return new LineResult(false, String.valueOf(e.getMessage()).replaceFirst("^" + INTERACTIVE_PATH + ":\\d+: ", ""));
         }
     }
 
@@ -120,8 +121,8 @@ public final class Lab {
 
     /// Runs a file's directives.
     ///
-    /// @return a description of the first unexpected output, after which loading continues, or of the directive that failed and ended it;
-    ///         empty if there was neither
+    /// @return an error text, empty if there is none. Loading stops at a directive that fails, but continues after unexpected output;
+    ///         only the first mismatch is reported.
     public String load(String path, String text) throws DataFileException, TestFailureException {
         DataFile file = DataDriven.parse(path, text);
         if (!file.blocks().isEmpty() && SuiteKind.of(file) != SuiteKind.INTERACTION) {
@@ -148,7 +149,7 @@ public final class Lab {
     }
 
     /// Makes the current steps permanent, so that they cannot be undone.
-    public void keep() {
+    public void makePermanent() {
         permanentSteps = steps.size();
     }
 

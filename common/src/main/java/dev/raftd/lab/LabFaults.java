@@ -23,13 +23,13 @@ final class LabFaults {
     /// `partition 1,2|3`: the nodes that are not listed form another part.
     String partition(Directive d) throws TestFailureException {
         String text = d.arguments().stream().map(Argument::key).collect(Collectors.joining());
-        Set<Long> rest = group.nodes.stream().map(LabNode::id).collect(Collectors.toCollection(TreeSet::new));
+        Set<Long> unlisted = group.nodes.stream().map(LabNode::id).collect(Collectors.toCollection(TreeSet::new));
         List<Set<Long>> parts = new ArrayList<>();
         for (String part : text.split("\\|", -1)) {
-            parts.add(part(part, rest));
+            parts.add(parsePart(part, unlisted));
         }
-        if (!rest.isEmpty()) {
-            parts.add(rest);
+        if (!unlisted.isEmpty()) {
+            parts.add(unlisted);
         }
         if (parts.size() < 2) {
             throw new TestFailureException("a partition needs at least two parts, such as partition 1,2|3");
@@ -39,11 +39,11 @@ final class LabFaults {
         return "";
     }
 
-    private Set<Long> part(String text, Set<Long> rest) throws TestFailureException {
+    private Set<Long> parsePart(String text, Set<Long> unlisted) throws TestFailureException {
         Set<Long> part = new TreeSet<>();
         for (String id : text.split(",", -1)) {
             long node = group.upOrDownNode(new Argument(id, List.of()).uint64Key()).id();
-            if (!rest.remove(node)) {
+            if (!unlisted.remove(node)) {
                 throw new TestFailureException("node " + node + " is in two parts");
             }
             part.add(node);
@@ -58,15 +58,15 @@ final class LabFaults {
 
     String crash(long id) throws TestFailureException {
         LabNode node = group.node(id);
-        List<String> lost = lost(node);
+        List<String> lost = volatileState(node);
         node.crash();
-        group.network.forgetLocal(id);
+        group.network.dropLocalMessages(id);
         group.history.note(id, "crashes");
         group.out.printLine(id + " crashed and lost " + (lost.isEmpty() ? "nothing" : String.join(", ", lost)));
         return "";
     }
 
-    private static List<String> lost(LabNode node) {
+    private static List<String> volatileState(LabNode node) {
         List<String> lost = new ArrayList<>();
         BasicStatus status = node.rawNode().basicStatus();
         HardState durable = node.storage().initialState().hardState();

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///       ├── appendWork ── append thread ──> network      with asynchronous storage writes
 ///       └── applyWork ─── apply thread ───> network
 final class LabGroup {
-    /// A directive addressed a crashed node. The error is printed, so a file can expect it.
+    /// A directive addressed a crashed node. The message becomes the directive's output.
     static final class NodeDownException extends TestFailureException {
         private static final long serialVersionUID = 1L;
 
@@ -64,7 +64,7 @@ final class LabGroup {
         return nodes.stream().allMatch(node -> node.isIdle() && !network.hasMessagesTo(node.id()));
     }
 
-    /// The error of a step in etcd's wording, empty if etcd has none.
+    /// etcd's error text for this result; empty if etcd reports no error.
     static String error(StepResult result) {
         if (!(result instanceof Refused refused)) {
             return "";
@@ -118,7 +118,7 @@ final class LabGroup {
         }
         describeWork(work);
         Snapshot snapshot = work.snapshot() == null ? Snapshot.EMPTY : work.snapshot();
-        return done(work, node.append(new HardState(work.term(), work.vote(), work.commit()), work.entries(), snapshot));
+        return sendResponses(work, node.append(new HardState(work.term(), work.vote(), work.commit()), work.entries(), snapshot));
     }
 
     String processApplyThread(LabNode node) {
@@ -128,7 +128,7 @@ final class LabGroup {
             return "";
         }
         describeWork(work);
-        return done(work, node.apply(work.entries()));
+        return sendResponses(work, node.apply(work.entries()));
     }
 
     private void describeWork(Message work) {
@@ -136,7 +136,7 @@ final class LabGroup {
         out.printLine(Describe.message(work.toBuilder().responses(List.of()).build(), FORMATTER));
     }
 
-    private String done(Message work, String error) {
+    private String sendResponses(Message work, String error) {
         if (!error.isEmpty()) {
             return error;
         }
@@ -164,8 +164,8 @@ final class LabGroup {
 
     private void deliver(Message m, Recipient recipient) throws TestFailureException {
         MessageFate fate = fate(m, recipient);
-        out.printLine(word(fate) + Describe.message(m, FORMATTER));
-        history.passed(m, fate);
+        out.printLine(outputPrefix(fate) + Describe.message(m, FORMATTER));
+        history.recordMessage(m, fate);
         if (fate == MessageFate.DELIVERED) {
             LabNode node = node(recipient.id());
             String error = error(node.rawNode().step(m));
@@ -180,11 +180,11 @@ final class LabGroup {
         if (recipient.drop()) {
             return MessageFate.DROPPED;
         }
-        boolean arrives = upOrDownNode(recipient.id()).isUp() && !network.cuts(m);
+        boolean arrives = upOrDownNode(recipient.id()).isUp() && !network.crossesPartition(m);
         return arrives ? MessageFate.DELIVERED : MessageFate.LOST;
     }
 
-    private static String word(MessageFate fate) {
+    private static String outputPrefix(MessageFate fate) {
         return switch (fate) {
             case DROPPED -> "dropped: ";
             case LOST -> "lost: ";
@@ -276,7 +276,7 @@ final class LabGroup {
         out.printLine("> " + node.id() + " " + what);
     }
 
-    /// Sends the sender's state as a snapshot without involving its Raft node.
+    /// Sends the state of `from` as a snapshot, bypassing its Raft node.
     void sendSnapshot(LabNode from, LabNode to) {
         Message m = Message.builder(MessageType.MSG_SNAP).from(from.id()).to(to.id()).term(from.rawNode().basicStatus().term())
                 .snapshot(from.state()).build();

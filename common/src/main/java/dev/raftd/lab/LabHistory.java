@@ -16,15 +16,14 @@ import java.util.TreeMap;
 final class LabHistory {
     private final List<LabEvent> events = new ArrayList<>();
     /// Whether the group was stable, so that the next event starts a new history.
-    private boolean startsOver;
-    /// The last observed status of each node.
-    private final Map<Long, BasicStatus> known = new TreeMap<>();
+    private boolean clearOnNextEvent;
+    private final Map<Long, BasicStatus> lastStatus = new TreeMap<>();
 
-    void stable() {
-        startsOver = true;
+    void markStable() {
+        clearOnNextEvent = true;
     }
 
-    void passed(Message m, MessageFate fate) {
+    void recordMessage(Message m, MessageFate fate) {
         if (!LabNetwork.isLocal(m)) {
             add(new MessagePassed(m, fate));
         }
@@ -37,11 +36,11 @@ final class LabHistory {
     /// Records changes of a node's role and commit index since the last call.
     void observe(LabNode node) {
         if (!node.isUp()) {
-            known.remove(node.id());
+            lastStatus.remove(node.id());
             return;
         }
         BasicStatus now = node.rawNode().basicStatus();
-        BasicStatus before = known.put(node.id(), now);
+        BasicStatus before = lastStatus.put(node.id(), now);
         if (before != null) {
             compare(before, now);
         }
@@ -57,10 +56,10 @@ final class LabHistory {
     }
 
     private void add(LabEvent event) {
-        if (startsOver) {
+        if (clearOnNextEvent) {
             events.clear();
         }
-        startsOver = false;
+        clearOnNextEvent = false;
         events.add(event);
     }
 

@@ -49,7 +49,7 @@ final class LabNetwork {
     }
 
     /// Removes the messages from a node to itself, which are lost in a crash.
-    void forgetLocal(long id) {
+    void dropLocalMessages(long id) {
         messages.removeIf(m -> isLocal(m) && m.to() == id);
     }
 
@@ -57,8 +57,7 @@ final class LabNetwork {
         parts = List.copyOf(newParts);
     }
 
-    /// Whether the message would have to cross the partition.
-    boolean cuts(Message m) {
+    boolean crossesPartition(Message m) {
         return !isLocal(m) && parts.stream().anyMatch(part -> part.contains(m.from()) != part.contains(m.to()));
     }
 

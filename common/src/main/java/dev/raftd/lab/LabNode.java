@@ -50,7 +50,7 @@ final class LabNode {
     final Deque<Message> appendWork = new ArrayDeque<>();
     final Deque<Message> applyWork = new ArrayDeque<>();
 
-    /// @param config  everything except the storage
+    /// @param config  the node's configuration; its storage is replaced
     /// @param initial the state that the storage already contains and the state machine has applied; empty for an empty log
     LabNode(Config.ConfigBuilder config, MemoryStorage storage, Snapshot initial) {
         this.storage = storage;
@@ -193,14 +193,14 @@ final class LabNode {
 
     private void apply(Entry e) throws CodecException {
         if (e.type() == EntryType.NORMAL) {
-            applied(e, e.data(), state.metadata().confState());
+            appendToState(e, e.data(), state.metadata().confState());
         } else {
             ConfChangeI change = Codec.decodeConfChange(e);
-            applied(e, change.context(), rawNode().applyConfChange(change));
+            appendToState(e, change.context(), rawNode().applyConfChange(change));
         }
     }
 
-    private void applied(Entry e, byte[] update, ConfState confState) {
+    private void appendToState(Entry e, byte[] update, ConfState confState) {
         byte[] data = Arrays.copyOf(state.data(), state.data().length + update.length);
         System.arraycopy(update, 0, data, state.data().length, update.length);
         state = new Snapshot(data, new SnapshotMetadata(confState, e.index(), e.term()));

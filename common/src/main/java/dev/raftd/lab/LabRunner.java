@@ -91,7 +91,7 @@ public final class LabRunner {
                 return "";
             }
             Suite suite = SuiteKind.of(file).newSuite();
-            return rewrite ? rewritten(path, text, file, suite) : compared(file, suite);
+            return rewrite ? rewriteFile(path, text, file, suite) : compareOutput(file, suite);
         } catch (DataFileException | TestFailureException e) {
             return e.getMessage() + "\n";
         } catch (CharacterCodingException e) {
@@ -103,7 +103,7 @@ public final class LabRunner {
         }
     }
 
-    private static String rewritten(Path path, String before, DataFile file, Suite suite) throws IOException, TestFailureException {
+    private static String rewriteFile(Path path, String before, DataFile file, Suite suite) throws IOException, TestFailureException {
         String after = DataDriven.rewrite(file, suite);
         if (!after.equals(before)) {
             Files.writeString(path, after);
@@ -111,7 +111,7 @@ public final class LabRunner {
         return "";
     }
 
-    private static String compared(DataFile file, Suite suite) {
+    private static String compareOutput(DataFile file, Suite suite) {
         return switch (DataDriven.run(file, suite)) {
             case FileResult.FilePassed passed -> "";
             case FileResult.Aborted aborted -> aborted.message() + "\n";

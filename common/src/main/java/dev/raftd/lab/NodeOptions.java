@@ -27,7 +27,7 @@ final class NodeOptions {
     private boolean disableConfChangeValidation;
     private boolean stepDownOnRemoval;
     private ReadOnlyOption readOnly = ReadOnlyOption.SAFE;
-    /// The error of an invalid value, which a file can expect; empty if there is none.
+    /// The error text for an invalid value, which becomes the directive's output; empty if there is none.
     private String error = "";
 
     private NodeOptions() {}

@@ -41,8 +41,8 @@ public record NodeState(boolean isUp, BasicStatus basic, LogState log, long snap
     }
 
     public @Nullable Entry entry(long index) {
-        boolean there = index >= log.firstIndex() && index <= log.lastIndex();
-        return there ? entries.get((int) (index - log.firstIndex())) : null;
+        boolean inLog = index >= log.firstIndex() && index <= log.lastIndex();
+        return inLog ? entries.get((int) (index - log.firstIndex())) : null;
     }
 
     /// Whether the entry is known to be durable.

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 /// The values of `idx` and `votes` belong to the distinct ids in the order in which they first occur in `cfg` and then in `cfgj`.
 final class QuorumCase {
     /// Represents a voter without a response. An index of 0 is therefore not allowed in files.
-    private static final long NOTHING = 0;
+    private static final long NO_RESPONSE = 0;
     private static final long NO = 1;
     private static final long YES = 2;
 
@@ -58,7 +58,7 @@ final class QuorumCase {
 
     private static long index(Argument argument, int position) throws TestFailureException {
         if (argument.string(position).equals("_")) {
-            return NOTHING;
+            return NO_RESPONSE;
         }
         long index = argument.uint64(position);
         if (index == 0) {
@@ -74,7 +74,7 @@ final class QuorumCase {
         return switch (text) {
             case "y" -> YES;
             case "n" -> NO;
-            case "_" -> NOTHING;
+            case "_" -> NO_RESPONSE;
             default -> throw new TestFailureException("unknown vote: " + text);
         };
     }
@@ -99,7 +99,7 @@ final class QuorumCase {
 
     Votes votes() {
         Map<Long, Long> byId = byId(votes);
-        return id -> switch (byId.getOrDefault(id, NOTHING).intValue()) {
+        return id -> switch (byId.getOrDefault(id, NO_RESPONSE).intValue()) {
             case (int) YES -> Vote.GRANTED;
             case (int) NO -> Vote.REJECTED;
             default -> Vote.MISSING;
@@ -111,7 +111,7 @@ final class QuorumCase {
         int position = 0;
         for (long id : distinctIds()) {
             long value = values.get(position++);
-            if (value != NOTHING) {
+            if (value != NO_RESPONSE) {
                 byId.put(id, value);
             }
         }
@@ -124,17 +124,17 @@ final class QuorumCase {
         return distinct;
     }
 
-    boolean countsMatch(boolean ofVotes) {
-        return distinctIds().size() == values(ofVotes).size();
+    boolean countsMatch(boolean isVote) {
+        return distinctIds().size() == values(isVote).size();
     }
 
-    private List<Long> values(boolean ofVotes) {
-        return ofVotes ? votes : indexes;
+    private List<Long> values(boolean isVote) {
+        return isVote ? votes : indexes;
     }
 
-    String mismatch(boolean ofVotes) {
+    String mismatch(boolean isVote) {
         String voters = jointConfig().ids().toList().stream().map(id -> Long.toUnsignedString(id) + ":{}").collect(Collectors.joining(" "));
-        String given = values(ofVotes).stream().map(String::valueOf).collect(Collectors.joining(" "));
+        String given = values(isVote).stream().map(String::valueOf).collect(Collectors.joining(" "));
         return "error: mismatched input (explicit or _) for voters map[" + voters + "]: [" + given + "]";
     }
 }

@@ -46,21 +46,21 @@ final class QuorumSuite implements Suite {
         long committed = config.committedIndex(acked);
         StringBuilder text = new StringBuilder(config.describe(acked));
         compare(text, committed, swapped(config).committedIndex(acked), "via symmetry");
-        return text.append(index(committed)).append('\n').toString();
+        return text.append(formatIndex(committed)).append('\n').toString();
     }
 
     private static String majorityCommitted(MajorityConfig config, AckedIndexer acked) {
         long committed = config.committedIndex(acked);
         StringBuilder text = new StringBuilder(config.describe(acked));
-        compare(text, committed, byCounting(config, acked), "via alternative computation");
+        compare(text, committed, committedByCounting(config, acked), "via alternative computation");
         compare(text, committed, new JointConfig(config, MajorityConfig.EMPTY).committedIndex(acked), "via zero-joint quorum");
         compare(text, committed, new JointConfig(config, config).committedIndex(acked), "via self-joint quorum");
-        lowerEach(text, config, acked, committed);
-        return text.append(index(committed)).append('\n').toString();
+        compareWithLoweredIndexes(text, config, acked, committed);
+        return text.append(formatIndex(committed)).append('\n').toString();
     }
 
     /// An index below the committed one does not affect the result, so lowering it must not change anything.
-    private static void lowerEach(StringBuilder text, MajorityConfig config, AckedIndexer acked, long committed) {
+    private static void compareWithLoweredIndexes(StringBuilder text, MajorityConfig config, AckedIndexer acked, long committed) {
         for (int i = 0; i < config.size(); i++) {
             long id = config.ids().at(i);
             long index = acked.ackedIndex(id);
@@ -78,7 +78,7 @@ final class QuorumSuite implements Suite {
     }
 
     /// The highest index that a quorum has acknowledged, found by trying each one.
-    private static long byCounting(MajorityConfig config, AckedIndexer acked) {
+    private static long committedByCounting(MajorityConfig config, AckedIndexer acked) {
         if (config.isEmpty()) {
             return Long.MAX_VALUE;
         }
@@ -104,11 +104,11 @@ final class QuorumSuite implements Suite {
 
     private static void compare(StringBuilder text, long committed, long other, String how) {
         if (other != committed) {
-            text.append(index(other)).append(" <-- ").append(how).append('\n');
+            text.append(formatIndex(other)).append(" <-- ").append(how).append('\n');
         }
     }
 
-    private static String index(long index) {
+    private static String formatIndex(long index) {
         return index == Long.MAX_VALUE ? "∞" : Long.toString(index);
     }
 }

@@ -6,13 +6,13 @@
 ///     Lab: runs single directives with undo; NodeState and LabEvent describe the state for diagrams
 ///
 /// 1. Each file runs in a new suite, whose state lasts for all its directives.
-/// 2. Unexpected output ends the file, because later directives would run in a wrong state.
+/// 2. Unexpected output aborts the file, because later directives would run in a wrong state.
 /// 3. Partitions, crashes and reads are this project's own commands (`LabFaults`); all other commands print the same as etcd's runner.
-/// 4. Errors of commands are part of the output. A [TestFailureException] or a broken invariant ends the file instead.
+/// 4. Errors of commands are part of the output. A [TestFailureException] or a broken invariant aborts the file instead.
 ///
 /// The lab uses no threads, clocks or randomness. Only `LabRunner` reads and writes files.
 ///
-/// Threads: confined.
+/// Threads: confined to one thread.
 @NullMarked
 package dev.raftd.lab;
 

@@ -116,9 +116,9 @@ class DataFileParserTest {
         assertRefused("subtest\n", "f.txt:1: the subtest has no name");
         assertRefused("subtest a b\n", "f.txt:1: the subtest has more than one name");
         assertRefused("subtest end\n", "f.txt:1: subtest end without a subtest");
-        assertRefused("subtest a\nsubtest b\n", "f.txt:2: a subtest in a must begin with a/");
-        assertRefused("subtest a\nsubtest end b\n", "f.txt:2: subtest end b in subtest a");
-        assertRefused("subtest a\nsubtest end a b\n", "f.txt:2: subtest end has at most one name");
+        assertRefused("subtest a\nsubtest b\n", "f.txt:2: the name of a subtest inside a must begin with a/");
+        assertRefused("subtest a\nsubtest end b\n", "f.txt:2: subtest end b does not match the open subtest a");
+        assertRefused("subtest a\nsubtest end a b\n", "f.txt:2: subtest end has more than one name");
         assertRefused("subtest a\n", "f.txt:1: the file ends without subtest end a");
     }
 

@@ -110,7 +110,7 @@ class LabTest {
     @ParameterizedTest
     @CsvSource(delimiter = ';', value = {"campaign 9; unknown node 9", "nonsense 1; unknown command nonsense",
             "campaign =; cannot parse directive at column 10: campaign =",
-            "campaign 1\\; enter the directive and its input on separate lines",
+            "campaign 1\\; the directive and its input must each fit on one line",
             "subtest end; subtest end without a subtest", "partition 1,1|2; node 1 is in two parts",
             "partition 1,2,3; 'a partition needs at least two parts, such as partition 1,2|3'",
             "partition x; argument x: \"x\" is not a number: invalid syntax",
@@ -141,7 +141,7 @@ class LabTest {
     @Test
     void aKeptStateCannotBeUndone() {
         threeNodesWithALeader();
-        lab.keep();
+        lab.makePermanent();
         run("propose 1 x");
         assertThat(lab.undo(100)).isOne();
         assertThat(lab.size()).isEqualTo(3);

@@ -73,7 +73,7 @@ record Lesson(String name, String title, String text, List<Task> tasks) {
             run(lab, before.solution);
         }
         run(lab, tasks.get(task).prepare);
-        lab.keep();
+        lab.makePermanent();
         return lab;
     }
 
