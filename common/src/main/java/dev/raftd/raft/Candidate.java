@@ -14,13 +14,13 @@ final class Candidate implements Role {
     private final Raft raft;
     private final StateType state;
     /// The expected response type. Late pre-vote responses may arrive after the node has become a candidate.
-    private final MessageType awaited;
+    private final MessageType expectedResponse;
     private boolean hasOwnVote;
 
     Candidate(Raft raft, StateType state) {
         this.raft = raft;
         this.state = state;
-        this.awaited = state == StateType.PRE_CANDIDATE ? MessageType.MSG_PRE_VOTE_RESP : MessageType.MSG_VOTE_RESP;
+        this.expectedResponse = state == StateType.PRE_CANDIDATE ? MessageType.MSG_PRE_VOTE_RESP : MessageType.MSG_VOTE_RESP;
     }
 
     Candidate(Raft raft, NodeImage.CandidateImage image) {
@@ -50,7 +50,7 @@ final class Candidate implements Role {
             case MSG_PROP -> propose(m.entries(), m.from());
             case MSG_APP, MSG_HEARTBEAT, MSG_SNAP -> follow(m);
             case MSG_VOTE, MSG_PRE_VOTE -> raft.handleVote(m);
-            case MSG_VOTE_RESP, MSG_PRE_VOTE_RESP -> m.type() == awaited && !isLate(m) ? count(m) : StepResult.DONE;
+            case MSG_VOTE_RESP, MSG_PRE_VOTE_RESP -> m.type() == expectedResponse && !isStalePreVote(m) ? countVote(m) : StepResult.DONE;
             case MSG_TIMEOUT_NOW -> ignoreTimeoutNow(m);
             case MSG_READ_INDEX, MSG_TRANSFER_LEADER -> new Refused(Refusal.NO_LEADER, "no leader at term " + raft.term);
             case MSG_STORAGE_APPEND_RESP -> raft.storageAppended(m.term(), m.logTerm(), m.index(), m.snapshot());
@@ -74,12 +74,12 @@ final class Candidate implements Role {
         return raft.role().step(m);
     }
 
-    /// A granted pre-vote carries the term of the future election, so a late one may carry the current term.
-    private boolean isLate(Message m) {
+    /// A granted pre-vote carries the term of the future election. A grant for the current term is left over from an earlier campaign.
+    private boolean isStalePreVote(Message m) {
         return state == StateType.PRE_CANDIDATE && !m.reject() && m.term() <= raft.term;
     }
 
-    private StepResult count(Message m) {
+    private StepResult countVote(Message m) {
         raft.log.receivedVote(m, raft.term);
         raft.tracker.recordVote(m.from(), !m.reject());
         hasOwnVote |= m.from() == raft.id && !m.reject();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param electionElapsed ticks since it last heard from a leader or granted a vote
 /// @param electionTimeout ticks after which it campaigns if it can
 /// @param inLease         whether it heard from a leader so recently that it grants no votes
-/// @param promotable      whether it is a voter with a complete log
+/// @param promotable      whether it is a voter and has no snapshot waiting to be installed
 /// @param changeUnapplied whether a committed but unapplied configuration change keeps it from campaigning
 /// @param votes           responses in the current election, by voter
 /// @param refusals        the last vote refused to each candidate, oldest first
@@ -29,7 +29,7 @@ public record Diagnostics(long tick, int electionElapsed, int electionTimeout, b
     /// @param uncommittedBytes payload that counts against the limit
     /// @param limitHitTick     when the limit last rejected a proposal, -1 for never
     /// @param pendingConfIndex the next configuration change must wait until this index is applied
-    /// @param firstIndexOfTerm the first entry of the leader's term; nothing is committed before it is
+    /// @param firstIndexOfTerm the first entry of the leader's term; the commit index cannot advance until this entry is committed
     /// @param readsUnconfirmed reads waiting for a quorum to confirm the leadership
     /// @param readsEarly       reads waiting for the first commit of the term
     /// @param transferTick     when the running leadership transfer started, -1 for none

@@ -42,7 +42,6 @@ final class Entries extends AbstractList<Entry> implements RandomAccess {
         return Arrays.copyOfRange(array, from, to, Object[].class);
     }
 
-    /// Concatenates two lists.
     static Entries concat(List<Entry> head, List<Entry> tail) {
         Entry[] all = new Entry[head.size() + tail.size()];
         copy(head, all, 0);

@@ -44,12 +44,12 @@ final class Follower implements Role {
         return switch (m.type()) {
             case MSG_HUP -> raft.hup();
             case MSG_PROP -> propose(m.entries(), m.from());
-            case MSG_APP -> handleAppendEntries(heard(m));
-            case MSG_HEARTBEAT -> handleHeartbeat(heard(m));
-            case MSG_SNAP -> handleSnapshot(heard(m));
+            case MSG_APP -> handleAppendEntries(heardFromLeader(m));
+            case MSG_HEARTBEAT -> handleHeartbeat(heardFromLeader(m));
+            case MSG_SNAP -> handleSnapshot(heardFromLeader(m));
             case MSG_VOTE, MSG_PRE_VOTE -> raft.handleVote(m);
             case MSG_TRANSFER_LEADER -> forwardTransfer(m);
-            case MSG_TIMEOUT_NOW -> campaignAtOnce(m);
+            case MSG_TIMEOUT_NOW -> handleTimeoutNow(m);
             case MSG_READ_INDEX -> forwardRead(m);
             case MSG_READ_INDEX_RESP -> handleReadIndexResp(m);
             case MSG_FORGET_LEADER -> forgetLeader();
@@ -61,8 +61,8 @@ final class Follower implements Role {
         };
     }
 
-    /// Only the leader of the current term sends such messages.
-    private Message heard(Message m) {
+    /// Resets the election timer and records the sender as the leader: only the leader sends appends, heartbeats and snapshots.
+    private Message heardFromLeader(Message m) {
         raft.electionElapsed = 0;
         raft.lead = m.from();
         return m;
@@ -79,7 +79,7 @@ final class Follower implements Role {
             return raft.dropped("not forwarding to leader " + Long.toHexString(raft.lead));
         }
         // Term 0: the leader accepts the proposal in any term.
-        raft.send(raft.to(raft.lead, MessageType.MSG_PROP).from(raft.orSelf(from)).term(0).entries(proposals));
+        raft.send(raft.messageTo(raft.lead, MessageType.MSG_PROP).from(raft.orSelf(from)).term(0).entries(proposals));
         return new Forwarded(raft.lead);
     }
 
@@ -88,7 +88,7 @@ final class Follower implements Role {
             log.noLeader(raft.term, "leader transfer msg");
             return noLeader();
         }
-        raft.send(raft.to(raft.lead, MessageType.MSG_TRANSFER_LEADER).from(raft.orSelf(m.from())));
+        raft.send(raft.messageTo(raft.lead, MessageType.MSG_TRANSFER_LEADER).from(raft.orSelf(m.from())));
         return new Forwarded(raft.lead);
     }
 
@@ -97,7 +97,7 @@ final class Follower implements Role {
             log.noLeader(raft.term, "index reading msg");
             return noLeader();
         }
-        raft.send(raft.to(raft.lead, MessageType.MSG_READ_INDEX).from(raft.orSelf(m.from())).term(0).entries(m.entries()));
+        raft.send(raft.messageTo(raft.lead, MessageType.MSG_READ_INDEX).from(raft.orSelf(m.from())).term(0).entries(m.entries()));
         return new Forwarded(raft.lead);
     }
 
@@ -127,8 +127,8 @@ final class Follower implements Role {
         return StepResult.DONE;
     }
 
-    /// Skips the pre-vote: the leader itself requested the election, so it cannot be disturbed.
-    private StepResult campaignAtOnce(Message m) {
+    /// Skips the pre-vote: the leader itself requested this election, so it is not disruptive.
+    private StepResult handleTimeoutNow(Message m) {
         log.timeoutNow(raft.term, m.from());
         return raft.hup(CampaignType.TRANSFER);
     }
@@ -149,22 +149,21 @@ final class Follower implements Role {
     }
 
     private void acknowledge(Message m, long index) {
-        raft.send(raft.to(m.from(), MessageType.MSG_APP_RESP).index(index));
+        raft.send(raft.messageTo(m.from(), MessageType.MSG_APP_RESP).index(index));
     }
 
-    /// Rejects an append and suggests where the logs may match: the highest index, up to the leader's, whose term here is not above the
-    /// leader's term. All entries after it have higher terms than the leader's entries there, so the leader need not probe them. For
-    /// instance, after
+    /// Rejects an append and suggests where the logs may match: the highest index up to `m.index` whose term in this log is at most
+    /// `m.logTerm`. The entries in between have higher terms than the leader's, so the leader need not probe them. Example:
     ///
     ///     index      1 2 3 4 5 6 7 8 9
     ///     leader     1 3 3 3 3 3 3 3 7
     ///     this node  1 3 3 4 4 5 5 5 6
     ///
-    /// a probe of 3/8 is answered with 3/3, where the logs match.
+    /// A probe of 3/8 (term/index) is answered with 3/3, where the logs match.
     private void reject(Message m) {
         log.rejectedAppend(m, raftLog.termOrZero(m.index()));
         long hint = raftLog.findConflictByTerm(Math.min(m.index(), raftLog.lastIndex()), m.logTerm());
-        raft.send(raft.to(m.from(), MessageType.MSG_APP_RESP).index(m.index()).reject(true).rejectHint(hint)
+        raft.send(raft.messageTo(m.from(), MessageType.MSG_APP_RESP).index(m.index()).reject(true).rejectHint(hint)
                 .logTerm(raftLog.termOrZero(hint)));
     }
 
@@ -173,7 +172,7 @@ final class Follower implements Role {
             return raft.refuse(m, "tocommit(" + m.commit() + ") is out of range [lastIndex(" + raftLog.lastIndex() + ")]");
         }
         raftLog.commitTo(m.commit());
-        raft.send(raft.to(m.from(), MessageType.MSG_HEARTBEAT_RESP).context(m.context()));
+        raft.send(raft.messageTo(m.from(), MessageType.MSG_HEARTBEAT_RESP).context(m.context()));
         return StepResult.DONE;
     }
 
@@ -186,8 +185,8 @@ final class Follower implements Role {
         return StepResult.DONE;
     }
 
-    /// Replaces log and configuration by the snapshot's. Ignores the snapshot if it is outdated, if this node is not in its configuration,
-    /// or if the log already contains its last entry.
+    /// Replaces the log and the configuration with the snapshot's. Ignores the snapshot if it is outdated, if this node is not in its
+    /// configuration, or if the log already contains its last entry.
     private boolean restore(Message m, Snapshot s, EntryId id) {
         if (id.index() <= raftLog.committed()) {
             return false;
@@ -197,7 +196,7 @@ final class Follower implements Role {
             log.notInSnapshot(Describe.confState(confState));
             return false;
         }
-        Changed changed = raft.restored(confState, id.index());
+        Changed changed = raft.restoreConfig(confState, id.index());
         if (changed == null) {
             log.refused(m, "inconsistent ConfState " + Describe.confState(confState));
             return false;
@@ -213,7 +212,7 @@ final class Follower implements Role {
         return true;
     }
 
-    /// A node in `learnersNext` still votes in the outgoing half.
+    /// `learnersNext` needs no check: its nodes are also outgoing voters.
     private boolean isMember(ConfState c) {
         return c.voters().contains(raft.id) || c.learners().contains(raft.id) || c.votersOutgoing().contains(raft.id);
     }

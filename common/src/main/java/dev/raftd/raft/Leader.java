@@ -38,7 +38,7 @@ final class Leader implements Role {
     /// Payload of this leader's unapplied entries; an estimate that is never too high.
     private long uncommittedBytes;
     private int heartbeatElapsed;
-    private long firstIndex;
+    private long firstIndexOfTerm;
     // for diagnostics only
     private long limitHitTick = -1;
     private long transferTick = -1;
@@ -84,7 +84,7 @@ final class Leader implements Role {
     }
 
     Diagnostics.LeaderDiagnostics diagnostics() {
-        return new Diagnostics.LeaderDiagnostics(uncommittedBytes, limitHitTick, pendingConfIndex, firstIndex, reads.size(),
+        return new Diagnostics.LeaderDiagnostics(uncommittedBytes, limitHitTick, pendingConfIndex, firstIndexOfTerm, reads.size(),
                 earlyReads.size(),
                 transferee == LocalNodes.NONE ? -1 : transferTick, replication.rejections());
     }
@@ -97,7 +97,7 @@ final class Leader implements Role {
         own.recentActive(true);
         // The unapplied tail may contain a configuration change; waiting for all of it is cheaper than reading it.
         pendingConfIndex = raftLog.lastIndex();
-        firstIndex = raftLog.lastIndex() + 1;
+        firstIndexOfTerm = raftLog.lastIndex() + 1;
         append(new Entry[]{new Entry(raft.term, raftLog.lastIndex() + 1)});
     }
 
@@ -119,7 +119,7 @@ final class Leader implements Role {
             case MSG_STORAGE_APPLY_RESP -> raft.storageApplied(m.entries());
             case MSG_APP, MSG_HEARTBEAT, MSG_SNAP, MSG_TIMEOUT_NOW -> ignore(m); // this node is the only leader of the term
             case MSG_VOTE_RESP, MSG_PRE_VOTE_RESP, MSG_READ_INDEX_RESP -> ignore(m); // late responses to an earlier role
-            case MSG_FORGET_LEADER -> StepResult.DONE; // it is the leader itself
+            case MSG_FORGET_LEADER -> StepResult.DONE; // this node is the leader
             case MSG_STORAGE_APPEND, MSG_STORAGE_APPLY -> StepResult.DONE; // only for storage threads
         };
     }
@@ -202,7 +202,7 @@ final class Leader implements Role {
             Entry e = proposals.get(i);
             entries[i] = e.at(raft.term, first + i);
             if (e.type() != EntryType.NORMAL) {
-                String reason = refusal(Codec.decodeConfChange(e).asV2());
+                String reason = validateConfChange(Codec.decodeConfChange(e).asV2());
                 if (reason == null) {
                     pendingConfIndex = first + i;
                     raft.trace.confChangeProposed(Codec.decodeConfChange(e).asV2());
@@ -223,18 +223,18 @@ final class Leader implements Role {
 
     /// Why a configuration change is rejected, null if it is accepted. Changes are checked against the configuration in force, so the
     /// previous change must be applied first.
-    private @Nullable String refusal(ConfChangeV2 change) {
+    private @Nullable String validateConfChange(ConfChangeV2 change) {
         if (raft.config.disableConfChangeValidation()) {
             return null;
         }
-        String reason = flaw(change);
+        String reason = confChangeError(change);
         if (reason != null) {
             log.ignoredConfChange(Describe.confChange(change), raft.tracker.config(), reason);
         }
         return reason;
     }
 
-    private @Nullable String flaw(ConfChangeV2 change) {
+    private @Nullable String confChangeError(ConfChangeV2 change) {
         boolean joint = raft.tracker.config().isJoint();
         boolean leaves = change.changes().isEmpty();
         if (pendingConfIndex > raftLog.applied()) {
@@ -248,7 +248,7 @@ final class Leader implements Role {
         }
         // Reject changes that cannot be applied. etcd appends them, and panics on every node when they are applied.
         try {
-            raft.changed(change);
+            raft.configAfter(change);
             return null;
         } catch (ConfChangeException impossible) {
             return impossible.getMessage();
@@ -266,7 +266,7 @@ final class Leader implements Role {
         uncommittedBytes += payload;
         raft.trace.replicates(appended);
         raftLog.append(appended);
-        raft.send(raft.to(raft.id, MessageType.MSG_APP_RESP).index(raftLog.lastIndex()));
+        raft.send(raft.messageTo(raft.id, MessageType.MSG_APP_RESP).index(raftLog.lastIndex()));
         return true;
     }
 
@@ -274,8 +274,8 @@ final class Leader implements Role {
         uncommittedBytes = Math.max(0, uncommittedBytes - payloadBytes);
     }
 
-    /// Proposes to leave an applied joint configuration that requests it. A running leadership transfer drops the proposal; then the next
-    /// leader makes it, or this one when the next entry is applied.
+    /// Proposes to leave a joint configuration with `autoLeave` once it is applied. During a leadership transfer the proposal is dropped;
+    /// the next leader repeats it, or this leader does when it applies the next entry.
     void leaveJointIfDue() {
         if (!raft.tracker.config().autoLeave() || raftLog.applied() < pendingConfIndex) {
             return;
@@ -330,16 +330,16 @@ final class Leader implements Role {
         if (m.reject()) {
             replication.rejected(m, pr);
         } else if (replication.accepted(m, pr)) {
-            progressed(m, pr);
+            handleMatchAdvanced(m, pr);
         }
         return StepResult.DONE;
     }
 
-    private void progressed(Message m, Progress pr) {
+    private void handleMatchAdvanced(Message m, Progress pr) {
         if (maybeCommit()) {
             replication.broadcastAppend();
         } else if (m.from() != raft.id && pr.canBumpCommit(raftLog.committed())) {
-            // The next heartbeat would also carry the commit index, but later.
+            // Send the commit index now instead of waiting for the next heartbeat.
             replication.sendAppend(m.from(), pr);
         }
         if (m.from() != raft.id) {
@@ -442,7 +442,7 @@ final class Leader implements Role {
     }
 
     private void sendTimeoutNow(long to) {
-        raft.send(raft.to(to, MessageType.MSG_TIMEOUT_NOW));
+        raft.send(raft.messageTo(to, MessageType.MSG_TIMEOUT_NOW));
     }
 
     // reads (thesis, section 6.4)
@@ -480,7 +480,7 @@ final class Leader implements Role {
         if (raft.orSelf(request.from()) == raft.id) {
             raft.out.add(new ReadState(index, request.entries().getFirst().data()));
         } else {
-            raft.send(raft.to(request.from(), MessageType.MSG_READ_INDEX_RESP).index(index).entries(request.entries()));
+            raft.send(raft.messageTo(request.from(), MessageType.MSG_READ_INDEX_RESP).index(index).entries(request.entries()));
         }
     }
 }

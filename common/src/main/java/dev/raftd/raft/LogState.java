@@ -5,11 +5,11 @@ package dev.raftd.raft;
 ///     snapshot | firstIndex .. applied .. applying .. committed .. lastIndex
 ///                       stable | unstable.offset .. unstable.offsetInProgress ..   <- unstable.length entries from unstable.offset
 ///
-/// @param firstIndex               the first readable index
-/// @param lastIndex                the last index, stable or not
-/// @param committed                the last index known to be committed
-/// @param applying                 the last index returned for applying
-/// @param applied                  the last index known to be applied
+/// @param firstIndex the first readable index
+/// @param lastIndex  the last index, stable or not
+/// @param committed  the last index known to be committed
+/// @param applying   the last index returned for applying
+/// @param applied    the last index known to be applied
 public record LogState(long firstIndex, long lastIndex, long committed, long applying, long applied, UnstableState unstable) {
     /// The part that is not stable yet.
     ///

@@ -23,8 +23,6 @@ public interface Logger {
         }
 
         @Override
-        public void log(Level level, String message) {
-            // discard
-        }
+        public void log(Level level, String message) {}
     };
 }

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A [Storage] in memory, for tests, the lab, and programs that need no durability.
 ///
-///     snapshot (may be newer) | before | before + 1 ... before + count
+///     lastCompacted | firstIndex ... lastIndex        the snapshot may be newer than lastCompacted
 ///
-/// Expected failures are returned as values. Threads: confined.
+/// Expected failures are returned as values. Confined to one thread.
 public final class MemoryStorage implements Storage {
     private static final int CAPACITY_MIN = 16;
 
@@ -39,10 +39,9 @@ public final class MemoryStorage implements Storage {
     private HardState hardState = HardState.EMPTY;
     private Snapshot snapshot = Snapshot.EMPTY;
     /// The entry before the first one, of which only the term is known.
-    private EntryId before = new EntryId(0, 0);
+    private EntryId lastCompacted = new EntryId(0, 0);
     /// Slots are written only once, so that views of the array stay valid.
     private Entry[] array = new Entry[CAPACITY_MIN];
-    private int start;
     private int end;
 
     @Override
@@ -56,7 +55,7 @@ public final class MemoryStorage implements Storage {
 
     @Override
     public @Nullable List<Entry> entries(long lo, long hi, long sizeBytesMax) {
-        if (lo <= before.index()) {
+        if (lo <= lastCompacted.index()) {
             return null;
         }
         Invariant.check(hi <= lastIndex() + 1, "entries' hi(%d) is out of bound lastindex(%d)", hi, lastIndex());
@@ -64,28 +63,28 @@ public final class MemoryStorage implements Storage {
     }
 
     private int slot(long index) {
-        return start + (int) (index - before.index() - 1);
+        return (int) (index - lastCompacted.index() - 1);
     }
 
     @Override
     public long term(long index) {
-        if (index < before.index()) {
+        if (index < lastCompacted.index()) {
             return COMPACTED;
         }
         if (index > lastIndex()) {
             return UNAVAILABLE;
         }
-        return index == before.index() ? before.term() : array[slot(index)].term();
+        return index == lastCompacted.index() ? lastCompacted.term() : array[slot(index)].term();
     }
 
     @Override
     public long firstIndex() {
-        return before.index() + 1;
+        return lastCompacted.index() + 1;
     }
 
     @Override
     public long lastIndex() {
-        return before.index() + (end - start);
+        return lastCompacted.index() + end;
     }
 
     @Override
@@ -100,7 +99,7 @@ public final class MemoryStorage implements Storage {
             return AppendOutcome.SNAPSHOT_OUT_OF_DATE;
         }
         snapshot = s;
-        before = new EntryId(s.metadata().term(), s.metadata().index());
+        lastCompacted = new EntryId(s.metadata().term(), s.metadata().index());
         replaceArray(new Entry[CAPACITY_MIN], 0);
         return AppendOutcome.DONE;
     }
@@ -120,12 +119,12 @@ public final class MemoryStorage implements Storage {
 
     /// Drops the entries up to `index`, which must already be applied.
     public AppendOutcome compact(long index) {
-        if (index <= before.index()) {
+        if (index <= lastCompacted.index()) {
             return AppendOutcome.COMPACTED;
         }
         Invariant.check(index <= lastIndex(), "compact %d is out of bound lastindex(%d)", index, lastIndex());
         List<Entry> kept = new Entries(array, slot(index) + 1, end);
-        before = new EntryId(term(index), index);
+        lastCompacted = new EntryId(term(index), index);
         replaceArray(new Entry[Math.max(CAPACITY_MIN, kept.size())], 0);
         add(kept);
         return AppendOutcome.DONE;
@@ -152,16 +151,16 @@ public final class MemoryStorage implements Storage {
     }
 
     private void truncateFrom(long index) {
-        List<Entry> kept = new Entries(array, start, slot(index));
+        List<Entry> kept = new Entries(array, 0, slot(index));
         replaceArray(new Entry[Math.max(CAPACITY_MIN, kept.size())], 0);
         add(kept);
     }
 
     private void add(List<Entry> entries) {
         if (end + entries.size() > array.length) {
-            Entry[] larger = new Entry[(end - start) * 2 + entries.size()];
-            System.arraycopy(array, start, larger, 0, end - start);
-            replaceArray(larger, end - start);
+            Entry[] larger = new Entry[end * 2 + entries.size()];
+            System.arraycopy(array, 0, larger, 0, end);
+            replaceArray(larger, end);
         }
         Entries.copy(entries, array, end);
         end += entries.size();
@@ -169,7 +168,6 @@ public final class MemoryStorage implements Storage {
 
     private void replaceArray(Entry[] newArray, int newEnd) {
         array = newArray;
-        start = 0;
         end = newEnd;
     }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// made where the message is handled.
 final class MessageCheck {
     /// Upper bound for terms and indexes, so that adding to them never overflows.
-    private static final long LIMIT = 1L << 62;
+    private static final long TERM_AND_INDEX_LIMIT = 1L << 62;
 
     private MessageCheck() {}
 
@@ -32,7 +32,7 @@ final class MessageCheck {
     }
 
     private static boolean inRange(long value) {
-        return 0 <= value && value < LIMIT;
+        return 0 <= value && value < TERM_AND_INDEX_LIMIT;
     }
 
     private static @Nullable String appendFlaw(Message m, long self) {
@@ -55,8 +55,8 @@ final class MessageCheck {
 
     /// Only another node can be this node's leader or ask for its vote.
     private static @Nullable String senderFlaw(Message m, long self) {
-        boolean another = m.from() != self && m.from() != LocalNodes.NONE && !LocalNodes.isStorageThread(m.from());
-        return another ? null : "invalid sender " + Describe.node(m.from());
+        boolean isPeer = m.from() != self && m.from() != LocalNodes.NONE && !LocalNodes.isStorageThread(m.from());
+        return isPeer ? null : "invalid sender " + Describe.node(m.from());
     }
 
     /// Whether the message is only valid within a node.

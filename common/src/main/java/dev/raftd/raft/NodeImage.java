@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// The complete state of a node between two inputs, except for its [Config], its storage and its [Diagnostics]. A node resumed from the
 /// image behaves exactly like the original. The image shares no mutable state with the node.
 ///
-/// @param electionElapsed           ticks
-/// @param randomizedElectionTimeout ticks
+/// @param electionElapsed           in ticks
+/// @param randomizedElectionTimeout in ticks
 public record NodeImage(long term, long vote, long lead, int electionElapsed, int randomizedElectionTimeout, RoleImage role, Log log,
         GroupImage group, Outgoing outgoing, LastReady lastReady) {
     /// State that belongs to the node's role.
@@ -31,7 +31,7 @@ public record NodeImage(long term, long vote, long lead, int electionElapsed, in
     /// Reads waiting for a quorum.
     ///
     /// @param confirmed the number of the last confirmed read
-    /// @param acks      the highest number that each node has confirmed
+    /// @param acks      the highest read number that each node has acknowledged
     public record Reads(List<WaitingRead> waiting, SortedMap<Long, Long> acks, long confirmed) {}
 
     /// @param index the commit index when the read was received

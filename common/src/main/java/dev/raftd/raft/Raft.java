@@ -92,7 +92,7 @@ final class Raft {
     void start() {
         Storage.InitialState stored = config.storage().initialState();
         EntryId last = raftLog.lastEntryId();
-        Changed changed = restored(stored.confState(), last.index());
+        Changed changed = restoreConfig(stored.confState(), last.index());
         Invariant.check(changed != null, "the stored configuration cannot be restored");
         switchTo(changed);
         HardState hardState = stored.hardState();
@@ -158,7 +158,7 @@ final class Raft {
     // messages
 
     /// Starts building a message from this node in its current term.
-    Message.MessageBuilder to(long to, MessageType type) {
+    Message.MessageBuilder messageTo(long to, MessageType type) {
         return Message.builder(type).from(id).to(to).term(term);
     }
 
@@ -218,13 +218,13 @@ final class Raft {
     }
 
     /// Handles a message of a lower term. If this node raised its term while it was partitioned, it rejects the old leader's messages, and
-    /// with CheckQuorum or PreVote its own vote requests may be ignored. Its response to the old leader carries the higher term and makes
-    /// that leader step down. A pre-candidate of a lower term gets a rejection, because a cluster with PreVote on only some nodes could
-    /// deadlock otherwise.
+    /// with CheckQuorum or PreVote its own vote requests may be ignored. It therefore responds to the old leader: the response carries the
+    /// higher term and makes that leader step down. A pre-candidate of a lower term gets a rejection, because a cluster with PreVote on
+    /// only some nodes could deadlock otherwise.
     private StepResult stepLowerTerm(Message m) {
         boolean fromOldLeader = m.type() == MessageType.MSG_HEARTBEAT || m.type() == MessageType.MSG_APP;
         if (fromOldLeader && (config.checkQuorum() || config.preVote())) {
-            send(to(m.from(), MessageType.MSG_APP_RESP));
+            send(messageTo(m.from(), MessageType.MSG_APP_RESP));
         } else if (m.type() == MessageType.MSG_PRE_VOTE) {
             rejectVote(m, VoteRefusal.Reason.TERM_OVER);
         } else if (m.type() == MessageType.MSG_STORAGE_APPEND_RESP) {
@@ -242,15 +242,15 @@ final class Raft {
     /// it yet.
     StepResult handleVote(Message m) {
         boolean pre = m.type() == MessageType.MSG_PRE_VOTE;
-        boolean free = vote == LocalNodes.NONE && lead == LocalNodes.NONE;
-        boolean canVote = vote == m.from() || free || pre && m.term() > term;
+        boolean noVoteOrLeader = vote == LocalNodes.NONE && lead == LocalNodes.NONE;
+        boolean canVote = vote == m.from() || noVoteOrLeader || pre && m.term() > term;
         if (!canVote || !raftLog.isUpToDate(m.logTerm(), m.index())) {
             rejectVote(m, canVote ? VoteRefusal.Reason.LOG_OLDER : VoteRefusal.Reason.GIVEN);
             return StepResult.DONE;
         }
         log.castVote(raftLog.lastEntryId(), vote, m, term);
         // Responds in the requested term: a pre-candidate would ignore a response of a lower term.
-        send(to(m.from(), responseTo(m.type())).term(m.term()));
+        send(messageTo(m.from(), responseTo(m.type())).term(m.term()));
         if (!pre) {
             electionElapsed = 0;
             vote = m.from();
@@ -261,7 +261,7 @@ final class Raft {
     private void rejectVote(Message m, VoteRefusal.Reason reason) {
         refusals.add(m, reason, ticks);
         log.rejectedVote(raftLog.lastEntryId(), vote, m, term);
-        send(to(m.from(), responseTo(m.type())).reject(true));
+        send(messageTo(m.from(), responseTo(m.type())).reject(true));
     }
 
     private static MessageType responseTo(MessageType voteRequest) {
@@ -280,7 +280,7 @@ final class Raft {
         randomizedElectionTimeout = ticks;
     }
 
-    /// Whether it is a voter with a complete log.
+    /// Whether it is a voter and has no snapshot waiting to be installed.
     private boolean promotable() {
         Progress own = tracker.progress(id);
         return own != null && !own.isLearner() && raftLog.unstable.snapshot() == null;
@@ -290,7 +290,8 @@ final class Raft {
         return hup(config.preVote() ? CampaignType.PRE_ELECTION : CampaignType.ELECTION);
     }
 
-    /// Campaigns, unless a committed configuration change is not applied yet: the old configuration's majority may no longer be one.
+    /// Campaigns, unless a committed configuration change is not applied yet: a majority of the old configuration may no longer be a
+    /// quorum.
     StepResult hup(CampaignType type) {
         if (!promotable()) {
             log.unpromotable();
@@ -320,11 +321,11 @@ final class Raft {
             long voter = voters.at(i);
             if (voter == id) {
                 // The node's own vote counts once it is stable, like any other.
-                send(to(id, responseTo(request)).term(electionTerm));
+                send(messageTo(id, responseTo(request)).term(electionTerm));
                 continue;
             }
             log.requestedVote(last, request, voter, term);
-            send(to(voter, request).term(electionTerm).index(last.index()).logTerm(last.term()).context(type.context()));
+            send(messageTo(voter, request).term(electionTerm).index(last.index()).logTerm(last.term()).context(type.context()));
         }
     }
 
@@ -396,14 +397,14 @@ final class Raft {
 
     /// Handles the report that a write is stable.
     ///
-    /// The report counts only if the term has not changed since the write was requested. After a change of term, a later write may
-    /// overwrite these entries, and other entries with the same terms may have replaced them in memory. A later report then covers them.
+    /// The report counts only if the term has not changed since the write was requested. Otherwise the entries may have been replaced and
+    /// then restored in memory, while a pending write is about to overwrite them on disk (an ABA problem). A later report then covers them.
     ///
-    /// @param sinceTerm the term in which the write was requested
-    /// @param index     index of the last written entry, 0 if there were none
-    StepResult storageAppended(long sinceTerm, long logTerm, long index, @Nullable Snapshot snapshot) {
-        if (index != 0 && sinceTerm < term && sinceTerm != 0) {
-            log.ignoredAppendsOfLowerTerm(sinceTerm, term);
+    /// @param requestTerm the term in which the write was requested
+    /// @param index       index of the last written entry, 0 if there were none
+    StepResult storageAppended(long requestTerm, long logTerm, long index, @Nullable Snapshot snapshot) {
+        if (index != 0 && requestTerm < term && requestTerm != 0) {
+            log.ignoredAppendsOfLowerTerm(requestTerm, term);
         } else if (index != 0) {
             raftLog.unstable.stableTo(logTerm, index);
         }
@@ -435,14 +436,14 @@ final class Raft {
     // configurations
 
     /// The result of applying a change to the configuration in force.
-    Changed changed(ConfChangeV2 change) throws ConfChangeException {
+    Changed configAfter(ConfChangeV2 change) throws ConfChangeException {
         Changer changer = new Changer(tracker, raftLog.lastIndex());
         return changer.change(change);
     }
 
     boolean isApplicable(ConfChangeV2 change) {
         try {
-            changed(change);
+            configAfter(change);
             return true;
         } catch (ConfChangeException impossible) {
             return false;
@@ -451,9 +452,9 @@ final class Raft {
 
     ConfState applyConfChange(ConfChangeV2 change) {
         try {
-            return switchTo(changed(change));
+            return switchTo(configAfter(change));
         } catch (ConfChangeException impossible) {
-            // The change is in the log, so every node must apply it, but none can.
+            // The change is committed, so it cannot be skipped.
             throw new InvariantError("cannot apply " + Describe.confChange(change) + " to " + tracker.config() + ": "
                     + impossible.getMessage());
         }
@@ -461,18 +462,18 @@ final class Raft {
 
     /// The configuration of a snapshot or storage; null if it is inconsistent.
     @Nullable
-    Changed restored(ConfState confState, long lastIndex) {
+    Changed restoreConfig(ConfState confState, long lastIndex) {
         ProgressTracker empty = new ProgressTracker(config.maxInflightMsgs(), config.maxInflightBytes());
         try {
             Changed changed = Restore.restore(new Changer(empty, lastIndex), confState);
-            return isSame(confState, changed.config().confState()) ? changed : null;
+            return isSameConfig(confState, changed.config().confState()) ? changed : null;
         } catch (ConfChangeException impossible) {
             return null;
         }
     }
 
     /// Whether two configurations are equal, regardless of the order of ids.
-    private static boolean isSame(ConfState a, ConfState b) {
+    private static boolean isSameConfig(ConfState a, ConfState b) {
         return sorted(a.voters()).equals(sorted(b.voters())) && sorted(a.learners()).equals(sorted(b.learners()))
                 && sorted(a.votersOutgoing()).equals(sorted(b.votersOutgoing()))
                 && sorted(a.learnersNext()).equals(sorted(b.learnersNext())) && a.autoLeave() == b.autoLeave();

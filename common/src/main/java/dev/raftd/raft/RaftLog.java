@@ -109,8 +109,8 @@ final class RaftLog {
 
     /// Whether a log with this last entry is at least as up to date as this one (Raft paper, section 5.4.1).
     boolean isUpToDate(long term, long index) {
-        long ours = lastTerm();
-        return term > ours || term == ours && index >= lastIndex();
+        long ownLastTerm = lastTerm();
+        return term > ownLastTerm || term == ownLastTerm && index >= lastIndex();
     }
 
     /// Appends the new entries of a leader's slice (Raft paper, figure 2, AppendEntries). Then advances the commit index to the leader's,
@@ -228,8 +228,8 @@ final class RaftLog {
         if (!hasNextCommitted(allowUnstable)) {
             return List.of();
         }
-        long room = maxApplyingBytes == Config.NO_LIMIT ? Config.NO_LIMIT : maxApplyingBytes - applyingBytes;
-        List<Entry> entries = slice(applying + 1, maxAppliableIndex(allowUnstable) + 1, room);
+        long bytesLeft = maxApplyingBytes == Config.NO_LIMIT ? Config.NO_LIMIT : maxApplyingBytes - applyingBytes;
+        List<Entry> entries = slice(applying + 1, maxAppliableIndex(allowUnstable) + 1, bytesLeft);
         Invariant.check(entries != null, "entries from %d were compacted before they were applied", applying + 1);
         return entries;
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// are attached to the messages for the storage threads. Then several Readys may be in progress, and must be handled in order.
 ///
 /// Expected outcomes are returned as values. A broken invariant throws [dev.raftd.InvariantError], after which the node must not be used.
-/// Threads: confined.
+/// Confined to one thread.
 public final class RawNode {
     private final Raft raft;
     private final RaftLog raftLog;
@@ -99,8 +99,8 @@ public final class RawNode {
         return new HardState(raft.term, raft.vote(), raftLog.committed());
     }
 
-    /// Starts a new group. The peers become its founding members by configuration changes that count as committed, so every node must be
-    /// given the same peers in the same order.
+    /// Starts a new group. One configuration change per peer is appended and treated as committed, so every node must be given the same
+    /// peers in the same order.
     ///
     /// @throws IllegalArgumentException if there are no peers
     /// @throws IllegalStateException    if the storage is not empty
@@ -327,8 +327,8 @@ public final class RawNode {
         raft.storageApplied(committed);
     }
 
-    /// The messages to send after the Ready is stored, including those held back for other nodes. Messages to the node itself are kept for
-    /// [#advance].
+    /// The messages to send after the Ready is stored, including the votes and acknowledgements for other nodes. Messages to the node
+    /// itself are kept for [#advance].
     private List<Message> syncMessages(@Nullable Snapshot snapshot, List<Entry> committed) {
         Invariant.check(ownMessages.isEmpty() && !appended && committedEntries.isEmpty(),
                 "two accepted Ready structs without call to Advance");
@@ -387,7 +387,7 @@ public final class RawNode {
     }
 
     private Message storageAppendResp(@Nullable Snapshot snapshot) {
-        Message.MessageBuilder response = raft.to(raft.id, MessageType.MSG_STORAGE_APPEND_RESP).from(LocalNodes.APPEND_THREAD)
+        Message.MessageBuilder response = raft.messageTo(raft.id, MessageType.MSG_STORAGE_APPEND_RESP).from(LocalNodes.APPEND_THREAD)
                 .snapshot(snapshot);
         if (raftLog.unstable.length() > 0) {
             response.index(raftLog.lastIndex()).logTerm(raftLog.lastTerm());
@@ -428,7 +428,7 @@ public final class RawNode {
     }
 
     /// Visits the progress of each member in ascending order of ids, without copying. Meaningful only on a leader. The visitor must neither
-    /// modify nor keep it.
+    /// modify nor keep a `Progress`.
     public void withProgress(ProgressMap.ProgressVisitor visitor) {
         raft.tracker.visit(visitor);
     }

@@ -53,7 +53,7 @@ final class ReadOnly {
         return confirmed + waiting.size();
     }
 
-    /// The context of a heartbeat that confirms all waiting reads; empty if there are none.
+    /// The heartbeat context that covers all waiting reads; empty if there are none.
     byte[] context() {
         return waiting.isEmpty() ? NO_CONTEXT : encoded(last());
     }

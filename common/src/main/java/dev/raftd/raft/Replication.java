@@ -41,12 +41,12 @@ final class Replication {
         broadcastAppend(false);
     }
 
-    private void broadcastAppend(boolean evenEmpty) {
+    private void broadcastAppend(boolean sendIfEmpty) {
         ProgressMap progress = raft.tracker.progress();
         for (int i = 0; i < progress.size(); i++) {
             long peer = progress.ids().at(i);
             if (peer != raft.id) {
-                maybeSendAppend(peer, progress.at(i), evenEmpty);
+                maybeSendAppend(peer, progress.at(i), sendIfEmpty);
             }
         }
     }
@@ -64,7 +64,7 @@ final class Replication {
     }
 
     /// Sends the entries from `next` on, as many as fit into a message, or a snapshot if they are compacted.
-    private boolean maybeSendAppend(long peer, Progress pr, boolean evenEmpty) {
+    private boolean maybeSendAppend(long peer, Progress pr, boolean sendIfEmpty) {
         if (pr.isPaused()) {
             return false;
         }
@@ -76,13 +76,14 @@ final class Replication {
         // With a full window, send an empty append anyway: if everything in flight was lost, its rejection restarts replication.
         boolean full = pr.state() == ProgressState.REPLICATE && pr.inflights().full();
         List<Entry> entries = full ? List.of() : raftLog.entriesFrom(pr.next(), raft.config.maxSizePerMsg());
-        if ((entries == null || entries.isEmpty()) && !evenEmpty) {
+        if ((entries == null || entries.isEmpty()) && !sendIfEmpty) {
             return false;
         }
         if (entries == null) {
             return maybeSendSnapshot(peer, pr);
         }
-        raft.send(raft.to(peer, MessageType.MSG_APP).index(prevIndex).logTerm(prevTerm).entries(entries).commit(raftLog.committed()));
+        raft.send(raft.messageTo(peer, MessageType.MSG_APP).index(prevIndex).logTerm(prevTerm).entries(entries)
+                .commit(raftLog.committed()));
         pr.sentEntries(entries.size(), Entries.payloadBytes(entries));
         pr.sentCommit(raftLog.committed());
         return true;
@@ -103,11 +104,11 @@ final class Replication {
         log.sentSnapshot(raftLog.state(), id, peer, pr);
         pr.becomeSnapshot(id.index());
         log.paused(peer, pr);
-        raft.send(raft.to(peer, MessageType.MSG_SNAP).snapshot(s));
+        raft.send(raft.messageTo(peer, MessageType.MSG_SNAP).snapshot(s));
         return true;
     }
 
-    /// @param context returned in the responses
+    /// @param context opaque bytes that the peers return in their responses
     void broadcastHeartbeat(byte[] context) {
         ProgressMap progress = raft.tracker.progress();
         for (int i = 0; i < progress.size(); i++) {
@@ -120,7 +121,7 @@ final class Replication {
     /// Limits the commit index to the peer's known match index, because later entries of its log may conflict with the leader's.
     private void sendHeartbeat(long peer, Progress pr, byte[] context) {
         long commit = Math.min(pr.match(), raftLog.committed());
-        raft.send(raft.to(peer, MessageType.MSG_HEARTBEAT).commit(commit).context(context));
+        raft.send(raft.messageTo(peer, MessageType.MSG_HEARTBEAT).commit(commit).context(context));
         pr.sentCommit(commit);
     }
 
@@ -137,8 +138,7 @@ final class Replication {
         return true;
     }
 
-    /// Resumes replication if the leader's log continues from any snapshot that the peer has applied, even if it is not the one that was
-    /// sent.
+    /// Resumes replication if the leader still has the entries after the peer's match index, regardless of which snapshot the peer applied.
     private void recoverFromSnapshot(long peer, Progress pr) {
         if (pr.match() + 1 >= raftLog.firstIndex()) {
             log.resumed("recovered from needing snapshot", peer, pr);
@@ -162,13 +162,13 @@ final class Replication {
     }
 
     /// The next index to probe, given the peer's hint that it has `logTerm` at `rejectHint`. Later entries of the leader have higher terms
-    /// than any entry of the peer up to the hint, so they cannot match. For instance, after
+    /// than any entry of the peer up to the hint, so they cannot match. Example:
     ///
     ///     index      1 2 3 4 5 6 7 8 9
     ///     leader     1 3 3 3 5 5 5 5 5
     ///     peer       1 1 1 1 2 2
     ///
-    /// the rejection of 5/9 has the hint 2/6; the leader probes 1/1, which matches. This takes at most one probe per term.
+    /// The rejection of 5/9 (term/index) has the hint 2/6; the leader probes 1/1, which matches. This takes at most one probe per term.
     private long nextProbe(Message m) {
         return m.logTerm() > 0 ? raftLog.findConflictByTerm(m.rejectHint(), m.logTerm()) : m.rejectHint();
     }

@@ -5,7 +5,7 @@ import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.Message;
 import java.util.List;
 
-/// Receives trace events at the actions of etcd's TLA+ specification. Unless noted otherwise, the action has just happened. Must not call
+/// Receives one event for each action of etcd's TLA+ specification. Unless noted otherwise, the action has just happened. Must not call
 /// the node.
 public interface TraceSink {
     /// Ignores everything.

@@ -12,12 +12,13 @@ import org.jspecify.annotations.Nullable;
 ///                 |  being written  |  to be written  |
 ///
 /// 1. `offset <= offsetInProgress <= offset + length`.
-/// 2. With a snapshot, `offset > snapshot.index`. `offset` may be at or before Storage's last index: the write truncates there.
+/// 2. With a snapshot, `offset > snapshot.index`. If `offset` is at or before the last index of [Storage], the next write truncates the
+///    stored log there.
 /// 3. Slots that are visible in a returned view are never overwritten (see [Entries]): appending uses the slots from `end` to `limit`,
 ///    truncating copies.
 final class Unstable {
-    private static final Entry[] NONE = {};
-    private static final Entries NOTHING = new Entries(NONE, 0, 0);
+    private static final Entry[] NO_ENTRIES = {};
+    private static final Entries EMPTY_VIEW = new Entries(NO_ENTRIES, 0, 0);
     private static final int CAPACITY_MIN = 4;
     /// Result of [#term] for an index outside the unstable part.
     static final long UNKNOWN = -1;
@@ -27,12 +28,12 @@ final class Unstable {
     private boolean snapshotInProgress;
     private long offset;
     private long offsetInProgress;
-    private Entry[] array = NONE;
+    private Entry[] array = NO_ENTRIES;
     private int start;
     private int end;
     private int limit;
     /// The last returned view, cached because it is requested for each peer, for storage and for applying.
-    private Entries view = NOTHING;
+    private Entries view = EMPTY_VIEW;
 
     Unstable(long offset, LogLines log) {
         this.offset = offset;
@@ -42,7 +43,7 @@ final class Unstable {
 
     Unstable(NodeImage.UnstableImage image, LogLines log) {
         this(image.offset(), log);
-        take(image.entries());
+        replaceEntries(image.entries());
         offsetInProgress = image.offsetInProgress();
         snapshot = image.snapshot();
         snapshotInProgress = image.snapshotInProgress();
@@ -111,7 +112,7 @@ final class Unstable {
         snapshotInProgress = snapshot != null;
     }
 
-    /// Removes the entries up to this one, which are stable. The caller must ensure that no write in progress can overwrite them.
+    /// Removes the entries up to `index`, which are now stable. The caller must ensure that no write in progress can overwrite them.
     void stableTo(long term, long index) {
         long found = term(index);
         if (found == UNKNOWN) {
@@ -131,7 +132,7 @@ final class Unstable {
         offsetInProgress = Math.max(offsetInProgress, offset);
         if (start == end) {
             // Release the array, which would otherwise keep the removed entries alive.
-            hold(NONE, 0, 0);
+            useArray(NO_ENTRIES, 0, 0);
         }
     }
 
@@ -146,7 +147,7 @@ final class Unstable {
     void restore(Snapshot s) {
         offset = s.metadata().index() + 1;
         offsetInProgress = offset;
-        hold(NONE, 0, 0);
+        useArray(NO_ENTRIES, 0, 0);
         snapshot = s;
         snapshotInProgress = false;
     }
@@ -161,48 +162,48 @@ final class Unstable {
             log.replaceUnstable(from);
             offset = from;
             offsetInProgress = from;
-            take(entries);
+            replaceEntries(entries);
         } else {
             log.truncateUnstable(from);
-            take(Entries.concat(slice(offset, from), entries));
+            replaceEntries(Entries.concat(slice(offset, from), entries));
             offsetInProgress = Math.min(offsetInProgress, from);
         }
     }
 
     private void append(List<Entry> entries) {
         if (start == end) {
-            take(entries);
+            replaceEntries(entries);
             return;
         }
         int count = entries.size();
         if (end + count > limit) {
             Entry[] larger = new Entry[Math.max(CAPACITY_MIN, length() * 2 + count)];
             System.arraycopy(array, start, larger, 0, length());
-            hold(larger, 0, length());
+            useArray(larger, 0, length());
         }
         Entries.copy(entries, array, end);
         end += count;
     }
 
-    /// Replaces the contents by these entries. Uses their array directly if it is immutable.
-    private void take(List<Entry> entries) {
-        if (entries instanceof Entries theirs) {
-            hold(theirs.array, theirs.from, theirs.to);
-            limit = theirs.to; // the slots after the view belong to its creator
-            view = theirs;
+    /// Replaces the contents with these entries. Shares the array of an [Entries] view instead of copying it.
+    private void replaceEntries(List<Entry> entries) {
+        if (entries instanceof Entries shared) {
+            useArray(shared.array, shared.from, shared.to);
+            limit = shared.to; // the slots after the view belong to its creator
+            view = shared;
         } else {
             Entry[] copy = new Entry[entries.size()];
             Entries.copy(entries, copy, 0);
-            hold(copy, 0, copy.length);
+            useArray(copy, 0, copy.length);
         }
     }
 
-    private void hold(Entry[] newArray, int newStart, int newEnd) {
+    private void useArray(Entry[] newArray, int newStart, int newEnd) {
         array = newArray;
         start = newStart;
         end = newEnd;
         limit = newArray.length;
-        view = NOTHING;
+        view = EMPTY_VIEW;
     }
 
     /// The entries `lo <= index < hi`, all of which must be unstable.

@@ -7,14 +7,14 @@ import java.util.List;
 
 /// The last vote refused to each candidate. For diagnostics only.
 final class VoteRefusals {
-    /// Bounds the map, because nodes outside the cluster may ask for votes, too.
-    private static final int KEPT = 16;
+    /// Bounds the list, because nodes outside the cluster may ask for votes, too.
+    private static final int REFUSALS_MAX = 16;
 
     private final List<VoteRefusal> list = new ArrayList<>();
 
     void add(Message request, VoteRefusal.Reason reason, long tick) {
         list.removeIf(r -> r.candidate() == request.from());
-        if (list.size() == KEPT) {
+        if (list.size() == REFUSALS_MAX) {
             list.removeFirst();
         }
         boolean pre = request.type() == MessageType.MSG_PRE_VOTE;

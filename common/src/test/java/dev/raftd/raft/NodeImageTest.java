@@ -17,13 +17,14 @@ class NodeImageTest {
     void allFieldsOfANodeAreConsidered() {
         fields(RawNode.class, "raft", "raftLog", "async", "observer", "trace", "prevSoftState", "prevHardState", "ownMessages", "appended",
                 "appendedInTerm", "appendedTerm", "appendedIndex", "appendedSnapshot", "committedEntries");
-        // only diagnostics use ticks, refusals, firstIndex, limitHitTick, transferTick and rejections
+        // only diagnostics use ticks, refusals, firstIndexOfTerm, limitHitTick, transferTick and rejections
         fields(Raft.class, "ticks", "refusals", "id", "config", "log", "raftLog", "tracker", "out", "trace", "term", "vote", "lead",
                 "electionElapsed",
                 "randomizedElectionTimeout", "role");
         fields(Follower.class, "raft", "raftLog", "log");
-        fields(Candidate.class, "raft", "state", "awaited", "hasOwnVote");
-        fields(Leader.class, "firstIndex", "limitHitTick", "transferTick", "raft", "raftLog", "log", "replication", "reads", "earlyReads",
+        fields(Candidate.class, "raft", "state", "expectedResponse", "hasOwnVote");
+        fields(Leader.class, "firstIndexOfTerm", "limitHitTick", "transferTick", "raft", "raftLog", "log", "replication", "reads",
+                "earlyReads",
                 "pendingConfIndex", "transferee",
                 "uncommittedBytes", "heartbeatElapsed");
         fields(Replication.class, "rejections", "raft", "raftLog", "log");
