@@ -64,7 +64,7 @@ public final class Codec {
         return encode(sizeOf(c), out -> Encoder.write(c, out));
     }
 
-    /// Encodes a change in its own form: the data of an entry of type [ConfChangeI#entryType].
+    /// Encodes a change as V1 or V2, whichever it is. The result is the data of an entry of type [ConfChangeI#entryType].
     public static byte[] encode(ConfChangeI c) {
         return switch (c) {
             case ConfChange v1 -> encode(v1);

@@ -2,7 +2,7 @@ package dev.raftd.raftpb;
 
 /// How a [ConfChangeV2] takes effect. The ordinal is the number on the wire.
 public enum ConfChangeTransition {
-    /// The simple protocol if at most one voter changes, otherwise joint consensus that the leader leaves automatically.
+    /// The simple protocol for a single change, otherwise joint consensus that the leader leaves automatically.
     AUTO("ConfChangeTransitionAuto"),
     /// Joint consensus; the leader leaves it as soon as the joint configuration is applied.
     JOINT_IMPLICIT("ConfChangeTransitionJointImplicit"),
@@ -15,7 +15,7 @@ public enum ConfChangeTransition {
         this.text = text;
     }
 
-    /// The protocol's name, such as `ConfChangeTransitionAuto`.
+    /// etcd's name, such as `ConfChangeTransitionAuto`.
     @Override
     public String toString() {
         return text;

@@ -17,7 +17,7 @@ public enum ConfChangeType {
         this.text = text;
     }
 
-    /// The protocol's name, such as `ConfChangeAddNode`.
+    /// etcd's name, such as `ConfChangeAddNode`.
     @Override
     public String toString() {
         return text;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Decoder {
     private static final int VARINT = WIRETYPE_VARINT;
     private static final int BYTES = WIRETYPE_LENGTH_DELIMITED;
-    private static final byte[] NONE = {};
+    private static final byte[] NO_BYTES = {};
     private static final EntryType[] ENTRY_TYPES = EntryType.values();
     private static final MessageType[] MESSAGE_TYPES = MessageType.values();
     private static final ConfChangeType[] CHANGE_TYPES = ConfChangeType.values();
@@ -38,10 +38,10 @@ final class Decoder {
         EntryType type = EntryType.NORMAL;
         long term = 0;
         long index = 0;
-        byte[] data = NONE;
+        byte[] data = NO_BYTES;
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             switch (tag) {
-                case 1 << 3 | VARINT -> type = constant(in, ENTRY_TYPES, "Entry.Type");
+                case 1 << 3 | VARINT -> type = enumValue(in, ENTRY_TYPES, "Entry.Type");
                 case 2 << 3 | VARINT -> term = nonNegative(in, "Entry.Term");
                 case 3 << 3 | VARINT -> index = nonNegative(in, "Entry.Index");
                 case 4 << 3 | BYTES -> data = in.readByteArray();
@@ -119,12 +119,12 @@ final class Decoder {
         Snapshot snapshot = null;
         boolean reject = false;
         long rejectHint = 0;
-        byte[] context = NONE;
+        byte[] context = NO_BYTES;
         long vote = 0;
         List<Message> responses = List.of();
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             switch (tag) {
-                case 1 << 3 | VARINT -> type = constant(in, MESSAGE_TYPES, "Message.type");
+                case 1 << 3 | VARINT -> type = enumValue(in, MESSAGE_TYPES, "Message.type");
                 case 2 << 3 | VARINT -> to = in.readUInt64();
                 case 3 << 3 | VARINT -> from = in.readUInt64();
                 case 4 << 3 | VARINT -> term = nonNegative(in, "Message.term");
@@ -141,8 +141,8 @@ final class Decoder {
                 default -> skip(in, tag, "Message", 14);
             }
         }
-        return new Message(type, to, from, term, logTerm, index, sealed(entries), commit, snapshot, reject, rejectHint, context, vote,
-                sealed(responses));
+        return new Message(type, to, from, term, logTerm, index, unmodifiable(entries), commit, snapshot, reject, rejectHint, context, vote,
+                unmodifiable(responses));
     }
 
     private static Snapshot embeddedSnapshot(CodedInputStream in, @Nullable Snapshot base) throws IOException {
@@ -154,7 +154,7 @@ final class Decoder {
 
     private static Message response(CodedInputStream in, int depthLeft) throws IOException {
         if (depthLeft == 0) {
-            throw refuse("Message.responses is nested more than " + Codec.RESPONSES_DEPTH_MAX + " levels deep");
+            throw invalid("Message.responses is nested more than " + Codec.RESPONSES_DEPTH_MAX + " levels deep");
         }
         return message(in, depthLeft - 1);
     }
@@ -178,11 +178,11 @@ final class Decoder {
         long id = 0;
         ConfChangeType type = ConfChangeType.ADD_NODE;
         long nodeId = 0;
-        byte[] context = NONE;
+        byte[] context = NO_BYTES;
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             switch (tag) {
                 case 1 << 3 | VARINT -> id = in.readUInt64();
-                case 2 << 3 | VARINT -> type = constant(in, CHANGE_TYPES, "ConfChange.type");
+                case 2 << 3 | VARINT -> type = enumValue(in, CHANGE_TYPES, "ConfChange.type");
                 case 3 << 3 | VARINT -> nodeId = in.readUInt64();
                 case 4 << 3 | BYTES -> context = in.readByteArray();
                 default -> skip(in, tag, "ConfChange", 4);
@@ -196,7 +196,7 @@ final class Decoder {
         long nodeId = 0;
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             switch (tag) {
-                case 1 << 3 | VARINT -> type = constant(in, CHANGE_TYPES, "ConfChangeSingle.type");
+                case 1 << 3 | VARINT -> type = enumValue(in, CHANGE_TYPES, "ConfChangeSingle.type");
                 case 2 << 3 | VARINT -> nodeId = in.readUInt64();
                 default -> skip(in, tag, "ConfChangeSingle", 2);
             }
@@ -207,10 +207,10 @@ final class Decoder {
     static ConfChangeV2 confChangeV2(CodedInputStream in) throws IOException {
         ConfChangeTransition transition = ConfChangeTransition.AUTO;
         List<ConfChangeSingle> changes = List.of();
-        byte[] context = NONE;
+        byte[] context = NO_BYTES;
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             switch (tag) {
-                case 1 << 3 | VARINT -> transition = constant(in, TRANSITIONS, "ConfChangeV2.transition");
+                case 1 << 3 | VARINT -> transition = enumValue(in, TRANSITIONS, "ConfChangeV2.transition");
                 case 2 << 3 | BYTES -> changes = append(changes, in, Decoder::confChangeSingle);
                 case 3 << 3 | BYTES -> context = in.readByteArray();
                 default -> skip(in, tag, "ConfChangeV2", 3);
@@ -238,7 +238,7 @@ final class Decoder {
         return grown;
     }
 
-    private static <T> List<T> sealed(List<T> list) {
+    private static <T> List<T> unmodifiable(List<T> list) {
         return list.isEmpty() ? List.of() : Collections.unmodifiableList(list);
     }
 
@@ -255,10 +255,10 @@ final class Decoder {
         leave(in, outer);
     }
 
-    private static <E extends Enum<E>> E constant(CodedInputStream in, E[] constants, String name) throws IOException {
+    private static <E extends Enum<E>> E enumValue(CodedInputStream in, E[] constants, String name) throws IOException {
         long number = in.readUInt64();
         if (number < 0 || number >= constants.length) {
-            throw refuse(name + " has unknown value " + Long.toUnsignedString(number));
+            throw invalid(name + " has unknown value " + Long.toUnsignedString(number));
         }
         return constants[(int) number];
     }
@@ -266,7 +266,7 @@ final class Decoder {
     private static long nonNegative(CodedInputStream in, String name) throws IOException {
         long v = in.readUInt64();
         if (v < 0) {
-            throw refuse(name + " must be below 2^63, but is " + Long.toUnsignedString(v));
+            throw invalid(name + " must be below 2^63, but is " + Long.toUnsignedString(v));
         }
         return v;
     }
@@ -275,14 +275,14 @@ final class Decoder {
     private static void skip(CodedInputStream in, int tag, String type, int lastField) throws IOException {
         int field = WireFormat.getTagFieldNumber(tag);
         if (field <= lastField) {
-            throw refuse(type + " field " + field + " cannot have wire type " + WireFormat.getTagWireType(tag));
+            throw invalid(type + " field " + field + " cannot have wire type " + WireFormat.getTagWireType(tag));
         }
         if (!in.skipField(tag)) {
-            throw refuse(type + " has an end-group tag without a start-group tag");
+            throw invalid(type + " has an end-group tag without a start-group tag");
         }
     }
 
-    private static IOException refuse(String message) {
+    private static IOException invalid(String message) {
         return new InvalidProtocolBufferException(message);
     }
 }

@@ -14,7 +14,8 @@ final class Encoder {
     private Encoder() {}
 
     static int sizeOf(Entry e) {
-        return Math.toIntExact(3 + varint(e.type().ordinal()) + varint(e.term()) + varint(e.index()) + bytes(e.data()));
+        long size = 3 + varintSize(e.type().ordinal()) + varintSize(e.term()) + varintSize(e.index()) + bytesFieldSize(e.data());
+        return Math.toIntExact(size);
     }
 
     static void write(Entry e, CodedOutputStream out) throws IOException {
@@ -25,7 +26,7 @@ final class Encoder {
     }
 
     static int sizeOf(ConfState c) {
-        long size = 2 + ids(c.voters()) + ids(c.learners()) + ids(c.votersOutgoing()) + ids(c.learnersNext());
+        long size = 2 + idsSize(c.voters()) + idsSize(c.learners()) + idsSize(c.votersOutgoing()) + idsSize(c.learnersNext());
         return Math.toIntExact(size);
     }
 
@@ -38,7 +39,7 @@ final class Encoder {
     }
 
     static int sizeOf(SnapshotMetadata m) {
-        return Math.toIntExact(2 + embedded(sizeOf(m.confState())) + varint(m.index()) + varint(m.term()));
+        return Math.toIntExact(2 + embeddedSize(sizeOf(m.confState())) + varintSize(m.index()) + varintSize(m.term()));
     }
 
     static void write(SnapshotMetadata m, CodedOutputStream out) throws IOException {
@@ -49,7 +50,7 @@ final class Encoder {
     }
 
     static int sizeOf(Snapshot s) {
-        return Math.toIntExact(bytes(s.data()) + embedded(sizeOf(s.metadata())));
+        return Math.toIntExact(bytesFieldSize(s.data()) + embeddedSize(sizeOf(s.metadata())));
     }
 
     static void write(Snapshot s, CodedOutputStream out) throws IOException {
@@ -60,16 +61,17 @@ final class Encoder {
 
     static int sizeOf(Message m) {
         // ten scalars that are always written, with one tag byte each; the boolean takes one more byte
-        long size = 10 + varint(m.type().ordinal()) + varint(m.to()) + varint(m.from()) + varint(m.term()) + varint(m.logTerm())
-                + varint(m.index()) + varint(m.commit()) + 1 + varint(m.rejectHint()) + varint(m.vote()) + bytes(m.context());
+        long size = 10 + varintSize(m.type().ordinal()) + varintSize(m.to()) + varintSize(m.from()) + varintSize(m.term())
+                + varintSize(m.logTerm()) + varintSize(m.index()) + varintSize(m.commit()) + 1 + varintSize(m.rejectHint())
+                + varintSize(m.vote()) + bytesFieldSize(m.context());
         for (Entry e : m.entries()) {
-            size += embedded(sizeOf(e));
+            size += embeddedSize(sizeOf(e));
         }
         if (m.snapshot() != null) {
-            size += embedded(sizeOf(m.snapshot()));
+            size += embeddedSize(sizeOf(m.snapshot()));
         }
         for (Message r : m.responses()) {
-            size += embedded(sizeOf(r));
+            size += embeddedSize(sizeOf(r));
         }
         return Math.toIntExact(size);
     }
@@ -101,7 +103,7 @@ final class Encoder {
     }
 
     static int sizeOf(HardState h) {
-        return 3 + varint(h.term()) + varint(h.vote()) + varint(h.commit());
+        return 3 + varintSize(h.term()) + varintSize(h.vote()) + varintSize(h.commit());
     }
 
     static void write(HardState h, CodedOutputStream out) throws IOException {
@@ -111,7 +113,8 @@ final class Encoder {
     }
 
     static int sizeOf(ConfChange c) {
-        return Math.toIntExact(3 + varint(c.id()) + varint(c.type().ordinal()) + varint(c.nodeId()) + bytes(c.context()));
+        long size = 3 + varintSize(c.id()) + varintSize(c.type().ordinal()) + varintSize(c.nodeId()) + bytesFieldSize(c.context());
+        return Math.toIntExact(size);
     }
 
     static void write(ConfChange c, CodedOutputStream out) throws IOException {
@@ -122,7 +125,7 @@ final class Encoder {
     }
 
     static int sizeOf(ConfChangeSingle c) {
-        return 2 + varint(c.type().ordinal()) + varint(c.nodeId());
+        return 2 + varintSize(c.type().ordinal()) + varintSize(c.nodeId());
     }
 
     static void write(ConfChangeSingle c, CodedOutputStream out) throws IOException {
@@ -131,9 +134,9 @@ final class Encoder {
     }
 
     static int sizeOf(ConfChangeV2 c) {
-        long size = 1 + varint(c.transition().ordinal()) + bytes(c.context());
+        long size = 1 + varintSize(c.transition().ordinal()) + bytesFieldSize(c.context());
         for (ConfChangeSingle change : c.changes()) {
-            size += embedded(sizeOf(change));
+            size += embeddedSize(sizeOf(change));
         }
         return Math.toIntExact(size);
     }
@@ -147,24 +150,24 @@ final class Encoder {
         writeBytes(3, c.context(), out);
     }
 
-    private static int varint(long v) {
+    private static int varintSize(long v) {
         return CodedOutputStream.computeUInt64SizeNoTag(v);
     }
 
     /// Size of tag, length and content; 0 if the content is empty.
-    private static long bytes(byte[] b) {
-        return b.length == 0 ? 0 : embedded(b.length);
+    private static long bytesFieldSize(byte[] b) {
+        return b.length == 0 ? 0 : embeddedSize(b.length);
     }
 
     /// Size of tag, length and content, even if the content is empty.
-    private static long embedded(int size) {
-        return 1L + varint(size) + size;
+    private static long embeddedSize(int size) {
+        return 1L + varintSize(size) + size;
     }
 
-    private static long ids(List<Long> ids) {
+    private static long idsSize(List<Long> ids) {
         long size = ids.size();
         for (long id : ids) {
-            size += varint(id);
+            size += varintSize(id);
         }
         return size;
     }

@@ -15,7 +15,7 @@ public enum EntryType {
         this.text = text;
     }
 
-    /// The protocol's name, such as `EntryNormal`.
+    /// etcd's name, such as `EntryNormal`.
     @Override
     public String toString() {
         return text;

@@ -4,7 +4,7 @@ package dev.raftd.raftpb;
 public enum MessageType {
     /// Local: start an election.
     MSG_HUP("MsgHup"),
-    /// Local: send heartbeats, as a leader.
+    /// Local: makes a leader send heartbeats.
     MSG_BEAT("MsgBeat"),
     /// A proposal, local or forwarded to the leader.
     MSG_PROP("MsgProp"),
@@ -22,13 +22,13 @@ public enum MessageType {
     MSG_HEARTBEAT("MsgHeartbeat"),
     /// Response to MSG_HEARTBEAT.
     MSG_HEARTBEAT_RESP("MsgHeartbeatResp"),
-    /// Local: a message to the sender could not be delivered.
+    /// Local: a message to the node in `from` could not be delivered.
     MSG_UNREACHABLE("MsgUnreachable"),
     /// Local: result of sending a snapshot.
     MSG_SNAP_STATUS("MsgSnapStatus"),
     /// Local: check that the leader has heard from a quorum.
     MSG_CHECK_QUORUM("MsgCheckQuorum"),
-    /// Asks the leader to transfer leadership to the sender (thesis, section 3.10).
+    /// Asks the leader to transfer leadership to the node in `from` (thesis, section 3.10).
     MSG_TRANSFER_LEADER("MsgTransferLeader"),
     /// Makes the transfer target campaign immediately.
     MSG_TIMEOUT_NOW("MsgTimeoutNow"),
@@ -57,7 +57,7 @@ public enum MessageType {
         this.text = text;
     }
 
-    /// The protocol's name, such as `MsgAppResp`.
+    /// etcd's name, such as `MsgAppResp`.
     @Override
     public String toString() {
         return text;

@@ -15,8 +15,8 @@
 ///
 /// ## Decisions
 ///
-/// - *Handwritten codec on protobuf's coded streams.* Records with a codec allocate half as much as generated classes on the path of an
-///   acknowledgement, and keep builders out of the core. Tests compare with the generated classes.
+/// - *Handwritten codec on protobuf's coded streams.* Records with a codec allocate half as much per acknowledgement as generated classes,
+///   and keep builders out of the core. Tests compare with the generated classes.
 @NullMarked
 package dev.raftd.raftpb;
 
