@@ -48,14 +48,14 @@ final class ByteReader {
         return new RecordingException(what, offset);
     }
 
-    private void need(int count) throws RecordingException {
+    private void requireBytes(int count) throws RecordingException {
         if (count < 0 || end - offset < count) {
             throw invalid("the data ends in the middle of a value");
         }
     }
 
     int readByte() throws RecordingException {
-        need(1);
+        requireBytes(1);
         return array[offset++] & 0xff;
     }
 
@@ -97,7 +97,7 @@ final class ByteReader {
     }
 
     int fixed32() throws RecordingException {
-        need(Integer.BYTES);
+        requireBytes(Integer.BYTES);
         int n = 0;
         for (int i = 0; i < Integer.BYTES; i++) {
             n |= (array[offset++] & 0xff) << Byte.SIZE * i;
@@ -110,14 +110,14 @@ final class ByteReader {
     }
 
     byte[] raw(int length) throws RecordingException {
-        need(length);
+        requireBytes(length);
         offset += length;
         return Arrays.copyOfRange(array, offset - length, offset);
     }
 
     /// A reader for the next `length` bytes.
     ByteReader slice(int length) throws RecordingException {
-        need(length);
+        requireBytes(length);
         offset += length;
         return new ByteReader(array, offset - length, offset);
     }
@@ -136,7 +136,7 @@ final class ByteReader {
 
     Message message() throws RecordingException {
         int length = count();
-        need(length);
+        requireBytes(length);
         try {
             Message m = Codec.decodeMessage(array, offset, length);
             offset += length;
@@ -152,14 +152,14 @@ final class ByteReader {
     }
 
     interface ItemReader<T> {
-        T one() throws RecordingException;
+        T read() throws RecordingException;
     }
 
-    <T> List<T> list(ItemReader<T> read) throws RecordingException {
+    <T> List<T> list(ItemReader<T> item) throws RecordingException {
         int count = count();
         List<T> list = new ArrayList<>(Math.min(count, 1024));
         for (int i = 0; i < count; i++) {
-            list.add(read.one());
+            list.add(item.read());
         }
         return list;
     }

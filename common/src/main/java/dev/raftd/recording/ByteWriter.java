@@ -41,14 +41,14 @@ class ByteWriter {
         return copy(0, size);
     }
 
-    private void need(int more) {
+    private void ensureCapacity(int more) {
         if (array.length - size < more) {
             array = Arrays.copyOf(array, Math.max(Math.addExact(size, more), (int) Math.min(2L * array.length, Integer.MAX_VALUE - 8)));
         }
     }
 
     void put(int b) {
-        need(1);
+        ensureCapacity(1);
         array[size++] = (byte) b;
     }
 
@@ -57,7 +57,7 @@ class ByteWriter {
     }
 
     void number(long n) {
-        need(10);
+        ensureCapacity(10);
         long rest = n;
         while ((rest & ~0x7fL) != 0) {
             array[size++] = (byte) (rest | 0x80);
@@ -67,14 +67,14 @@ class ByteWriter {
     }
 
     void fixed32(int n) {
-        need(Integer.BYTES);
+        ensureCapacity(Integer.BYTES);
         fixed32(size, n);
         size += Integer.BYTES;
     }
 
     /// Reserves space for a number that is filled in later.
     int reserve32() {
-        need(Integer.BYTES);
+        ensureCapacity(Integer.BYTES);
         size += Integer.BYTES;
         return size - Integer.BYTES;
     }
@@ -90,7 +90,7 @@ class ByteWriter {
     }
 
     void raw(byte[] bytes, int from, int length) {
-        need(length);
+        ensureCapacity(length);
         System.arraycopy(bytes, from, array, size, length);
         size += length;
     }
@@ -107,7 +107,7 @@ class ByteWriter {
     void message(Message m) {
         int length = Codec.sizeOf(m);
         number(length);
-        need(length);
+        ensureCapacity(length);
         embed(length, out -> Codec.write(m, out));
     }
 

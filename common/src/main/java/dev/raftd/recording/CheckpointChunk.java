@@ -2,7 +2,7 @@ package dev.raftd.recording;
 
 /// A checkpoint and the events after it: the unit that a replay can start from. Confined to the node's thread until it is saved.
 final class CheckpointChunk {
-    /// A chunk counts as full when an event of typical size may no longer fit, so that arrays rarely grow.
+    /// A chunk counts as full at three quarters of its size, so that the last event rarely makes the array grow.
     private static final int FULL_QUARTERS = 3;
 
     final ByteWriter out;
@@ -24,10 +24,10 @@ final class CheckpointChunk {
         return out.size() - checkpointEnd >= bytesMax / 4 * FULL_QUARTERS || events >= eventsMax;
     }
 
-    /// @param isPresent whether this is the chunk that is still being written
-    SavedRing.SavedChunk save(boolean isPresent) {
-        shared |= !isPresent;
-        byte[] array = isPresent ? out.toBytes() : out.array();
+    /// @param isCurrent whether this is the chunk that is still being written
+    SavedRing.SavedChunk save(boolean isCurrent) {
+        shared |= !isCurrent;
+        byte[] array = isCurrent ? out.toBytes() : out.array();
         return new SavedRing.SavedChunk(array, checkpointEnd, out.size());
     }
 }

@@ -5,8 +5,8 @@ import java.util.List;
 
 /// The range `from .. to` of stable entries that are known from the Readys since a checkpoint. The recorder and the replay both track it.
 ///
-/// These entries were in a Ready, so storage returns the same entries when the core reads them: the core reads from storage only below the
-/// unstable part, where no write is in progress.
+/// Reads of these entries need not be recorded. The core reads from storage only below the unstable part, where no write is in progress, so
+/// storage returns exactly what the Readys contained.
 final class DerivedEntries {
     private long from = 1;
     private long to;
@@ -16,27 +16,13 @@ final class DerivedEntries {
         to = 0;
     }
 
-    void copy(DerivedEntries other) {
-        from = other.from;
-        to = other.to;
-    }
-
-    /// A Ready contained entries to store.
+    /// Adds the entries that a Ready contained.
     void append(List<Entry> entries) {
         long first = entries.get(0).index();
         if (to < from || first < from || first > to + 1) {
             from = first;
         }
         to = first + entries.size() - 1;
-    }
-
-    /// A Ready contained a snapshot to install.
-    void restored() {
-        clear();
-    }
-
-    long from() {
-        return from;
     }
 
     long to() {

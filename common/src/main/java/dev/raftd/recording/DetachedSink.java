@@ -7,7 +7,8 @@ import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.Message;
 import java.util.List;
 
-/// Lets a trace sink read the node's state during an event without affecting the replay: its storage reads are not counted as the node's.
+/// Lets a trace sink read the node's state during an event without affecting the replay: the sink's storage reads are not counted as reads
+/// of the node.
 final class DetachedSink implements TraceSink {
     private final TraceSink sink;
     private final ReplayStorage storage;

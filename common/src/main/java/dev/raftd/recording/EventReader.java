@@ -24,7 +24,7 @@ final class EventReader {
         this.bytes = recording.bytes();
         this.section = section;
         in = new ByteReader(bytes, 0, 0);
-        seq = section.base();
+        seq = section.previousSeq();
         timeMicros = section.timeMillis() * 1000;
         nextRecord();
     }
@@ -67,16 +67,16 @@ final class EventReader {
             return null;
         }
         if (!kind.isInput()) {
-            throw record.invalid("a storage result before the first event");
+            throw record.invalid("a storage result precedes the first event");
         }
         timeMicros += record.number();
         seq++;
         RecordedInput input = input(kind, record);
         nextRecord();
-        return rest(input);
+        return readResults(input);
     }
 
-    private RecordedEvent rest(RecordedInput input) throws RecordingException {
+    private RecordedEvent readResults(RecordedInput input) throws RecordingException {
         List<Integer> timeouts = List.of();
         List<RecordedResults.Stored> stored = List.of();
         byte[] ready = null;
@@ -127,10 +127,10 @@ final class EventReader {
         return new RecordedResults.Stored(call, switch (kind) {
             case FIRST_INDEX -> new RecordedResults.FirstIndex(in.number());
             case LAST_INDEX -> new RecordedResults.LastIndex(in.number());
-            case SNAPSHOT -> new RecordedResults.TheSnapshot(ImageCodec.snapshot(in));
+            case SNAPSHOT -> new RecordedResults.SnapshotResult(ImageCodec.snapshot(in));
             case TERM -> new RecordedResults.Term(in.number() + Storage.UNAVAILABLE);
             case ENTRIES -> new RecordedResults.EntryList(in.list(in::entry));
-            case ENTRIES_CUT -> new RecordedResults.Cut(in.intNumber());
+            case ENTRIES_CUT -> new RecordedResults.EntryCount(in.intNumber());
             case TICK, STEP, APPLIED, LOCAL_REQUEST, PROPOSE, APPLY_CONF_CHANGE, SET_TIMEOUT, TAKE_READY, ADVANCE, TIMEOUT_DRAWN, READY ->
                 throw in.invalid("the record is not a storage result");
         });

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Records a node's inputs, the results of its storage and election timeouts, and its Readys. Keeps the most recent events in memory, and
-/// sends all events to a sink.
+/// Records a node's inputs, the results of its storage and election timeouts, and its Readys. Keeps the most recent events in a ring
+/// buffer, and sends all events to a sink.
 ///
 /// The recorder wraps the storage and the election timeouts of the node's [Config], and [#attach] makes it the node's observer.
 ///
@@ -42,7 +42,7 @@ public final class FlightRecorder implements InputObserver {
     private @Nullable RawNode node;
     private byte @Nullable [] preamble;
     private @Nullable CheckpointChunk chunk;
-    private @Nullable ByteWriter spare;
+    private @Nullable ByteWriter spareBuffer;
     private long seq;
     private long lastNanos;
     private int openRecord;
@@ -122,18 +122,18 @@ public final class FlightRecorder implements InputObserver {
         if (chunk == null) {
             startChunk();
         }
-        input(RecordKind.TICK, 0);
+        beginInput(RecordKind.TICK, 0);
         endInput();
         flushDue = true;
     }
 
     @Override
     public void step(Message m) {
-        roll();
+        startChunkIfFull();
         if (m == applying.peek()) {
-            input(RecordKind.APPLIED, 0);
+            beginInput(RecordKind.APPLIED, 0);
             applying.poll();
-        } else if (input(RecordKind.STEP, sizeBytes(m))) {
+        } else if (beginInput(RecordKind.STEP, sizeBytes(m))) {
             out().message(m);
         }
         endInput();
@@ -141,7 +141,7 @@ public final class FlightRecorder implements InputObserver {
 
     @Override
     public void request(Message m) {
-        if (input(RecordKind.LOCAL_REQUEST, sizeBytes(m))) {
+        if (beginInput(RecordKind.LOCAL_REQUEST, sizeBytes(m))) {
             out().message(m);
         }
         endInput();
@@ -149,7 +149,7 @@ public final class FlightRecorder implements InputObserver {
 
     @Override
     public void propose(List<Entry> proposals) {
-        if (input(RecordKind.PROPOSE, sizeBytes(proposals))) {
+        if (beginInput(RecordKind.PROPOSE, sizeBytes(proposals))) {
             ImageCodec.entries(proposals, out());
         }
         endInput();
@@ -157,7 +157,7 @@ public final class FlightRecorder implements InputObserver {
 
     @Override
     public void applyConfChange(ConfChangeV2 change) {
-        if (input(RecordKind.APPLY_CONF_CHANGE, change.context().length)) {
+        if (beginInput(RecordKind.APPLY_CONF_CHANGE, change.context().length)) {
             out().bytes(Codec.encode(change));
         }
         endInput();
@@ -165,7 +165,7 @@ public final class FlightRecorder implements InputObserver {
 
     @Override
     public void setRandomizedElectionTimeout(int ticks) {
-        if (input(RecordKind.SET_TIMEOUT, 0)) {
+        if (beginInput(RecordKind.SET_TIMEOUT, 0)) {
             out().number(ticks);
         }
         endInput();
@@ -173,13 +173,13 @@ public final class FlightRecorder implements InputObserver {
 
     @Override
     public void takeReady() {
-        input(RecordKind.TAKE_READY, 0);
+        beginInput(RecordKind.TAKE_READY, 0);
         endInput();
     }
 
     @Override
     public void advance() {
-        input(RecordKind.ADVANCE, 0);
+        beginInput(RecordKind.ADVANCE, 0);
         endInput();
     }
 
@@ -190,12 +190,12 @@ public final class FlightRecorder implements InputObserver {
             int at = begin(RecordKind.READY);
             readys.write(ready, out());
             end(at);
-            awaitApplied(ready.messages(), applying);
+            trackApplyResponses(ready.messages(), applying);
         }
     }
 
-    /// Adds the responses that will be stepped when the committed entries are applied.
-    static void awaitApplied(List<Message> messages, ArrayDeque<Message> applying) {
+    /// Adds to `applying` the responses that will be stepped when the committed entries are applied.
+    static void trackApplyResponses(List<Message> messages, ArrayDeque<Message> applying) {
         for (int i = 0; i < messages.size(); i++) {
             Message m = messages.get(i);
             if (m.type() == MessageType.MSG_STORAGE_APPLY) {
@@ -232,11 +232,11 @@ public final class FlightRecorder implements InputObserver {
     // records
 
     /// Starts the next event. Returns false if it is not recorded.
-    private boolean input(RecordKind kind, long payloadBytes) {
-        roll();
+    private boolean beginInput(RecordKind kind, long payloadBytes) {
+        startChunkIfFull();
         seq++;
         if (chunk != null && payloadBytes > config.memoryBytes() / 4) {
-            pause();
+            sealChunk();
         }
         if (chunk == null) {
             countLost(1);
@@ -250,14 +250,14 @@ public final class FlightRecorder implements InputObserver {
         return true;
     }
 
-    /// Reads the clock only when necessary, because that costs as much as recording a small event.
+    /// Called only for external inputs, because reading the clock costs as much as recording a small event.
     private long microsSinceLast() {
         long micros = Math.max(0, (config.nanoTime().getAsLong() - lastNanos) / 1000);
         lastNanos += micros * 1000;
         return micros;
     }
 
-    private void roll() {
+    private void startChunkIfFull() {
         if (chunk != null && chunk.isFull(chunkBytes, chunkEvents)) {
             startChunk();
         }
@@ -293,15 +293,15 @@ public final class FlightRecorder implements InputObserver {
 
     /// Seals the current chunk and starts the next one with a checkpoint of the node, unless the checkpoint would fill the ring.
     private void startChunk() {
-        pause();
+        sealChunk();
         NodeImage image = Objects.requireNonNull(node).image();
         if (ImageCodec.payloadBytes(image) > config.memoryBytes() / 4) {
             return;
         }
         makeRoom();
         lastNanos = config.nanoTime().getAsLong();
-        ByteWriter out = spare == null ? new ByteWriter(chunkBytes) : spare;
-        spare = null;
+        ByteWriter out = spareBuffer == null ? new ByteWriter(chunkBytes) : spareBuffer;
+        spareBuffer = null;
         out.clear();
         out.number(seq);
         out.number(config.clock().millis());
@@ -316,7 +316,7 @@ public final class FlightRecorder implements InputObserver {
     }
 
     /// Seals the current chunk without starting another.
-    private void pause() {
+    private void sealChunk() {
         flush();
         chunk = null;
     }
@@ -333,7 +333,7 @@ public final class FlightRecorder implements InputObserver {
             bytes -= oldest.out.capacity();
             events -= oldest.events;
             if (!oldest.shared && oldest.out.capacity() <= 2 * chunkBytes) {
-                spare = oldest.out;
+                spareBuffer = oldest.out;
             }
         }
     }

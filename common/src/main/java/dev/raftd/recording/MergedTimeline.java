@@ -16,10 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// content. Events that are not ordered by messages are ordered by their recorded times, and so are events whose messages contradict each
 /// other, which can happen at the start of a recording. Immutable.
 public final class MergedTimeline {
-    /// Tolerance when a sending time is compared with the latest time at which the received message can have been sent.
+    /// Tolerance for clock error when a frequent message is matched by time.
     private static final long SLACK_MICROS = 1_000_000;
 
-    /// The direction from one member to another.
     private record Direction(long from, long to) {}
 
     /// @param recording its index in the list of recordings
@@ -43,13 +42,13 @@ public final class MergedTimeline {
     public static MergedTimeline of(List<Recording> recordings) throws RecordingException {
         for (int i = 0; i < recordings.size(); i++) {
             for (int j = 0; j < i; j++) {
-                requireTogether(recordings.get(j).about(), recordings.get(i).about());
+                requireCompatible(recordings.get(j).about(), recordings.get(i).about());
             }
         }
         return new Merge(recordings).merged();
     }
 
-    private static void requireTogether(RecorderConfig.About a, RecorderConfig.About b) {
+    private static void requireCompatible(RecorderConfig.About a, RecorderConfig.About b) {
         if (a.node() == b.node()) {
             throw new IllegalArgumentException(
                     "two recordings are of " + MemberIds.member(a.node()) + "; pass one recording per member");
@@ -75,7 +74,7 @@ public final class MergedTimeline {
     /// The remaining events of one recording.
     private static final class RecordingCursor {
         private final Recording recording;
-        private int section = -1;
+        private int section;
         private EventReader reader;
         private @Nullable RecordedEvent head;
         private @Nullable MessageSummary received;
@@ -83,7 +82,6 @@ public final class MergedTimeline {
         RecordingCursor(Recording recording) throws RecordingException {
             this.recording = recording;
             reader = new EventReader(recording, recording.sections().getFirst());
-            section = 0;
             advance();
         }
 
@@ -106,7 +104,7 @@ public final class MergedTimeline {
         private final List<Recording> recordings;
         private final Map<Long, ArrayDeque<Long>> pendingSends = new HashMap<>();
         /// The shortest time from sending to receipt, where each time is from the member's own clock.
-        private final Map<Direction, Long> shortest = new HashMap<>();
+        private final Map<Direction, Long> minTransitMicros = new HashMap<>();
         private final Map<Long, ArrayDeque<Integer>> inFlight = new HashMap<>();
         private final List<RecordingCursor> cursors = new ArrayList<>();
         private final int[] recording;
@@ -123,7 +121,7 @@ public final class MergedTimeline {
             Arrays.fill(sentAt, -1);
             for (Recording r : recordings) {
                 if (recordings.size() > 1) {
-                    collect(new RecordingCursor(r));
+                    collectSends(new RecordingCursor(r));
                 }
                 cursors.add(new RecordingCursor(r));
             }
@@ -139,18 +137,19 @@ public final class MergedTimeline {
                 MessageSummary received = cursor.received;
                 ArrayDeque<Long> sends = received == null || received.isFrequent() ? null : pendingSends.get(received.key());
                 if (received != null && sends != null) {
-                    shortest.merge(new Direction(received.from(), received.to()), cursor.head.timeMicros() - sends.getFirst(), Math::min);
+                    minTransitMicros.merge(new Direction(received.from(), received.to()), cursor.head.timeMicros() - sends.getFirst(),
+                            Math::min);
                 }
             }
         }
 
-        private long shortest(MessageSummary e) {
-            Long forward = shortest.get(new Direction(e.from(), e.to()));
-            Long backward = shortest.get(new Direction(e.to(), e.from()));
+        private long minTransitMicros(MessageSummary e) {
+            Long forward = minTransitMicros.get(new Direction(e.from(), e.to()));
+            Long backward = minTransitMicros.get(new Direction(e.to(), e.from()));
             return forward != null ? forward : backward != null ? -backward : 0;
         }
 
-        private void collect(RecordingCursor cursor) throws RecordingException {
+        private void collectSends(RecordingCursor cursor) throws RecordingException {
             for (; cursor.head != null; cursor.advance()) {
                 for (MessageSummary e : cursor.sent()) {
                     pendingSends.computeIfAbsent(e.key(), _ -> new ArrayDeque<>(2)).add(cursor.head.timeMicros());
@@ -160,12 +159,12 @@ public final class MergedTimeline {
 
         MergedTimeline merged() throws RecordingException {
             for (RecordingCursor cursor = next(); cursor != null; cursor = next()) {
-                take(cursor);
+                appendEvent(cursor);
             }
             return new MergedTimeline(recordings, recording, seq, sentAt);
         }
 
-        /// The earliest event that waits for no message; if all wait for one another, the earliest of all.
+        /// The cursor with the earliest event that does not wait for a message to be sent; if all wait, the earliest cursor.
         private @Nullable RecordingCursor next() {
             RecordingCursor unblocked = null;
             RecordingCursor earliest = null;
@@ -194,10 +193,10 @@ public final class MergedTimeline {
             }
             ArrayDeque<Long> sends = pendingSends.get(received.key());
             return sends != null
-                    && !(received.isFrequent() && sends.getFirst() > head.timeMicros() - shortest(received) + SLACK_MICROS);
+                    && !(received.isFrequent() && sends.getFirst() > head.timeMicros() - minTransitMicros(received) + SLACK_MICROS);
         }
 
-        private void take(RecordingCursor cursor) throws RecordingException {
+        private void appendEvent(RecordingCursor cursor) throws RecordingException {
             RecordedEvent event = cursor.head;
             if (event == null) {
                 return;
@@ -205,13 +204,13 @@ public final class MergedTimeline {
             MessageSummary received = cursor.received;
             ArrayDeque<Integer> sends = received == null ? null : inFlight.get(received.key());
             if (received != null && sends != null) {
-                sentAt[size] = removed(inFlight, received.key(), sends);
+                sentAt[size] = removeFirst(inFlight, received.key(), sends);
             }
             if (recordings.size() > 1) {
                 for (MessageSummary e : cursor.sent()) {
                     ArrayDeque<Long> times = pendingSends.get(e.key());
                     if (times != null) {
-                        removed(pendingSends, e.key(), times);
+                        removeFirst(pendingSends, e.key(), times);
                     }
                     inFlight.computeIfAbsent(e.key(), _ -> new ArrayDeque<>(2)).add(size);
                 }
@@ -222,7 +221,7 @@ public final class MergedTimeline {
             cursor.advance();
         }
 
-        private static <T> T removed(Map<Long, ArrayDeque<T>> map, long key, ArrayDeque<T> queue) {
+        private static <T> T removeFirst(Map<Long, ArrayDeque<T>> map, long key, ArrayDeque<T> queue) {
             T first = queue.removeFirst();
             if (queue.isEmpty()) {
                 map.remove(key);

@@ -25,7 +25,7 @@ public record MessageSummary(MessageType type, long from, long to, long term, lo
     /// The messages to other members in a recorded Ready, including those that are sent after it is durable.
     static List<MessageSummary> sent(byte[] ready, long self) throws RecordingException {
         ByteReader in = new ByteReader(ready);
-        Lists lists = new Lists();
+        EntryLists lists = new EntryLists();
         // Skips the fields before the messages, but reads the lists of entries, because messages refer to them.
         int flags = in.readByte();
         if ((flags & 1) != 0) {
@@ -47,13 +47,15 @@ public record MessageSummary(MessageType type, long from, long to, long term, lo
         return sent;
     }
 
-    private static void messages(ByteReader in, Lists lists, long self, List<MessageSummary> sent, int depth) throws RecordingException {
+    private static void messages(ByteReader in, EntryLists lists, long self, List<MessageSummary> sent, int depth)
+            throws RecordingException {
         for (int count = in.count(); count > 0; count--) {
             message(in, lists, self, sent, depth);
         }
     }
 
-    private static void message(ByteReader in, Lists lists, long self, List<MessageSummary> sent, int depth) throws RecordingException {
+    private static void message(ByteReader in, EntryLists lists, long self, List<MessageSummary> sent, int depth)
+            throws RecordingException {
         MessageType type = in.constant(TYPES);
         long to = in.number();
         long from = in.number();
@@ -110,8 +112,8 @@ public record MessageSummary(MessageType type, long from, long to, long term, lo
 
     private static final EntriesDigest NO_ENTRIES = new EntriesDigest(0, 0);
 
-    /// The lists of entries that a Ready has contained so far.
-    private static final class Lists {
+    /// The entry lists read so far from one Ready.
+    private static final class EntryLists {
         private final List<EntriesDigest> known = new ArrayList<>();
 
         EntriesDigest read(ByteReader in) throws RecordingException {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class ObservedStorage implements Storage {
     private final FlightRecorder recorder;
     private final DerivedEntries known = new DerivedEntries();
-    private @Nullable Storage real;
-    private int calls;
+    private @Nullable Storage delegate;
+    private int callCount;
     private long firstIndex;
     private long lastIndex;
     private boolean snapshotRead;
@@ -27,11 +27,11 @@ final class ObservedStorage implements Storage {
     }
 
     void observe(Storage storage) {
-        real = storage;
+        delegate = storage;
     }
 
-    private Storage real() {
-        return Objects.requireNonNull(real);
+    private Storage delegate() {
+        return Objects.requireNonNull(delegate);
     }
 
     /// Resets the known results at a checkpoint, because a replay may start there.
@@ -42,8 +42,8 @@ final class ObservedStorage implements Storage {
         if (!unstable.isEmpty()) {
             known.append(unstable);
         }
-        firstIndex = real().firstIndex();
-        lastIndex = real().lastIndex();
+        firstIndex = delegate().firstIndex();
+        lastIndex = delegate().lastIndex();
         snapshotRead = false;
         snapshot = null;
     }
@@ -56,12 +56,12 @@ final class ObservedStorage implements Storage {
 
     /// Called when an event starts.
     void begin() {
-        calls = 0;
+        callCount = 0;
     }
 
     void readyReturned(Ready ready) {
         if (!ready.snapshot().isEmpty()) {
-            known.restored();
+            known.clear();
             lastIndex = ready.snapshot().metadata().index();
         }
         if (!ready.entries().isEmpty()) {
@@ -70,13 +70,13 @@ final class ObservedStorage implements Storage {
         }
     }
 
-    private interface StorageCall {
+    private interface ResultWriter {
         void write(ByteWriter out);
     }
 
-    private void recordResult(RecordKind kind, StorageCall content) {
+    private void recordResult(RecordKind kind, ResultWriter content) {
         int at = recorder.begin(kind);
-        recorder.out().number(calls);
+        recorder.out().number(callCount);
         content.write(recorder.out());
         recorder.end(at);
     }
@@ -84,7 +84,7 @@ final class ObservedStorage implements Storage {
     /// Counts a call of the node. Returns false for calls between two events.
     private boolean countCall() {
         if (recorder.isRecording()) {
-            calls++;
+            callCount++;
             return true;
         }
         return false;
@@ -92,12 +92,12 @@ final class ObservedStorage implements Storage {
 
     @Override
     public InitialState initialState() {
-        return real().initialState();
+        return delegate().initialState();
     }
 
     @Override
     public long firstIndex() {
-        long result = real().firstIndex();
+        long result = delegate().firstIndex();
         if (countCall() && result != firstIndex) {
             firstIndex = result;
             recordResult(RecordKind.FIRST_INDEX, out -> out.number(result));
@@ -107,7 +107,7 @@ final class ObservedStorage implements Storage {
 
     @Override
     public long lastIndex() {
-        long result = real().lastIndex();
+        long result = delegate().lastIndex();
         if (countCall() && result != lastIndex) {
             lastIndex = result;
             recordResult(RecordKind.LAST_INDEX, out -> out.number(result));
@@ -117,7 +117,7 @@ final class ObservedStorage implements Storage {
 
     @Override
     public long term(long index) {
-        long result = real().term(index);
+        long result = delegate().term(index);
         if (countCall() && (result < 0 || !known.has(index))) {
             recordResult(RecordKind.TERM, out -> out.number(result - UNAVAILABLE));
         }
@@ -126,7 +126,7 @@ final class ObservedStorage implements Storage {
 
     @Override
     public @Nullable List<Entry> entries(long lo, long hi, long sizeBytesMax) {
-        List<Entry> result = real().entries(lo, hi, sizeBytesMax);
+        List<Entry> result = delegate().entries(lo, hi, sizeBytesMax);
         if (countCall()) {
             if (result == null) {
                 recordResult(RecordKind.ENTRIES_CUT, out -> out.number(0));
@@ -141,7 +141,7 @@ final class ObservedStorage implements Storage {
 
     @Override
     public @Nullable Snapshot snapshot() {
-        Snapshot result = real().snapshot();
+        Snapshot result = delegate().snapshot();
         if (countCall() && !(snapshotRead && Objects.equals(result, snapshot))) {
             snapshotRead = true;
             snapshot = result;

@@ -66,16 +66,8 @@ final class ReadyCodec {
         messages(m.responses(), out);
     }
 
-    /// Encodes a single message. Equal messages have equal encodings, independent of how they were transferred.
-    byte[] encode(Message m) {
-        lists.clear();
-        ByteWriter out = new ByteWriter(64);
-        write(m, out);
-        lists.clear();
-        return out.toBytes();
-    }
-
-    /// Writes 0 for no entries, otherwise the position of the list, starting at 1; a new list follows.
+    /// Writes 0 for no entries, otherwise the list's position among the Ready's lists, starting at 1. The entries follow only at the first
+    /// occurrence.
     private void entries(List<Entry> entries, ByteWriter out) {
         if (entries.isEmpty()) {
             out.put(0);

@@ -44,10 +44,10 @@ final class ReadyDifference {
     }
 
     private void ready() throws DifferenceException, RecordingException {
-        int flags = same("softState, mustSync", recorded.readByte(), replayed.readByte());
+        int flags = requireEqual("softState, mustSync", recorded.readByte(), replayed.readByte());
         if ((flags & 1) != 0) {
             number("softState.lead");
-            same("softState.state", StateType.values()[recorded.readByte() % 4], StateType.values()[replayed.readByte() % 4]);
+            requireEqual("softState.state", StateType.values()[recorded.readByte() % 4], StateType.values()[replayed.readByte() % 4]);
         }
         number("hardState.term");
         number("hardState.vote");
@@ -71,7 +71,7 @@ final class ReadyDifference {
     }
 
     private void message(String name) throws DifferenceException, RecordingException {
-        MessageType type = same(name + ".type", MESSAGE_TYPES[recorded.readByte() % MESSAGE_TYPES.length],
+        MessageType type = requireEqual(name + ".type", MESSAGE_TYPES[recorded.readByte() % MESSAGE_TYPES.length],
                 MESSAGE_TYPES[replayed.readByte() % MESSAGE_TYPES.length]);
         long to = number(name + " " + type + " to");
         String prefix = name + " " + type + " to " + Long.toUnsignedString(to) + ": ";
@@ -82,7 +82,7 @@ final class ReadyDifference {
         entries(prefix + "entries");
         number(prefix + "commit");
         snapshot(prefix + "snapshot");
-        same(prefix + "reject", recorded.flag(), replayed.flag());
+        requireEqual(prefix + "reject", recorded.flag(), replayed.flag());
         number(prefix + "rejectHint");
         bytes(prefix + "context");
         number(prefix + "vote");
@@ -100,39 +100,39 @@ final class ReadyDifference {
     }
 
     /// Number of lists of entries that were written in full so far.
-    private long lists;
+    private long listCount;
     /// The last number that was read. [#isNewList] uses it as the position of the list.
-    private long last;
+    private long lastNumber;
 
     /// Whether the last list was written in full rather than as a reference.
     private boolean isNewList() {
-        boolean isNew = last > lists;
-        lists = Math.max(lists, last);
+        boolean isNew = lastNumber > listCount;
+        listCount = Math.max(listCount, lastNumber);
         return isNew;
     }
 
     private void entry(String name) throws DifferenceException, RecordingException {
-        same(name + ".type", EntryType.values()[recorded.readByte() % 3], EntryType.values()[replayed.readByte() % 3]);
+        requireEqual(name + ".type", EntryType.values()[recorded.readByte() % 3], EntryType.values()[replayed.readByte() % 3]);
         number(name + ".term");
         number(name + ".index");
         number(name + ".data.length");
-        same(name + ".data", hex(recorded.fixed32()), hex(replayed.fixed32()));
+        requireEqual(name + ".data", describeChecksum(recorded.fixed32()), describeChecksum(replayed.fixed32()));
     }
 
-    private static String hex(int checksum) {
+    private static String describeChecksum(int checksum) {
         return String.format(Locale.ROOT, "with CRC32C %08x", checksum);
     }
 
     private void snapshot(String name) throws DifferenceException, RecordingException {
-        if (same(name + " is present", recorded.flag(), replayed.flag())) {
+        if (requireEqual(name + " is present", recorded.flag(), replayed.flag())) {
             bytes(name);
         }
     }
 
     private long number(String name) throws DifferenceException, RecordingException {
-        last = Long.parseUnsignedLong(
-                same(name, Long.toUnsignedString(recorded.number()), Long.toUnsignedString(replayed.number())));
-        return last;
+        lastNumber = Long.parseUnsignedLong(
+                requireEqual(name, Long.toUnsignedString(recorded.number()), Long.toUnsignedString(replayed.number())));
+        return lastNumber;
     }
 
     private void bytes(String name) throws DifferenceException, RecordingException {
@@ -143,7 +143,7 @@ final class ReadyDifference {
         }
     }
 
-    private static <T> T same(String name, T a, T b) throws DifferenceException {
+    private static <T> T requireEqual(String name, T a, T b) throws DifferenceException {
         if (!a.equals(b)) {
             throw new DifferenceException(name, a.toString(), b.toString());
         }

@@ -16,7 +16,7 @@ final class ReadyRedaction {
     private final ByteWriter out;
     /// The entry lists read so far, redacted. A repeated list is encoded as its number.
     private final List<byte[]> read = new ArrayList<>();
-    /// The same without duplicates: lists that differ only in their data are equal once redacted.
+    /// The distinct lists written so far: lists that differ only in their data are equal once redacted.
     private final List<byte[]> written = new ArrayList<>();
 
     private ReadyRedaction(ByteReader in, ByteWriter out) {

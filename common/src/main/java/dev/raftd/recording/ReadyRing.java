@@ -24,7 +24,7 @@ public final class ReadyRing {
     private final long sizeBytesMax;
     private final EntryFormatter formatter;
     private final ArrayDeque<RecentReady> kept = new ArrayDeque<>();
-    private final List<Consumer<ReadyTrace>> followers = new CopyOnWriteArrayList<>();
+    private final List<Consumer<ReadyTrace>> subscribers = new CopyOnWriteArrayList<>();
     private long keptBytes;
     private volatile long seq;
 
@@ -36,7 +36,7 @@ public final class ReadyRing {
         this.formatter = formatter;
     }
 
-    /// Adds a Ready and passes it to the followers.
+    /// Adds a Ready and passes it to the subscribers.
     ///
     /// @param timeMillis wall-clock time since 1970
     public void add(Ready ready, long timeMillis) {
@@ -49,9 +49,9 @@ public final class ReadyRing {
                 keptBytes -= kept.removeFirst().sizeBytes;
             }
         }
-        if (!followers.isEmpty()) {
+        if (!subscribers.isEmpty()) {
             ReadyTrace trace = trace(added);
-            followers.forEach(f -> f.accept(trace));
+            subscribers.forEach(s -> s.accept(trace));
         }
     }
 
@@ -72,10 +72,10 @@ public final class ReadyRing {
 
     /// Passes each further Ready to the consumer, on the thread that adds it, until closed.
     public AutoCloseable follow(Consumer<ReadyTrace> consumer) {
-        // wrapped in a new object, so that the same consumer may follow twice
-        Consumer<ReadyTrace> follower = consumer::accept;
-        followers.add(follower);
-        return () -> followers.remove(follower);
+        // wrapped in a new object, so that the same consumer may subscribe twice
+        Consumer<ReadyTrace> subscriber = consumer::accept;
+        subscribers.add(subscriber);
+        return () -> subscribers.remove(subscriber);
     }
 
     private ReadyTrace trace(RecentReady k) {

@@ -22,6 +22,7 @@ enum RecordKind {
     SNAPSHOT,
     TERM,
     ENTRIES,
+    /// Storage returned fewer entries than requested; only their number is recorded.
     ENTRIES_CUT,
     READY;
 
@@ -31,7 +32,7 @@ enum RecordKind {
         return ordinal() <= ADVANCE.ordinal();
     }
 
-    /// Whether the input can occur at any time. The others directly follow from the previous input.
+    /// Whether the input comes from outside and needs its own timestamp. Other inputs reuse the time of the previous one.
     boolean isExternal() {
         return this == TICK || this == STEP || this == LOCAL_REQUEST || this == PROPOSE;
     }

@@ -31,13 +31,13 @@ public record RecordedEvent(long seq, long timeMicros, RecordedInput input, Reco
 
         record LastIndex(long index) implements StorageResult {}
 
-        record TheSnapshot(@Nullable Snapshot snapshot) implements StorageResult {}
+        record SnapshotResult(@Nullable Snapshot snapshot) implements StorageResult {}
 
         record Term(long term) implements StorageResult {}
 
         record EntryList(List<Entry> entries) implements StorageResult {}
 
         /// The number of requested entries that storage returned; 0 if they were compacted.
-        record Cut(int count) implements StorageResult {}
+        record EntryCount(int count) implements StorageResult {}
     }
 }

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 /// The configuration of a recorder.
 ///
 /// @param about       the recorded member
-/// @param memoryBytes size of the ring; the newest chunk may exceed its share
+/// @param memoryBytes size of the ring; the newest chunk may grow beyond `memoryBytes / CHUNKS`
 /// @param eventsMax   maximum number of events in the ring
 /// @param clock       wall-clock time, for display and for merging several members' recordings
 /// @param nanoTime    monotonic time
@@ -16,7 +16,7 @@ public record RecorderConfig(About about, long memoryBytes, int eventsMax, Insta
 
     public RecorderConfig {
         if (memoryBytes < CHUNKS || eventsMax < CHUNKS) {
-            throw new IllegalArgumentException("the ring must have room for at least " + CHUNKS + " bytes and as many events");
+            throw new IllegalArgumentException("memoryBytes and eventsMax must each be at least " + CHUNKS);
         }
     }
 

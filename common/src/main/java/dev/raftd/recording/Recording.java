@@ -14,20 +14,21 @@ import org.jspecify.annotations.Nullable;
 public final class Recording {
     /// A checkpoint and the events after it.
     ///
-    /// @param base   the number of the event before the first one
-    /// @param events their ranges in the file
-    /// @param marks  the first and last index of storage at the checkpoint
-    record Section(long base, long timeMillis, Marks marks, int imageOffset, int imageEnd, List<FrameRecords> events, int count) {}
+    /// @param previousSeq the number of the event before the first one
+    /// @param events      the byte ranges of the event records in the file
+    /// @param bounds      the first and last index of storage at the checkpoint
+    record Section(long previousSeq, long timeMillis, StorageBounds bounds, int imageOffset, int imageEnd, List<FrameRecords> events,
+            int count) {}
 
-    record Marks(long firstIndex, long lastIndex) {}
+    record StorageBounds(long firstIndex, long lastIndex) {}
 
-    /// The records of a frame.
+    /// The byte range of a frame's records.
     record FrameRecords(int from, int to) {}
 
     private final byte[] bytes;
     private final RecordingFormat.Header header;
     private final List<Section> sections;
-    /// The frames between the header and the end.
+    /// The byte range of the frames between the header and the end frame.
     private final FrameRecords content;
     private final int tornBytes;
     private final boolean isComplete;
@@ -86,7 +87,7 @@ public final class Recording {
     }
 
     /// Size of the magic number and the header.
-    int openingBytes() {
+    int preambleBytes() {
         return content.from;
     }
 
@@ -117,12 +118,12 @@ public final class Recording {
 
     /// The number of the first event.
     public long firstSeq() {
-        return sections.getFirst().base + 1;
+        return sections.getFirst().previousSeq + 1;
     }
 
     /// The number of the last event.
     public long lastSeq() {
-        return sections.getLast().base + sections.getLast().count;
+        return sections.getLast().previousSeq + sections.getLast().count;
     }
 
     private static final class RecordingParser {
@@ -133,7 +134,7 @@ public final class Recording {
         private int count;
         private int imageFrom;
         private int imageEnd;
-        private boolean isOpen;
+        private boolean inSection;
         private boolean isComplete;
 
         RecordingParser(byte[] bytes) {
@@ -158,10 +159,10 @@ public final class Recording {
                 if (frame == null) {
                     break;
                 }
-                take(frame);
+                readFrame(frame);
                 to = isComplete ? to : at;
             }
-            close();
+            closeSection();
             if (sections.isEmpty()) {
                 throw new RecordingException("the recording contains no complete checkpoint", at);
             }
@@ -188,7 +189,7 @@ public final class Recording {
             }
             int typeAt = in.offset();
             if (RecordingFormat.checksum(bytes[typeAt], bytes, typeAt + 1, length) != checksum) {
-                if (isZero(start)) {
+                if (isZeroToEnd(start)) {
                     return null; // after a power failure, a file may be longer than the data written to it
                 }
                 throw new RecordingException("a frame has a wrong checksum", start);
@@ -197,7 +198,7 @@ public final class Recording {
             return new ByteReader(bytes, typeAt, at);
         }
 
-        private boolean isZero(int from) {
+        private boolean isZeroToEnd(int from) {
             for (int i = from; i < bytes.length; i++) {
                 if (bytes[i] != 0) {
                     return false;
@@ -206,23 +207,23 @@ public final class Recording {
             return true;
         }
 
-        private void take(ByteReader frame) throws RecordingException {
+        private void readFrame(ByteReader frame) throws RecordingException {
             switch (frame.readByte()) {
                 case RecordingFormat.CHECKPOINT -> {
-                    close();
-                    isOpen = true;
+                    closeSection();
+                    inSection = true;
                     imageFrom = frame.offset();
                     imageEnd = at;
                 }
                 case RecordingFormat.EVENTS -> {
-                    if (!isOpen) {
+                    if (!inSection) {
                         throw frame.invalid("events without a preceding checkpoint");
                     }
                     ranges.add(new FrameRecords(frame.offset(), at));
-                    count += count(frame);
+                    count += countInputs(frame);
                 }
                 case RecordingFormat.END -> {
-                    close();
+                    closeSection();
                     isComplete = true;
                     long events = frame.number();
                     if (events != sections.stream().mapToLong(Section::count).sum()) {
@@ -233,7 +234,7 @@ public final class Recording {
             }
         }
 
-        private static int count(ByteReader frame) throws RecordingException {
+        private static int countInputs(ByteReader frame) throws RecordingException {
             int inputs = 0;
             while (!frame.atEnd()) {
                 ByteReader record = frame.slice(frame.fixed32());
@@ -246,15 +247,15 @@ public final class Recording {
             return inputs;
         }
 
-        private void close() throws RecordingException {
-            if (isOpen) {
+        private void closeSection() throws RecordingException {
+            if (inSection) {
                 ByteReader in = new ByteReader(bytes, imageFrom, imageEnd);
-                long base = in.number();
+                long previousSeq = in.number();
                 long timeMillis = in.number();
-                Marks marks = new Marks(in.number(), in.number());
-                sections.add(new Section(base, timeMillis, marks, in.offset(), imageEnd, List.copyOf(ranges), count));
+                StorageBounds bounds = new StorageBounds(in.number(), in.number());
+                sections.add(new Section(previousSeq, timeMillis, bounds, in.offset(), imageEnd, List.copyOf(ranges), count));
             }
-            isOpen = false;
+            inSection = false;
             ranges.clear();
             count = 0;
         }

@@ -20,10 +20,6 @@ public final class RecordingFormat {
 
     private RecordingFormat() {}
 
-    static byte[] magic() {
-        return MAGIC.clone();
-    }
-
     /// Encodes a frame. A file consists of its magic number and frames.
     static byte[] frame(int type, byte[] body) {
         ByteWriter out = new ByteWriter(FRAME_HEADER_BYTES + body.length);

@@ -19,7 +19,7 @@ final class RecordingRedaction {
 
     static byte[] copy(Recording recording) throws RecordingException {
         RecordingRedaction copy = new RecordingRedaction(recording);
-        copy.out.raw(recording.bytes(), 0, recording.openingBytes());
+        copy.out.raw(recording.bytes(), 0, recording.preambleBytes());
         for (Recording.Section section : recording.sections()) {
             copy.checkpoint(section);
             for (Recording.FrameRecords frame : section.events()) {
@@ -34,10 +34,10 @@ final class RecordingRedaction {
 
     private void checkpoint(Recording.Section section) throws RecordingException {
         ByteWriter body = new RedactingWriter(section.imageEnd() - section.imageOffset() + 64);
-        body.number(section.base());
+        body.number(section.previousSeq());
         body.number(section.timeMillis());
-        body.number(section.marks().firstIndex());
-        body.number(section.marks().lastIndex());
+        body.number(section.bounds().firstIndex());
+        body.number(section.bounds().lastIndex());
         ImageCodec.write(ImageCodec.read(new ByteReader(recording.bytes(), section.imageOffset(), section.imageEnd()), config), body);
         out.raw(RecordingFormat.frame(RecordingFormat.CHECKPOINT, body.toBytes()));
     }

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 public interface RecordingSink {
     /// A piece of a recording. Pieces arrive in order.
     ///
-    /// @param preamble the start of a file, if a new file can start with this piece; null if it has no checkpoint
-    /// @param body    a copy, to be framed by [RecordingFormat#frame]
+    /// @param preamble the start of a file, if a new file can start with this piece; null if the piece is not a checkpoint
+    /// @param body     a copy, to be framed by [RecordingFormat#frame]
     record Piece(byte @Nullable [] preamble, byte[] body, int events) {
         public boolean isCheckpoint() {
             return preamble != null;
@@ -23,6 +23,6 @@ public interface RecordingSink {
         return 0;
     }
 
-    /// The node has failed and nothing follows. Only this method may block, to flush the accepted pieces.
+    /// Called when the node has failed; no more pieces follow. Only this method may block, to flush the accepted pieces.
     default void crashed() {}
 }

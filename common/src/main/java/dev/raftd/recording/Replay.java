@@ -22,7 +22,7 @@ public final class Replay {
 
     /// A replayed event.
     ///
-    /// @param ready      the Ready of this build
+    /// @param ready      the Ready that the replayed node returned
     /// @param difference the first difference between recording and replay, null if there is none
     public record ReplayStep(RecordedEvent event, @Nullable Ready ready, @Nullable String difference) {}
 
@@ -61,7 +61,7 @@ public final class Replay {
         return node;
     }
 
-    /// The number of the last replayed event; before the first one, the number before it.
+    /// The number of the last replayed event; `firstSeq - 1` at the start.
     public long seq() {
         return seq;
     }
@@ -78,14 +78,14 @@ public final class Replay {
     private RawNode openSection(int index) throws RecordingException {
         Recording.Section s = recording.sections().get(index);
         NodeImage image = image(s);
-        storage.startSection(s.marks(), image.log().unstable().entries());
+        storage.startSection(s.bounds(), image.log().unstable().entries());
         RawNode opened = RawNode.resumed(config, image);
         opened.trace(trace);
         section = index;
         events = new EventReader(recording, s);
         applying = new ArrayDeque<>();
         savedPositions.clear();
-        seq = s.base();
+        seq = s.previousSeq();
         last = null;
         return opened;
     }
@@ -118,41 +118,43 @@ public final class Replay {
             if (section + 1 == recording.sections().size()) {
                 return null;
             }
-            difference = enter(section + 1);
+            difference = enterSection(section + 1);
             event = events.next();
         }
-        return replayed(event, difference);
+        return replayAndAdvance(event, difference);
     }
 
     private void savePosition() {
-        if ((seq - recording.sections().get(section).base()) % EVENTS_BETWEEN_POSITIONS == 0 && !savedPositions.containsKey(seq)) {
+        if ((seq - recording.sections().get(section).previousSeq()) % EVENTS_BETWEEN_POSITIONS == 0 && !savedPositions.containsKey(seq)) {
             savedPositions.put(seq, new ReplayPosition(node.image(), storage.state(), List.copyOf(applying), events.copy(), last));
         }
     }
 
-    private ReplayStep replayed(RecordedEvent event, @Nullable String before) {
-        ReplayStep step = replay(event, before);
+    private ReplayStep replayAndAdvance(RecordedEvent event, @Nullable String earlierDifference) {
+        ReplayStep step = replay(event, earlierDifference);
         seq = event.seq();
         last = step;
         return step;
     }
 
     /// Continues with the next section. Unless events are missing, the replayed state must equal the section's checkpoint.
-    private @Nullable String enter(int index) throws RecordingException {
+    private @Nullable String enterSection(int index) throws RecordingException {
         Recording.Section next = recording.sections().get(index);
-        boolean follows = next.base() == seq;
+        boolean isContiguous = next.previousSeq() == seq;
         bytes.clear();
         ImageCodec.write(node.image(), bytes);
         byte[] reached = bytes.toBytes();
         node = openSection(index);
         byte[] recorded = Arrays.copyOfRange(recording.bytes(), next.imageOffset(), next.imageEnd());
-        return !follows || Arrays.equals(reached, recorded) ? null : "the replayed state differs from the checkpoint before this event";
+        return !isContiguous || Arrays.equals(reached, recorded)
+                ? null
+                : "the replayed state differs from the checkpoint before this event";
     }
 
-    private ReplayStep replay(RecordedEvent event, @Nullable String before) {
+    private ReplayStep replay(RecordedEvent event, @Nullable String earlierDifference) {
         storage.begin(event.results());
         Ready ready = null;
-        String difference = before;
+        String difference = earlierDifference;
         try {
             ready = feed(event.input());
             difference = difference != null ? difference : difference(event, ready);
@@ -163,7 +165,7 @@ public final class Replay {
         }
         if (ready != null) {
             storage.readyReturned(ready);
-            FlightRecorder.awaitApplied(ready.messages(), applying);
+            FlightRecorder.trackApplyResponses(ready.messages(), applying);
         }
         return new ReplayStep(event, ready, difference);
     }
@@ -187,7 +189,7 @@ public final class Replay {
         switch (input) {
             case RecordedInput.Tick t -> node.tick();
             case RecordedInput.MessageInput s -> node.step(s.message());
-            case RecordedInput.ApplyResponse a -> applied();
+            case RecordedInput.ApplyResponse a -> stepApplyResponse();
             case RecordedInput.LocalRequest o -> node.replayRequest(o.message());
             case RecordedInput.Propose p -> node.propose(p.entries());
             case RecordedInput.ApplyConfChange a -> node.applyConfChange(a.change());
@@ -200,7 +202,7 @@ public final class Replay {
         return null;
     }
 
-    private void applied() {
+    private void stepApplyResponse() {
         Message response = applying.poll();
         if (response == null) {
             throw new ReplayStorage.UnexpectedCall(
@@ -209,8 +211,7 @@ public final class Replay {
         node.step(response);
     }
 
-    /// Goes to the state just after an event; the number before the first event is the start. If the event is missing, goes to the last one
-    /// before it.
+    /// Goes to the state just after an event; `firstSeq - 1` goes to the start. If the event was lost, goes to the last one before it.
     ///
     /// @throws IllegalArgumentException if the number is outside the recording
     public void goTo(long target) throws RecordingException {
@@ -225,19 +226,19 @@ public final class Replay {
         } else if (target < seq) {
             backTo(target);
         }
-        while (seq < target && !isAtSectionsEnd()) {
+        while (seq < target && !isAtSectionEnd()) {
             next();
         }
     }
 
-    private boolean isAtSectionsEnd() {
+    private boolean isAtSectionEnd() {
         Recording.Section s = recording.sections().get(section);
-        return seq >= s.base() + s.count();
+        return seq >= s.previousSeq() + s.count();
     }
 
     private int sectionOf(long target) {
         int position = 0;
-        while (position + 1 < recording.sections().size() && recording.sections().get(position + 1).base() < target) {
+        while (position + 1 < recording.sections().size() && recording.sections().get(position + 1).previousSeq() < target) {
             position++;
         }
         return position;

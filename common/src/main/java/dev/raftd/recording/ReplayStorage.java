@@ -28,7 +28,7 @@ final class ReplayStorage implements Storage, ElectionTimeouts {
     private long firstIndex;
     private long lastIndex;
     private @Nullable Snapshot snapshot;
-    /// The entries of the Readys, without a gap.
+    /// The consecutive entries from the Readys since the checkpoint.
     private List<Entry> entries = new ArrayList<>();
     private RecordedResults results = RecordedResults.NONE;
     private int calls;
@@ -50,8 +50,8 @@ final class ReplayStorage implements Storage, ElectionTimeouts {
     /// Starts a section.
     ///
     /// @param unstable the checkpoint's unstable entries
-    void startSection(Recording.Marks marks, List<Entry> unstable) {
-        restore(new StorageState(marks.firstIndex(), marks.lastIndex(), null, unstable));
+    void startSection(Recording.StorageBounds bounds, List<Entry> unstable) {
+        restore(new StorageState(bounds.firstIndex(), bounds.lastIndex(), null, unstable));
     }
 
     void begin(RecordedResults recorded) {
@@ -66,7 +66,7 @@ final class ReplayStorage implements Storage, ElectionTimeouts {
         isInEvent = false;
     }
 
-    /// Runs an inspection of the node whose storage calls do not belong to the replay.
+    /// Runs code that inspects the node. Its storage calls do not consume recorded results.
     void inspect(Runnable inspection) {
         boolean wasInEvent = isInEvent;
         isInEvent = false;
@@ -105,7 +105,7 @@ final class ReplayStorage implements Storage, ElectionTimeouts {
     }
 
     /// The recorded result of the current call, null if there is none.
-    private RecordedResults.@Nullable StorageResult next() {
+    private RecordedResults.@Nullable StorageResult nextResult() {
         if (!isInEvent) {
             return null;
         }
@@ -135,7 +135,7 @@ final class ReplayStorage implements Storage, ElectionTimeouts {
 
     @Override
     public long firstIndex() {
-        switch (next()) {
+        switch (nextResult()) {
             case RecordedResults.FirstIndex a -> firstIndex = a.index();
             case null -> {}
             default -> throw unexpected("the first index of its log");
@@ -145,7 +145,7 @@ final class ReplayStorage implements Storage, ElectionTimeouts {
 
     @Override
     public long lastIndex() {
-        switch (next()) {
+        switch (nextResult()) {
             case RecordedResults.LastIndex a -> lastIndex = a.index();
             case null -> {}
             default -> throw unexpected("the last index of its log");
@@ -155,7 +155,7 @@ final class ReplayStorage implements Storage, ElectionTimeouts {
 
     @Override
     public long term(long index) {
-        return switch (next()) {
+        return switch (nextResult()) {
             case RecordedResults.Term a -> a.term();
             case null -> knownTerm(index);
             default -> throw unexpected("the term of entry " + index);
@@ -174,15 +174,15 @@ final class ReplayStorage implements Storage, ElectionTimeouts {
 
     @Override
     public @Nullable List<Entry> entries(long lo, long hi, long sizeBytesMax) {
-        return switch (next()) {
+        return switch (nextResult()) {
             case RecordedResults.EntryList a -> a.entries();
-            case RecordedResults.Cut a -> a.count() == 0 ? null : known(lo, lo + a.count());
-            case null -> known(lo, hi);
+            case RecordedResults.EntryCount a -> a.count() == 0 ? null : knownEntries(lo, lo + a.count());
+            case null -> knownEntries(lo, hi);
             default -> throw unexpected("the entries from " + lo);
         };
     }
 
-    private @Nullable List<Entry> known(long lo, long hi) {
+    private @Nullable List<Entry> knownEntries(long lo, long hi) {
         if (from() <= lo && hi - 1 <= to()) {
             return List.copyOf(entries.subList((int) (lo - from()), (int) (hi - from())));
         }
@@ -194,8 +194,8 @@ final class ReplayStorage implements Storage, ElectionTimeouts {
 
     @Override
     public @Nullable Snapshot snapshot() {
-        switch (next()) {
-            case RecordedResults.TheSnapshot a -> snapshot = a.snapshot();
+        switch (nextResult()) {
+            case RecordedResults.SnapshotResult a -> snapshot = a.snapshot();
             case null -> {}
             default -> throw unexpected("its snapshot");
         }

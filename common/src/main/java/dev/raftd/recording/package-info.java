@@ -28,8 +28,8 @@
 ///
 /// Recording never changes the node's behaviour, never blocks and does no IO. Its only clock is the configured one.
 ///
-/// Threads: [FlightRecorder] runs on the node's thread, [SavedRing] on any; [ReadyRing] documents its own rule; everything else is
-/// confined.
+/// Threads: [FlightRecorder] runs on the node's thread, [SavedRing] on any; [ReadyRing] documents its own rule; everything else is confined
+/// to one thread.
 ///
 /// ## Decisions
 ///

@@ -266,7 +266,7 @@ class RecordingTest {
         assertThatThrownBy(() -> Recording.parse(new byte[0])).isInstanceOf(RecordingException.class);
         assertThatThrownBy(() -> Recording.parse("RAFTREC2 and more".getBytes(StandardCharsets.US_ASCII)))
                 .isInstanceOf(RecordingException.class).hasMessage("not a raftd recording");
-        assertThatThrownBy(() -> Recording.parse(RecordingFormat.magic())).isInstanceOf(RecordingException.class);
+        assertThatThrownBy(() -> Recording.parse(RecordingFormat.MAGIC)).isInstanceOf(RecordingException.class);
     }
 
     /// Corrects the checksum after each change, so that the decoder gets malicious input.
