@@ -46,8 +46,8 @@ public final class Changer {
         return change.isEnterJoint() ? enterJoint(change.isAutoLeave(), change.changes()) : simple(change.changes());
     }
 
-    /// Enters a joint configuration: the current voters become the outgoing half, and their changed copy the incoming half. Adding 3 turns
-    /// `(1 2)` into `(1 2 3)&&(1 2)`.
+    /// Enters a joint configuration: the current voters become the outgoing half, and the voters after the changes become the incoming
+    /// half. Adding 3 turns `(1 2)` into `(1 2 3)&&(1 2)`.
     public Changed enterJoint(boolean autoLeave, List<ConfChangeSingle> changes) throws ConfChangeException {
         if (from.config().isJoint()) {
             throw new ConfChangeException("config is already joint");
@@ -58,7 +58,7 @@ public final class Changer {
         Draft draft = draft();
         draft.copyIncomingToOutgoing();
         draft.apply(changes);
-        return draft.done(autoLeave);
+        return draft.build(autoLeave);
     }
 
     /// Drops the outgoing half. Its voters in `learnersNext` become learners.
@@ -68,7 +68,7 @@ public final class Changer {
         }
         Draft draft = draft();
         draft.dropOutgoing();
-        return draft.done(false);
+        return draft.build(false);
     }
 
     /// Applies changes that add or remove at most one voter in total, so that every old quorum overlaps every new one (thesis, section
@@ -82,7 +82,7 @@ public final class Changer {
         if (votersChanged(draft) > 1) {
             throw new ConfChangeException("more than one voter changed without entering joint config");
         }
-        return draft.done(false);
+        return draft.build(false);
     }
 
     private int votersChanged(Draft draft) {
@@ -94,8 +94,8 @@ public final class Changer {
         return new Draft(from, this::newProgress);
     }
 
-    /// The new member counts as active from the start. Otherwise a quorum check could depose the leader before it had a chance to hear from
-    /// the member.
+    /// The new member counts as active from the start. Otherwise a quorum check could make the leader step down before it has had a chance
+    /// to hear from the member.
     private Progress newProgress() {
         Progress progress = new Progress(0, Math.max(lastIndex, 1), tracker.newInflights(), false);
         progress.recentActive(true);

@@ -38,7 +38,7 @@ final class Draft {
     }
 
     /// The resulting configuration, after checking its invariants.
-    Changed done(boolean autoLeave) {
+    Changed build(boolean autoLeave) {
         JointConfig voters = new JointConfig(new MajorityConfig(incoming), new MajorityConfig(outgoing));
         Changed changed = new Changed(new TrackerConfig(voters, autoLeave, learners, learnersNext), progress);
         check(changed);

@@ -32,7 +32,7 @@ public final class Restore {
 
     /// The configuration that results from a change.
     ///
-    /// @throws ConfChangeException if the change is invalid; no member's log contains such a change
+    /// @throws ConfChangeException if the change is invalid; a leader never appends such a change
     public static ConfState after(ConfState state, ConfChangeV2 change) throws ConfChangeException {
         ProgressTracker tracker = new ProgressTracker(1, 0);
         Changed restored = restore(new Changer(tracker, 0), state);

@@ -5,7 +5,7 @@
 ///     ConfState ─────────> Restore (applies changes to an empty configuration)
 ///
 /// 1. A rejected change changes nothing.
-/// 2. The result satisfies the invariants of [dev.raftd.tracker.TrackerConfig], and exactly its members have a progress.
+/// 2. The result satisfies the invariants of [dev.raftd.tracker.TrackerConfig], and has a `Progress` for each member and for no other node.
 /// 3. Existing members keep their progress. A new one starts with `match = 0`, `next = max(last index, 1)` and counts as active.
 ///
 /// This package does not decide when a change may be proposed or applied.
