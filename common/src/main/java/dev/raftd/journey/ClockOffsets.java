@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 ///     member                 └──> received … sent ┘                    <= received − sent of every message to the member
 ///                                                                      >= sent − received of every message from the member
 ///
-/// The offset is the middle between the tightest upper and lower bound, and the error is half their distance. The two bounds may come from
-/// different exchanges, which makes the estimate better than that of the best single exchange. Clocks drift, so messages long before or
-/// after the entry give weaker bounds. If a clock was adjusted in between, the bounds may contradict each other; then the exchange with the
-/// smallest error is used.
+/// The offset is the midpoint between the tightest upper and lower bound, and the error is half their distance. The two bounds may come
+/// from different exchanges, which makes the estimate better than that of the best single exchange. Clocks drift, so messages long before
+/// or after the entry give weaker bounds. If a clock was adjusted in between, the bounds may contradict each other; then the exchange with
+/// the smallest error is used.
 final class ClockOffsets {
     /// Assumed maximum clock drift: one part in 10,000, that is 100 ppm.
     private static final long DRIFT_DIVISOR = 10_000;
@@ -26,8 +26,8 @@ final class ClockOffsets {
     private final JourneyPart member;
     private long lower = -UNBOUNDED;
     private long upper = UNBOUNDED;
-    private long smallestWidth = UNBOUNDED;
-    private long smallestMiddle;
+    private long bestExchangeWidth = UNBOUNDED;
+    private long bestExchangeOffset;
     private int exchanges;
 
     private ClockOffsets(JourneyPart leader, JourneyPart member) {
@@ -44,18 +44,18 @@ final class ClockOffsets {
     }
 
     private void boundByExchanges() {
-        long entry = nanos(leader, Stage.APPENDED, 0, 0);
+        long appendedNanos = stageNanos(leader, Stage.APPENDED, 0, 0);
         for (JourneyExchange leaderSide : leader.exchanges()) {
             JourneyExchange memberSide = leaderSide.peer() == member.member() ? counterpart(leaderSide) : null;
             if (memberSide != null) {
-                long slack = Math.abs(leaderSide.sentNanos() - entry) / DRIFT_DIVISOR;
-                long above = at(member, memberSide.receivedNanos()) - at(leader, leaderSide.sentNanos()) + slack;
-                long below = at(member, memberSide.sentNanos()) - at(leader, leaderSide.receivedNanos()) - slack;
+                long drift = Math.abs(leaderSide.sentNanos() - appendedNanos) / DRIFT_DIVISOR;
+                long above = epochNanos(member, memberSide.receivedNanos()) - epochNanos(leader, leaderSide.sentNanos()) + drift;
+                long below = epochNanos(member, memberSide.sentNanos()) - epochNanos(leader, leaderSide.receivedNanos()) - drift;
                 bound(below, above);
                 exchanges++;
-                if (above >= below && above - below < smallestWidth) {
-                    smallestWidth = above - below;
-                    smallestMiddle = middle(below, above);
+                if (above >= below && above - below < bestExchangeWidth) {
+                    bestExchangeWidth = above - below;
+                    bestExchangeOffset = middle(below, above);
                 }
             }
         }
@@ -73,8 +73,8 @@ final class ClockOffsets {
     /// Uses the messages that carried the entry itself, even if they have no matching response.
     private void boundByEntryMessages() {
         boundAbove(Stage.SENT, Stage.APPEND_RECEIVED);
-        // a member learns of the commit from the leader if the leader counted the acknowledgements and the member did not
-        if (peer(leader, Stage.COMMITTED) != 0 && peer(member, Stage.COMMITTED) == 0) {
+        // Only a member that committed the entry as leader records a peer. Any other member learns of the commit from the leader.
+        if (stagePeer(leader, Stage.COMMITTED) != 0 && stagePeer(member, Stage.COMMITTED) == 0) {
             boundAbove(Stage.COMMITTED, Stage.COMMITTED);
         }
         boundBelow(Stage.FORWARDED, Stage.PROPOSAL_RECEIVED);
@@ -82,23 +82,23 @@ final class ClockOffsets {
     }
 
     private void boundAbove(Stage sent, Stage received) {
-        long from = nanos(leader, sent, sent == Stage.SENT ? member.member() : 0, NONE);
-        long to = nanos(member, received, received == Stage.APPEND_RECEIVED ? leader.member() : 0, NONE);
+        long from = stageNanos(leader, sent, sent == Stage.SENT ? member.member() : 0, NONE);
+        long to = stageNanos(member, received, received == Stage.APPEND_RECEIVED ? leader.member() : 0, NONE);
         if (from != NONE && to != NONE) {
-            bound(-UNBOUNDED, at(member, to) - at(leader, from));
+            bound(-UNBOUNDED, epochNanos(member, to) - epochNanos(leader, from));
         }
     }
 
     private void boundBelow(Stage sent, Stage received) {
-        long from = nanos(member, sent, sent == Stage.ACK_SENT ? leader.member() : 0, NONE);
-        long to = nanos(leader, received, member.member(), NONE);
+        long from = stageNanos(member, sent, sent == Stage.ACK_SENT ? leader.member() : 0, NONE);
+        long to = stageNanos(leader, received, member.member(), NONE);
         if (from != NONE && to != NONE) {
-            bound(at(member, from) - at(leader, to), UNBOUNDED);
+            bound(epochNanos(member, from) - epochNanos(leader, to), UNBOUNDED);
         }
     }
 
     /// @param peer 0 for any
-    private static long nanos(JourneyPart part, Stage stage, long peer, long otherwise) {
+    private static long stageNanos(JourneyPart part, Stage stage, long peer, long otherwise) {
         for (JourneyStage s : part.stages()) {
             if (s.stage().equals(stage.toString()) && (peer == 0 || s.peer() == peer)) {
                 return s.nanos();
@@ -107,7 +107,7 @@ final class ClockOffsets {
         return otherwise;
     }
 
-    private static long peer(JourneyPart part, Stage stage) {
+    private static long stagePeer(JourneyPart part, Stage stage) {
         return part.stages().stream().filter(s -> s.stage().equals(stage.toString())).mapToLong(JourneyStage::peer).findFirst().orElse(0);
     }
 
@@ -119,9 +119,9 @@ final class ClockOffsets {
     private @Nullable JourneyClock result() {
         boolean bounded = lower > -UNBOUNDED && upper < UNBOUNDED;
         if (bounded && lower <= upper) {
-            return clock(middle(lower, upper), half(upper - lower));
+            return clock(middle(lower, upper), halfRoundedUp(upper - lower));
         }
-        return smallestWidth < UNBOUNDED ? clock(smallestMiddle, half(smallestWidth)) : null;
+        return bestExchangeWidth < UNBOUNDED ? clock(bestExchangeOffset, halfRoundedUp(bestExchangeWidth)) : null;
     }
 
     /// Adds the uncertainty of each member's own clock to the error.
@@ -130,7 +130,7 @@ final class ClockOffsets {
     }
 
     /// Converts a part's time to nanoseconds since 1970 by its own clock.
-    static long at(JourneyPart part, long nanos) {
+    static long epochNanos(JourneyPart part, long nanos) {
         return part.originMicros() * 1_000 + nanos;
     }
 
@@ -138,7 +138,7 @@ final class ClockOffsets {
         return low + (high - low) / 2;
     }
 
-    private static long half(long nanos) {
+    private static long halfRoundedUp(long nanos) {
         return (nanos + 1) / 2;
     }
 }

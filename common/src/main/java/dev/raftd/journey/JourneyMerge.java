@@ -67,8 +67,8 @@ public final class JourneyMerge {
         return committed != null && committed.peer() != 0;
     }
 
-    /// The leader that replicated the entry: the member that committed it, sent it, or from which others received it. 0 for bootstrap
-    /// entries.
+    /// The leader that replicated the entry: the member that committed or sent it, or else the sender that other members recorded. Returns
+    /// 0 for bootstrap entries.
     private static long leader(List<JourneyPart> parts) {
         // Several leaders may have committed the entry; prefer the one that created it.
         JourneyPart committer = parts.stream().filter(JourneyMerge::committedAsLeader)
@@ -90,18 +90,18 @@ public final class JourneyMerge {
         alignClocks();
         putInOrder();
         long origin = timeline.first();
-        JourneyPart any = leaderPart == null ? parts.getFirst() : leaderPart;
+        JourneyPart reference = leaderPart == null ? parts.getFirst() : leaderPart;
         String text = parts.stream().map(JourneyPart::text).filter(Objects::nonNull).findFirst().orElse(null);
         long total = timeline.last() - origin;
-        return new Journey(any.index(), any.term(), any.type(), text, leader, Math.floorDiv(origin, 1_000), total, members(origin),
-                critical(origin), quorum(origin), missing, notes);
+        return new Journey(reference.index(), reference.term(), reference.type(), text, leader, Math.floorDiv(origin, 1_000), total,
+                members(origin), criticalPath(origin), quorum(origin), missing, notes);
     }
 
-    /// Converts all times to the leader's clock, as far as messages allow.
+    /// Converts each member's times to the leader's clock if the offset between the two can be estimated.
     private void alignClocks() {
         if (leader == NO_MEMBER) {
             notes.add(
-                    "no member recorded sending this entry to another, so the times are from the members' own clocks");
+                    "no member recorded sending this entry, so the times are from the members' own clocks");
         } else if (leaderPart == null) {
             notes.add(
                     "the record of " + MemberIds.member(leader)
@@ -114,9 +114,9 @@ public final class JourneyMerge {
             } else if (p != leaderPart && leaderPart != null) {
                 notes.add(
                         "the clock offset of " + MemberIds.member(p.member())
-                                + " is unknown for lack of messages, so its times are from its own clock");
+                                + " is unknown (too few messages), so its times are from its own clock");
             }
-            long shift = ClockOffsets.at(p, 0) - (clock == null ? 0 : clock.offsetNanos());
+            long shift = ClockOffsets.epochNanos(p, 0) - (clock == null ? 0 : clock.offsetNanos());
             p.stages().forEach(stage -> timeline.add(p.member(), stage, shift));
         }
     }
@@ -148,13 +148,13 @@ public final class JourneyMerge {
         }
         if (timeline.movedNanos() > 0) {
             notes.add("stages were moved by up to " + timeline.movedNanos() + " ns so that no stage precedes its cause"
-                    + (timeline.movedNanos() <= error()
+                    + (timeline.movedNanos() <= maxClockErrorNanos()
                             ? ", which is within the error of the clock offsets"
                             : ", which is more than the error of the clock offsets"));
         }
     }
 
-    private long error() {
+    private long maxClockErrorNanos() {
         return clocks.values().stream().mapToLong(JourneyClock::errorNanos).max().orElse(0);
     }
 
@@ -199,7 +199,7 @@ public final class JourneyMerge {
 
     // the critical path
 
-    private List<JourneyStep> critical(long origin) {
+    private List<JourneyStep> criticalPath(long origin) {
         List<StagePoint> path = new ArrayList<>();
         long receiver = receiver();
         addRequest(receiver, path);

@@ -47,7 +47,7 @@ final class JourneyTimeline {
         return points.stream().filter(p -> p.member == member && p.stage == stage && p.peer == peer).findFirst().orElse(null);
     }
 
-    /// Moves the effect to the time of its cause if it precedes it.
+    /// If the effect precedes its cause, moves it to the time of the cause.
     void putInOrder(@Nullable StagePoint cause, @Nullable StagePoint effect) {
         if (cause != null && effect != null && effect.nanos < cause.nanos) {
             movedNanos = Math.max(movedNanos, cause.nanos - effect.nanos);

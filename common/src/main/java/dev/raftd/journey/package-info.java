@@ -5,7 +5,7 @@
 ///     members without an answer ────────────────┘
 ///
 /// 1. The offset between two clocks is bounded by messages in both directions: every message was received after it was sent.
-/// 2. No effect precedes its cause. If a stage had to be moved for that, a note says how far.
+/// 2. No effect precedes its cause. If a stage was moved to ensure this, a note says how far.
 /// 3. A missing member leaves a gap with a reason; it is not an error.
 ///
 /// This package reads no clock and sends no requests.
