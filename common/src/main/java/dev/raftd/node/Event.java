@@ -14,7 +14,7 @@ public sealed interface Event {
 
     /// A message from another node.
     ///
-    /// @param nanos when it was received, on any monotonic scale; 0 if unknown
+    /// @param nanos when it was received, by a monotonic clock; 0 if unknown
     record Receive(Message message, long nanos) implements Event {
         public Receive(Message message) {
             this(message, 0);

@@ -43,9 +43,9 @@ final class Mailbox {
     private final MailboxQueue peers = new MailboxQueue();
     private final MailboxQueue requests = new MailboxQueue();
 
-    /// @param eventsMax limit of each bounded queue
-    /// @param bytesMax  limit of each bounded queue; a larger event is accepted if the queue is empty
-    /// @param wake      called when an event arrives in an empty queue, so that a delayed wake-up for one queue does not delay the others
+    /// @param eventsMax maximum number of events in each bounded queue
+    /// @param bytesMax  maximum size of each bounded queue; a larger event is accepted if the queue is empty
+    /// @param wake      called whenever an event arrives in an empty queue, even if the other queues are not empty
     Mailbox(int eventsMax, long bytesMax, Runnable wake) {
         this.eventsMax = eventsMax;
         this.bytesMax = bytesMax;

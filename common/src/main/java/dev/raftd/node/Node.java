@@ -5,7 +5,7 @@ import dev.raftd.raft.StepResult;
 import dev.raftd.raftpb.Message;
 import java.util.List;
 
-/// A RawNode with a mailbox. The owner calls [#runOnce] in a loop: a thread in the daemon, a simulation in tests.
+/// A RawNode with a mailbox. A thread of the daemon, or the simulator, calls [#runOnce] in a loop.
 public final class Node {
     private final NodeConfig config;
     private final RawNode raft;
@@ -45,14 +45,14 @@ public final class Node {
         return mailbox.isFull();
     }
 
-    /// Time of the next tick, on the scale of [#runOnce].
+    /// Time of the next tick, by the clock that is passed to [#runOnce].
     public long nextTickNanos() {
         return nextTickNanos;
     }
 
-    /// Runs one turn.
+    /// Runs one turn, that is, one iteration of the loop.
     ///
-    /// @param nowNanos the time on a monotonic scale, read once per turn
+    /// @param nowNanos the time by a monotonic clock, read once per turn
     /// @return whether there is more work to do without waiting for an event or a tick
     public boolean runOnce(long nowNanos) {
         if (!started) {

@@ -5,8 +5,8 @@
 ///                                                                  └── ticks due by `now`                       │
 ///                                                        steps them immediately <── responses ──────────────────┘
 ///
-/// 1. A turn steps the queued events first, then ticks, then handles Readys. After a pause, messages from the leader therefore arrive
-///    before the election timeout expires.
+/// 1. A turn (one call of `runOnce`) steps the queued events first, then ticks, then handles Readys. After a pause, messages from the
+///    leader are therefore handled before the election timeout expires.
 /// 2. Every accepted event is stepped exactly once.
 /// 3. The handler proposes once per turn, so all proposals of a turn can be batched.
 /// 4. A turn is finite: it handles the events queued at its start, and a limited number of ticks and Readys.
