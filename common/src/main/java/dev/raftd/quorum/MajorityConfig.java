@@ -93,7 +93,7 @@ public record MajorityConfig(NodeIds ids) {
         return granted + missing >= quorum() ? VoteResult.PENDING : VoteResult.LOST;
     }
 
-    /// One line per voter: a bar as long as the number of voters with a lower index, and the acknowledged index (`?` if unknown).
+    /// One line per voter: a bar whose length is the number of voters with a lower index, and the acknowledged index (`?` if unknown).
     public String describe(AckedIndexer acked) {
         if (isEmpty()) {
             return "<empty majority quorum>";

@@ -15,7 +15,7 @@ public enum VoteResult {
         this.text = text;
     }
 
-    /// The protocol's name, such as `VoteWon`.
+    /// etcd's name, such as `VoteWon`.
     @Override
     public String toString() {
         return text;
