@@ -5,8 +5,8 @@ import java.util.Arrays;
 
 /// The unacknowledged appends to one peer: a ring buffer of (last index, bytes), ascending by index.
 ///
-/// Limited in number and in bytes. The byte limit is soft: the append that exceeds it is still accepted, so that one large entry cannot
-/// stop replication. The ring grows on demand up to the limit in number.
+/// Both the number of appends and their total size are limited. The byte limit is soft: the append that exceeds it is still accepted, so
+/// that one large entry cannot stop replication. The ring grows on demand up to `countMax`.
 public final class Inflights {
     private static final int FIRST_CAPACITY = 4;
 
@@ -42,7 +42,7 @@ public final class Inflights {
 
     /// Adds an append. Must not be called when full.
     ///
-    /// @param lastIndex index of the append's last entry; must be higher than all before
+    /// @param lastIndex index of the append's last entry; must be higher than that of all earlier appends
     /// @param sizeBytes total size of the append's entries
     public void add(long lastIndex, long sizeBytes) {
         Invariant.check(!full(), "append up to index %d sent although the limit of %d in flight is reached", lastIndex, count);

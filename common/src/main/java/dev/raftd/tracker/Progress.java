@@ -12,7 +12,7 @@ public final class Progress {
     private final Inflights inflights;
     private long match;
     private long next;
-    /// The highest commit index sent to the peer that can have taken effect there. Lowered together with `next`.
+    /// The highest commit index in flight to the peer. Lowered together with `next`, because the appends that carried it may be lost.
     private long sentCommit;
     private ProgressState state = ProgressState.PROBE;
     private long pendingSnapshot;
@@ -92,7 +92,7 @@ public final class Progress {
     }
 
     /// Records that entries from `next` on were sent. Sending pauses if the window is full. In StateProbe it pauses after each append with
-    /// entries, until the peer answers it or a heartbeat.
+    /// entries, until the peer responds to that append or to a heartbeat.
     ///
     /// @param sizeBytes total size of the entries
     public void sentEntries(int count, long sizeBytes) {
@@ -113,8 +113,8 @@ public final class Progress {
         }
     }
 
-    /// Whether sending this commit index could raise the peer's. It cannot if the same index was sent before, or one that covers everything
-    /// the peer can have in its log.
+    /// Whether sending this commit index could raise the peer's. It cannot if `sentCommit` has already reached this index, or the last
+    /// entry sent to the peer.
     public boolean canBumpCommit(long commit) {
         return commit > sentCommit && sentCommit < next - 1;
     }
@@ -123,7 +123,6 @@ public final class Progress {
         sentCommit = commit;
     }
 
-    /// The highest commit index sent to the peer that can have taken effect there.
     public long sentCommit() {
         return sentCommit;
     }

@@ -15,7 +15,7 @@ public enum ProgressState {
         this.text = text;
     }
 
-    /// The protocol's name, such as `StateProbe`.
+    /// etcd's name, such as `StateProbe`.
     @Override
     public String toString() {
         return text;

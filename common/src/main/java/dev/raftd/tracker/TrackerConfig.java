@@ -26,8 +26,8 @@ public record TrackerConfig(JointConfig voters, boolean autoLeave, NodeIds learn
         }
         for (int i = 0; i < learnersNext.size(); i++) {
             long id = learnersNext.at(i);
-            Invariant.check(outgoing.contains(id) && !incoming.contains(id), "%x is in learnersNext, but is not an outgoing voter only",
-                    id);
+            Invariant.check(outgoing.contains(id) && !incoming.contains(id),
+                    "%x is in learnersNext, so it must be an outgoing voter and not an incoming one", id);
         }
         Invariant.check(!autoLeave || !outgoing.isEmpty(), "autoLeave requires a joint configuration");
     }
