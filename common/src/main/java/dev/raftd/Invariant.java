@@ -12,21 +12,21 @@ public final class Invariant {
         }
     }
 
-    /// @param format with one `%d` or `%x`
+    /// @param format a format string with one `%d` or `%x`
     public static void check(boolean holds, String format, long value) {
         if (!holds) {
             throw new InvariantError(String.format(Locale.ROOT, format, value));
         }
     }
 
-    /// @param format with two `%d` or `%x`
+    /// @param format a format string with two `%d` or `%x`
     public static void check(boolean holds, String format, long first, long second) {
         if (!holds) {
             throw new InvariantError(String.format(Locale.ROOT, format, first, second));
         }
     }
 
-    /// @param format with three `%d` or `%x`
+    /// @param format a format string with three `%d` or `%x`
     public static void check(boolean holds, String format, long first, long second, long third) {
         if (!holds) {
             throw new InvariantError(String.format(Locale.ROOT, format, first, second, third));
