@@ -174,15 +174,14 @@ public final class Watches implements StoreListener {
         if (view.revision() <= revision) {
             return true;
         }
+        if (revision + 1 < view.compactedRevision()) {
+            // a received snapshot lacks changes that were not reported yet
+            current.all().forEach(Cursor::fallBehind);
+        }
         if (current.isEmpty()) {
             revision = view.revision();
             index = view.appliedIndex();
             return true;
-        }
-        if (revision + 1 < view.compactedRevision()) {
-            // a received snapshot lacks changes that were not reported yet
-            current.all().forEach(Cursor::fallBehind);
-            return false;
         }
         Map<Cursor, List<WatchEvent>> events = new LinkedHashMap<>();
         ChangeBatch batch = new ChangeBatch(view.revision(),

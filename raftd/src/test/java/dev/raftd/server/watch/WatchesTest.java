@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 final class WatchesTest {
@@ -111,7 +112,8 @@ final class WatchesTest {
     }
 
     private void run() {
-        while (!tasks.isEmpty()) {
+        for (int count = 0; !tasks.isEmpty(); count++) {
+            assertThat(count).as("the tasks end").isLessThan(100_000);
             tasks.remove().run();
         }
     }
@@ -174,6 +176,23 @@ final class WatchesTest {
     }
 
     @Test
+    void aRevisionWithThousandsOfChangesIsReportedCompletely() {
+        int keys = 5_000;
+        for (int i = 0; i < keys; i++) {
+            put("k" + i, "1");
+        }
+        ChangeLog current = new ChangeLog();
+        watch(KeyRange.ALL, 0, current);
+        run();
+        apply(Write.of(new Operation.Delete(KeyRange.ALL, false)));
+        ChangeLog late = new ChangeLog();
+        watch(KeyRange.ALL, revision(), late);
+        run();
+        assertThat(current.lines.size()).isEqualTo(1 + keys);
+        assertThat(late.lines.size()).isEqualTo(1 + keys);
+    }
+
+    @Test
     void aSlowReceiverMissesNoChangesAndDoesNotDelayOthers() {
         ChangeLog slow = new ChangeLog();
         ChangeLog fast = new ChangeLog();
@@ -208,6 +227,34 @@ final class WatchesTest {
         assertThat(late.lines).containsExactly("started 3", "compacted 3");
         assertThat(watches.count()).isEqualTo(1);
         assertThat(store.openViews()).isZero();
+    }
+
+    /// Starts a watch, and then replaces the store as a received snapshot does: by one at revision 5 that is compacted at revision 4.
+    private ChangeLog watchAcrossASnapshot(long from) {
+        AtomicReference<KvStore> published = new AtomicReference<>(new KvStore());
+        published.get().publish();
+        Watches lagging = new Watches(() -> published.get().view(), tasks::add);
+        ChangeLog log = new ChangeLog();
+        lagging.watch(new WatchRequest(KeyRange.ALL, from), log);
+        for (int revision = 2; revision <= 5; revision++) {
+            put("a", "v" + revision);
+        }
+        apply(new Command.Compact(4));
+        run();
+        published.set(store);
+        lagging.changed();
+        run();
+        return log;
+    }
+
+    @Test
+    void aWatchEndsIfAReceivedSnapshotLacksItsNextChanges() {
+        assertThat(watchAcrossASnapshot(0).lines).containsExactly("started 1", "compacted 4");
+    }
+
+    @Test
+    void aWatchContinuesIfAReceivedSnapshotContainsItsStartRevision() {
+        assertThat(watchAcrossASnapshot(5).lines).containsExactly("started 1", "+a=v5@5");
     }
 
     @Test
