@@ -109,6 +109,24 @@ final class EtcdServicesTest {
                 EtcdApi.RangeResponse.class).getKvs(0).getValue().toStringUtf8();
     }
 
+    /// The new key is behind the second candidate, so there would be two leaders.
+    @Test
+    void aCandidateWhoseKeyWasDeletedAndCreatedAgainIsNotElected() throws InterruptedException {
+        EtcdApi.LeaderKey leader = campaign(lease(60), "leader").next(EtcdApi.CampaignResponse.class).getLeader();
+        long lease = lease(60);
+        TestCall first = campaign(lease, "first");
+        awaitCount("post", 2);
+        TestCall second = campaign(lease(60), "second");
+        awaitCount("post", 3);
+        String key = "post/" + Long.toHexString(lease);
+        call("etcdserverpb.KV/DeleteRange", EtcdApi.DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)),
+                EtcdApi.DeleteRangeResponse.class);
+        put(key, "again");
+        call("v3electionpb.Election/Resign", EtcdApi.ResignRequest.newBuilder().setLeader(leader), EtcdApi.ResignResponse.class);
+        second.next(EtcdApi.CampaignResponse.class);
+        assertThat(first.end().message()).isEqualTo("mutex: session is expired");
+    }
+
     @Test
     void aCancelledLockLeavesTheQueue() throws InterruptedException {
         EtcdApi.LockRequest.Builder lock = EtcdApi.LockRequest.newBuilder().setName(NAME);

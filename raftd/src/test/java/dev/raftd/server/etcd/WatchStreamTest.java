@@ -191,6 +191,15 @@ final class WatchStreamTest {
     }
 
     @Test
+    void allWatchesOfAStreamEndWithItsCall() {
+        create(watch("a"));
+        create(watch("b"));
+        stream.cancelled();
+        run();
+        assertThat(watches.count()).isZero();
+    }
+
+    @Test
     void aWatchFromACompactedRevisionIsCreatedAndCancelled() {
         put("a", "1");
         put("a", "2");
@@ -325,6 +334,17 @@ final class WatchStreamTest {
         assertThat(joined).as("the client keeps the first header").allMatch(r -> r.getHeader().getRevision() == 5);
         assertThat(client.received.stream().filter(r -> r.getWatchId() == 1 && r.getEventsCount() > 0).toList())
                 .extracting(WatchResponse::getFragment).containsExactly(false, false);
+    }
+
+    /// A client that resumed after a later revision would miss the events of the next response.
+    @Test
+    void eachPartOfALargeBatchHasTheRevisionOfItsLastEvent() {
+        for (int i = 0; i < 4; i++) {
+            put("k", "x".repeat(600_000));
+        }
+        create(watch("k").setStartRevision(1));
+        assertThat(client.received.stream().filter(r -> r.getEventsCount() > 0).map(r -> r.getHeader().getRevision()))
+                .containsExactly(3L, 5L);
     }
 
     @Test

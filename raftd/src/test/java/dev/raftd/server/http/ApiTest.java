@@ -141,6 +141,17 @@ class ApiTest extends ServerTest {
     }
 
     @Test
+    void thePageAfterALongKeyIsReadAtTheRevisionOfItsToken() throws Exception {
+        ask("PUT /v1/kv/" + "k".repeat(2_000), "{\"value\":\"1\"}");
+        ask("PUT /v1/kv/l", "{\"value\":\"old\"}");
+        RangeResponse first = JSON.readValue(ask("GET /v1/kv?limit=1").body(), RangeResponse.class);
+        ask("PUT /v1/kv/l", "{\"value\":\"new\"}");
+        RangeResponse second = JSON.readValue(ask("GET /v1/kv?page=" + first.next()).body(), RangeResponse.class);
+        assertThat(second.revision()).isEqualTo(first.revision());
+        assertThat(second.kvs()).extracting(kv -> kv.value().toString()).containsExactly("old");
+    }
+
+    @Test
     void aPageIsLimitedInBytes() throws Exception {
         String value = "{\"value\":\"" + "x".repeat(1 << 20) + "\"}";
         for (int i = 0; i < 6; i++) {

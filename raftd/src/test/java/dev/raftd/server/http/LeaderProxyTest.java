@@ -7,6 +7,7 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.server.etcd.EtcdApi.KeyValue;
+import dev.raftd.server.http.HttpConfig.Times;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.transport.TestPeer;
 import io.grpc.CallOptions;
@@ -172,6 +173,18 @@ class LeaderProxyTest extends ServerTest {
                     throw new AssertionError(e);
                 }
             });
+            RawClient.Response response = ask("DELETE /v1/members/4");
+            assertThat(response.status()).isEqualTo(504);
+            assertThat(response.body()).contains("\"outcome\":\"unknown\"");
+        }
+    }
+
+    @Test
+    void theOutcomeIsUnknownIfTheLeaderDoesNotRespondInTime() throws Exception {
+        Times t = LONG_TIMEOUTS;
+        serve(new Times(t.headMillis(), t.bodyMillis(), t.responseMillis(), t.idleMillis(), 100, t.journeyMillis(), t.drainMillis()));
+        try (ServerSocket silent = new ServerSocket(0)) {
+            requests.leaderUrl = "http://127.0.0.1:" + silent.getLocalPort();
             RawClient.Response response = ask("DELETE /v1/members/4");
             assertThat(response.status()).isEqualTo(504);
             assertThat(response.body()).contains("\"outcome\":\"unknown\"");

@@ -162,6 +162,24 @@ final class SnapshotEndpointTest extends ServerTest {
     }
 
     @Test
+    void theFileIsClosedIfTheClientDisconnectsDuringARead() throws Exception {
+        Source source = serving(300_000, Long.MAX_VALUE);
+        source.mayRead = new CountDownLatch(1);
+        try {
+            try (RawClient client = new RawClient(port)) {
+                client.send(GET);
+                assertThat(source.reading.await(RawClient.WAIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+            }
+            // once the member serves another request, it has noticed the closed connection
+            assertThat(ask("GET /v1/status").status()).isEqualTo(200);
+            assertThat(source.closed.getCount()).as("the file stays open during the read").isOne();
+        } finally {
+            source.mayRead.countDown();
+        }
+        source.awaitClosed();
+    }
+
+    @Test
     void theFileIsClosedIfTheClientDisconnectsBeforeTheSnapshotIsReady() throws Exception {
         Source source = serving(1000, Long.MAX_VALUE);
         requests.delaysResponses = true;

@@ -297,6 +297,18 @@ class KvStoreTest {
         assertThat(driver.view().revision()).as("repeated too late").isEqualTo(3);
     }
 
+    /// With this many keys, hundreds share their bucket with another one.
+    @Test
+    void idempotencyKeysInTheSameBucketAreAllRemembered() {
+        Contents contents = new Contents(new MemoryVersions());
+        List<RememberedResult> results = IntStream.rangeClosed(1, 10_000).mapToObj(i -> new RememberedResult(i, i, 1, i, true, null))
+                .toList();
+        results.forEach(result -> IdempotencyTable.add(contents, Bytes.utf8("key" + result.index()), result));
+        for (RememberedResult result : results) {
+            assertThat(IdempotencyTable.find(contents, Bytes.utf8("key" + result.index()), results.size() + 1)).isEqualTo(result);
+        }
+    }
+
     @Test
     void outdatedIdempotencyKeysAreDropped() {
         MemoryVersions versions = new MemoryVersions();
@@ -328,6 +340,16 @@ class KvStoreTest {
                 .isEqualTo(new WriteResult.WriteRefused(before, StoreRefusal.SEQUENCE_TOO_OLD));
         assertThat(driver.write(put("a", "1"), new RequestId.SessionRequestId(session + 1, 1)).result())
                 .isEqualTo(new WriteResult.WriteRefused(before, StoreRefusal.SESSION_EXPIRED));
+    }
+
+    @Test
+    void concurrentCommandsOfASessionMayArriveInAnyOrder() {
+        long session = driver.write(new Command.OpenSession(), null).index();
+        for (int sequence : List.of(3, 1, 2, 1, 3, 2)) {
+            assertThat(driver.write(put("a", "1"), new RequestId.SessionRequestId(session, sequence)).result())
+                    .isInstanceOf(WriteResult.Applied.class);
+        }
+        assertThat(get("a").version()).as("each was applied once").isEqualTo(3);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.IncidentsResponse.Incident;
 import dev.raftd.api.StatusResponse.LastCommit;
+import dev.raftd.api.TransferResponse;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.inspect.Inspector;
@@ -44,6 +45,20 @@ class IncidentsTest {
             cluster.tick(1);
         }
         inspector.sample();
+    }
+
+    @Test
+    void aLeaderThatIsElectedAgainBetweenTwoSamplesIsRecorded() {
+        TestCluster cluster = TestCluster.of(3, 1);
+        long leader = cluster.leader();
+        long follower = cluster.follower();
+        Inspector inspector = cluster.replica(follower).inspection();
+        inspector.sample();
+        TestCluster.ok(cluster.<TransferResponse>ask(reply -> cluster.replica(leader).transfer(follower, reply)));
+        TransferResponse back = TestCluster.ok(cluster.ask(reply -> cluster.replica(follower).transfer(leader, reply)));
+        inspector.sample();
+        assertThat(inspector.incidents(0).incidents()).filteredOn(incident -> incident.code().equals("leader_changed")).singleElement()
+                .satisfies(incident -> assertThat(incident.detail()).startsWith("member " + leader + " leads term " + back.term()));
     }
 
     @Test

@@ -2,12 +2,14 @@ package dev.raftd.server.replica;
 
 import dev.raftd.api.ChangePreview;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.LogResponse;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.raftpb.EntryType;
+import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.MemberChange;
 import dev.raftd.server.membership.PeerProbe;
@@ -183,6 +185,16 @@ class MembershipTest {
         assertThat(rejected.detail()).contains("entries behind");
         assertThat(failure(promote(2)).code()).as("already a voter").isEqualTo(ErrorCode.CONF_CHANGE_REFUSED);
         assertThat(failure(promote(9)).code()).isEqualTo(ErrorCode.MEMBER_NOT_FOUND);
+    }
+
+    /// The log is so short that the number of missing entries is within the limit.
+    @Test
+    void aLearnerThatRespondsButReceivesNoEntriesIsNotPromoted() {
+        ok(add(cluster.leader(), 4, true));
+        cluster.drops = m -> m.to() == 4 && m.type() != MessageType.MSG_HEARTBEAT;
+        cluster.join(4);
+        cluster.tick(3);
+        assertThat(failure(promote(4)).detail()).endsWith("entries behind");
     }
 
     @Test
@@ -385,6 +397,19 @@ class MembershipTest {
         cluster.tick(3 * TestCluster.ELECTION_TICKS);
         assertThat(ok(cluster.ask(cluster.replica(old)::members)).members()).hasSize(3).allMatch(m -> m.pendingRole() == null);
         assertThat(failure(ask(new MemberChange.Replace(old, 4, peerUrl(4)))).detail()).contains("choose an id that was never used");
+    }
+
+    @Test
+    void theNewMemberIsPromotedWithoutAJointChangeIfTheOldOneWasRemovedMeanwhile() {
+        long leader = cluster.leader();
+        long old = cluster.follower();
+        ok(ask(new MemberChange.Replace(old, 4, peerUrl(4))));
+        ok(remove(old));
+        long before = cluster.status(leader).log().lastIndex();
+        cluster.join(4);
+        cluster.until("the promotion", () -> voters().contains(4L));
+        LogResponse log = ok(cluster.ask(reply -> cluster.replica(leader).inspection().log(before + 1, 0, 100, reply)));
+        assertThat(log.entries()).filteredOn(entry -> entry.type().contains("ConfChange")).hasSize(1);
     }
 
     @Test

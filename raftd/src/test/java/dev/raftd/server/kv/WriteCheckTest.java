@@ -1,0 +1,37 @@
+package dev.raftd.server.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.api.Bytes;
+import dev.raftd.server.kv.WriteCheck.Fault;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+final class WriteCheckTest {
+    private static final Bytes KEY = Bytes.utf8("a");
+    private static final Operation PUT = new Operation.Put(KEY, Bytes.utf8("1"));
+    private static final Operation DELETE = new Operation.Delete(KeyRange.of(KEY), false);
+
+    private static Write branches(List<Operation> then, List<Operation> otherwise) {
+        return new Write(List.of(), then, otherwise);
+    }
+
+    private static @Nullable Fault check(Operation... operations) {
+        return WriteCheck.of(branches(List.of(operations), List.of()), 128);
+    }
+
+    @Test
+    void aPutConflictsWithAChangeOfItsKeyInEitherBranchOfANestedWrite() {
+        for (Operation change : List.of(PUT, DELETE)) {
+            assertThat(check(branches(List.of(change), List.of()), PUT)).isEqualTo(Fault.DUPLICATE_KEY);
+            assertThat(check(branches(List.of(), List.of(change)), PUT)).isEqualTo(Fault.DUPLICATE_KEY);
+        }
+    }
+
+    @Test
+    void mutuallyExclusiveBranchesMayChangeTheSameKey() {
+        assertThat(check(branches(List.of(PUT), List.of(PUT)))).isNull();
+        assertThat(check(branches(List.of(DELETE), List.of(PUT)))).isNull();
+    }
+}

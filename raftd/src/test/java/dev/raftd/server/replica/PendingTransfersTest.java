@@ -1,0 +1,25 @@
+package dev.raftd.server.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.api.ErrorCode;
+import dev.raftd.api.TransferResponse;
+import dev.raftd.server.reply.Failure;
+import dev.raftd.server.reply.Result;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class PendingTransfersTest {
+    @Test
+    void aTransferFailsIfAnotherMemberWinsTheElection() {
+        PendingTransfers transfers = new PendingTransfers();
+        List<Result<TransferResponse>> answers = new ArrayList<>();
+        transfers.add(2, answers::add, 50);
+        transfers.leaderChanged(0, 5);
+        assertThat(answers).as("the election is still running").isEmpty();
+        transfers.leaderChanged(3, 6);
+        assertThat(answers).containsExactly(
+                new Result.Failed<>(Failure.notApplied(ErrorCode.TRANSFER_FAILED, "member 3 became the leader instead of member 2")));
+    }
+}
