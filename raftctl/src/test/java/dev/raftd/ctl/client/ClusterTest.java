@@ -120,6 +120,16 @@ class ClusterTest {
         assertThat(failure(() -> cluster(one, two).put(KEY, VALUE, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 
+    /// A new session would not recognize the write, so it could be applied twice.
+    @Test
+    void doesNotRepeatAWriteInANewSessionIfItMayHaveBeenApplied() throws RequestException {
+        one.on(PUT, Samples.WRITTEN).refuse(PUT, ErrorCode.SESSION_EXPIRED, Outcome.UNKNOWN).on(PUT, Samples.WRITTEN);
+        Cluster cluster = cluster(one);
+        cluster.put(KEY, VALUE, null);
+        assertThat(failure(() -> cluster.put(KEY, VALUE, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        assertThat(one.requests()).extracting(ClusterTest::requestId).containsExactly("7/1", "7/2");
+    }
+
     @Test
     void lostResponseLeavesTheOutcomeUnknown() {
         one.hangUp(PUT);
@@ -403,6 +413,17 @@ class ClusterTest {
             assertThat(watch.next().revision()).isEqualTo(7);
             assertThat(watch.next().changes()).as("continued after the connection ended").isEmpty();
             assertThat(watch.next().changes().getFirst().value()).isEqualTo(Bytes.utf8("v"));
+        }
+    }
+
+    @Test
+    void watchResumesAfterAnElection() throws RequestException {
+        String resume = "GET /v1/watch?key=k&after=7";
+        one.text("GET /v1/watch?key=k", 200, "application/x-ndjson", "{\"revision\":7,\"changes\":[]}\n");
+        one.refuse(resume, ErrorCode.NO_LEADER, null).text(resume, 200, "application/x-ndjson", "{\"revision\":8,\"changes\":[]}\n");
+        try (KeyWatch watch = new KeyWatch(cluster(one), KeyWatch.Keys.one(KEY), null, _ -> {})) {
+            assertThat(watch.next().revision()).isEqualTo(7);
+            assertThat(watch.next().revision()).isEqualTo(8);
         }
     }
 

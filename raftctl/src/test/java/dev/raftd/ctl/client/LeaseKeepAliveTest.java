@@ -1,0 +1,45 @@
+package dev.raftd.ctl.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.api.ErrorCode;
+import dev.raftd.api.LeaseResponse;
+import dev.raftd.api.Paths;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+final class LeaseKeepAliveTest {
+    /// The first renewal is due after two seconds, which leaves more than three for its retry.
+    private static final LeaseResponse LEASE = new LeaseResponse("1a", 6, 5, List.of());
+    private static final String RENEW = "POST " + Paths.LEASES + "/1a/" + Paths.KEEP_ALIVE;
+
+    /// Completes with true at the first renewal, or with false if the lease is lost before it.
+    private record FirstRenewal(CompletableFuture<Boolean> succeeded) implements LeaseKeepAlive.Listener {
+        @Override
+        public void renewed(LeaseResponse lease) {
+            succeeded.complete(true);
+        }
+
+        @Override
+        public void lost() {
+            succeeded.complete(false);
+        }
+    }
+
+    @Test
+    void keepsTheLeaseDuringAnElection() throws Exception {
+        try (FakeMember member = new FakeMember(); MemberConnections connections = new MemberConnections()) {
+            member.on("POST " + Paths.LEASES, LEASE).refuse(RENEW, ErrorCode.NO_LEADER, null).on(RENEW, LEASE);
+            Cluster cluster = new Cluster(connections, List.of(member.endpoint()), Duration.ofSeconds(30));
+            FirstRenewal renewal = new FirstRenewal(new CompletableFuture<>());
+            try (LeaseKeepAlive lease = LeaseKeepAlive.grant(cluster, LEASE.ttlSeconds(), renewal)) {
+                assertThat(renewal.succeeded().get()).isTrue();
+                assertThat(lease.isLost()).isFalse();
+            }
+        }
+    }
+}
