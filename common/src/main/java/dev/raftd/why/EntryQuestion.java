@@ -186,7 +186,7 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
 
     /// What delays every entry on a member. The newest entry does not show it if the member has just caught up.
     private Optional<Cause> slowness(Evidence e) {
-        return ProcessTrouble.of(e).or(() -> ProcessTrouble.slowDisk(e));
+        return ProcessTrouble.of(e).or(() -> ProcessTrouble.slowDisk(e)).or(() -> ProcessTrouble.stallingDisk(e));
     }
 
     private Cause foreignMember(ForeignMember other) {

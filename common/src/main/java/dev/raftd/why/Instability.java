@@ -46,10 +46,17 @@ record Instability(ClusterState state) {
                 }
             }
         }
-        return List.copyOf(pairs.values());
+        return pairs.values().stream().distinct().toList();
     }
 
     private Cause broken(Evidence e, Link link) {
+        Evidence peer = state.member(link.peer());
+        if (peer != null && peer.status() != null && peer.status().uptimeMillis() < STABLE_MILLIS) {
+            // the cause contains nothing about the observer, so that the reports of all observers are equal
+            return Cause.of(CauseCode.CRASH_LOOP, peer.id(), MemberIds.member(peer.id()) + " ends and starts again repeatedly",
+                    "connections to it broke at least " + REPEATED_MIN + " times in the last minute, and its process has run for only "
+                            + Phrases.time(peer.status().uptimeMillis()));
+        }
         boolean isToLeader = state.leader() != null && state.leader().id() == link.peer();
         return Cause.of(CauseCode.LINK_UNSTABLE, isToLeader ? e.id() : link.peer(), "the connection from " + MemberIds.member(e.id())
                 + " to " + MemberIds.member(link.peer()) + " broke " + link.breaks() + " times in the last minute",

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class ProcessTrouble {
     /// A write is stalled after half an election timeout. On a shared disk, a write occasionally takes a quarter of a second.
     private static final int STALLED_DIVISOR = 2;
+    /// Pauses are long if they take a third of an election timeout on average.
+    private static final int LONG_PAUSE_DIVISOR = 3;
     /// Period for which members report their longest sync.
     private static final long SYNCS_MILLIS = 10_000;
     /// Even a spinning disk syncs faster.
@@ -26,7 +28,7 @@ final class ProcessTrouble {
     /// The most basic problem of a member. Lack of memory or processor time is checked first, because it also makes the raft loop and the
     /// disk look slow.
     static Optional<Cause> of(Evidence e) {
-        return notServing(e).or(() -> fullDisk(e)).or(() -> starved(e)).or(() -> loop(e)).or(() -> stalledDisk(e));
+        return notServing(e).or(() -> fullDisk(e)).or(() -> repeatedPauses(e)).or(() -> starved(e)).or(() -> loop(e)).or(() -> stalledDisk(e));
     }
 
     private static Optional<Cause> notServing(Evidence e) {
@@ -48,6 +50,22 @@ final class ProcessTrouble {
                 ? Optional.of(Cause.of(CauseCode.DISK_FULL, e.id(), name + "'s disk is full, so it cannot append entries",
                         name + ": " + e.writer().freeBytes() + " bytes are free, " + e.writer().queued() + " writes wait for space"))
                 : Optional.empty();
+    }
+
+    /// At least two long pauses in the last ten seconds. A process that lacks processor time has many short ones instead.
+    private static Optional<Cause> repeatedPauses(Evidence e) {
+        Cpu cpu = e.cpu();
+        boolean isRepeated = Math.min(cpu.longestLateMillis(), cpu.lateMillis() - cpu.longestLateMillis()) >= e.electionMillis();
+        boolean areLong = cpu.lateMillis() >= cpu.lateTicks() * e.electionMillis() / LONG_PAUSE_DIVISOR;
+        if (!isRepeated || !areLong || cpu.lacksMemory() || cpu.throttledMillis() >= e.electionMillis()) {
+            return Optional.empty();
+        }
+        String name = MemberIds.member(e.id());
+        List<String> lines = new ArrayList<>(List.of(name + ": its longest pause took " + Phrases.time(cpu.longestLateMillis())));
+        lines.addAll(machine(e));
+        return Optional.of(new Cause(CauseCode.PAUSED, e.id(),
+                name + " pauses repeatedly: it did not run for " + Phrases.time(cpu.lateMillis()) + " of the last 10 s",
+                "check its machine for swapping, and its hypervisor for snapshots, migrations and too many guests", lines, 0));
     }
 
     /// Lack of memory or of processor time.
@@ -129,6 +147,19 @@ final class ProcessTrouble {
                         List.of(name + ": each of the last five syncs took at least " + time + ", the slower ones "
                                 + Phrases.time(Math.max(syncs.lastMillis(), syncs.repeatedMillis()))),
                         Math.max(syncs.steadyMillis(), syncs.repeatedMillis())));
+    }
+
+    /// A disk that stalls again and again, even if it works right now.
+    static Optional<Cause> stallingDisk(Evidence e) {
+        long stallMillis = e.writer().syncs().repeatedMillis();
+        if (stallMillis < e.electionMillis() || 2 * longestPauseMillis(e) >= stallMillis) {
+            return Optional.empty();
+        }
+        String name = MemberIds.member(e.id());
+        return Optional.of(Cause.of(CauseCode.DISK_STALLED, e.id(), name + "'s disk stalls repeatedly for " + Phrases.time(stallMillis),
+                name + ": a sync took this long both in the last 5 s and in the 5 s before; the last one took "
+                        + Phrases.time(e.writer().syncs().lastMillis()))
+                .delaying(stallMillis));
     }
 
     static Optional<Cause> nearlyFullDisk(Evidence e) {

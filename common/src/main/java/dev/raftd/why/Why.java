@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Finds out why an entry, an election or a read is waiting.
 public final class Why {
@@ -33,18 +34,27 @@ public final class Why {
         ClusterState state = new ClusterState(survey);
         Diagnosis now = diagnose(state, survey, question);
         boolean isDone = question instanceof WhyQuestion.AboutEntry && now.first().code().isHealthy();
-        return isDone ? now : withSilentPortsLast(new TimingTrouble(state).addTo(new Instability(state).addTo(now)));
+        return isDone ? now : ranked(state, new TimingTrouble(state).addTo(new Instability(state).addTo(now)));
     }
 
-    /// A slow member also answers raftctl late, so a silent client port comes after the causes that may explain it.
-    private static Diagnosis withSilentPortsLast(Diagnosis diagnosis) {
+    private static Diagnosis ranked(ClusterState state, Diagnosis diagnosis) {
         List<Cause> causes = new ArrayList<>(diagnosis.causes());
+        // a learner delays no write
+        Predicate<Cause> isOfLearner = cause -> cause.member() != 0 && !state.voters().contains(cause.member());
+        moveBack(causes, isOfLearner, isOfLearner.negate().and(cause -> cause.code().compareTo(CauseCode.LOG_WRITER_QUEUE) <= 0));
+        // a slow member also answers raftctl late, so other causes may explain a silent client port
+        moveBack(causes, cause -> cause.code() == CauseCode.CLIENT_PORT_SILENT,
+                cause -> cause.code().compareTo(CauseCode.CLIENT_PORT_SILENT) < 0);
+        return diagnosis.withCauses(diagnosis.healthy(), causes);
+    }
+
+    /// Moves the minor causes behind the last major one, and keeps the order otherwise.
+    private static void moveBack(List<Cause> causes, Predicate<Cause> isMinor, Predicate<Cause> isMajor) {
         int end = causes.size();
-        while (end > 0 && causes.get(end - 1).code().compareTo(CauseCode.CLIENT_PORT_SILENT) >= 0) {
+        while (end > 0 && !isMajor.test(causes.get(end - 1))) {
             end--;
         }
-        causes.subList(0, end).sort(Comparator.comparing(cause -> cause.code() == CauseCode.CLIENT_PORT_SILENT));
-        return diagnosis.withCauses(diagnosis.healthy(), causes);
+        causes.subList(0, end).sort(Comparator.comparing(isMinor::test));
     }
 
     /// Diagnoses the present state.

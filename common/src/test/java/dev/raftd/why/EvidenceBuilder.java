@@ -72,6 +72,7 @@ final class EvidenceBuilder {
     List<Evidence.Lag> lags = List.of();
     List<Long> learners = List.of();
     long tickMillis = 100;
+    long uptimeMillis = 100_000;
     int breaks;
     int leaderChanges;
     Exit exit;
@@ -151,7 +152,7 @@ final class EvidenceBuilder {
                         new WatchStatus(2, 0, 0, "", 0)),
                 new DiskStatus(writer.full(), 0, 0, new ScrubStatus(0, new ScrubPass(0, 0), 0, 0, 0)), alarms,
                 1,
-                100_000, new ActivityStatus(new Totals(0, 0, 0, 0, 0), new DiskTotals(0, 0, 0, 0, slowSyncMillis * 1_000_000),
+                uptimeMillis, new ActivityStatus(new Totals(0, 0, 0, 0, 0), new DiskTotals(0, 0, 0, 0, slowSyncMillis * 1_000_000),
                         new MessageTotals(0, 0), new Queues(0, 0, 0, 0), 0, null));
     }
 

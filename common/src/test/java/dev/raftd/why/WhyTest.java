@@ -689,4 +689,39 @@ class WhyTest {
         assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.UNREACHABLE)), one, two).first().code())
                 .as("a firewall blocks the client port").isEqualTo(CauseCode.BEHIND);
     }
+
+    @Test
+    void connectionsThatBreakBecauseAMemberRestartsAreNotBlamedOnTheNetwork() {
+        one.breaks = two.breaks = 8;
+        one.link(3, "", "");
+        two.link(3, "", "");
+        three.uptimeMillis = 2_000;
+        assertThat(newest().causes()).extracting(Cause::code, Cause::member).containsExactly(tuple(CauseCode.CRASH_LOOP, 3L));
+    }
+
+    @Test
+    void repeatedPausesAreReportedBetweenTwoPauses() {
+        three.cpu = new Evidence.Cpu(1, 2_000, 0, 0, 2_000, 0, 0);
+        assertThat(newest().healthy()).as("one pause").isTrue();
+        three.cpu = new Evidence.Cpu(5, 4_300, 0, 0, 2_000, 0, 0);
+        assertThat(newest().first().sentence()).isEqualTo("member 3 pauses repeatedly: it did not run for 4.3 s of the last 10 s");
+        three.cpu = new Evidence.Cpu(30, 4_300, 0, 0, 1_000, 0, 0);
+        assertThat(newest().first().code()).as("many short delays").isEqualTo(CauseCode.CPU_STARVED);
+    }
+
+    @Test
+    void repeatedDiskStallsAreReportedBetweenTwoStalls() {
+        three.slowSyncMillis = 999;
+        assertThat(newest().healthy()).isTrue();
+        three.slowSyncMillis = 2_000;
+        assertThat(newest().first().sentence()).isEqualTo("member 3's disk stalls repeatedly for 2.0 s");
+    }
+
+    @Test
+    void aSlowVoterComesBeforeAMissingLearner() {
+        one.learners = two.learners = three.learners = List.of(4L);
+        one.match(4, 0).steadySyncMillis = 400;
+        Diagnosis diagnosis = why(new WhyQuestion.Newest(), List.of(silent(4, SilentMember.FailureKind.REFUSED)), one, two, three);
+        assertThat(diagnosis.causes()).extracting(Cause::code).containsExactly(CauseCode.LOG_WRITER_QUEUE, CauseCode.UNREACHABLE);
+    }
 }

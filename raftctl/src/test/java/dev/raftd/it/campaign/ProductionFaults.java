@@ -55,7 +55,6 @@ final class ProductionFaults {
 
     private static List<OperatorFault> networks() {
         return List.of(
-                // the closest cause: no cause describes a broken link while a majority is still connected
                 slow("only the link between the leader and one follower is cut", Victim.FOLLOWER, Set.of(CauseCode.PARTITION),
                         scene -> cut(scene, List.of(scene.cluster().awaitLeader()), true, true)),
                 slow("a new firewall policy rejects the peer port on all members", Victim.CLUSTER,
@@ -73,9 +72,8 @@ final class ProductionFaults {
 
     private static List<OperatorFault> intermittentFaults() {
         return List.of(
-                // the closest causes: no cause describes a crash loop
                 slow("a follower is killed again a second after each start", Victim.FOLLOWER,
-                        Set.of(CauseCode.UNREACHABLE, CauseCode.EXITED), scene -> repeated(_ -> {
+                        Set.of(CauseCode.UNREACHABLE, CauseCode.EXITED, CauseCode.CRASH_LOOP), scene -> repeated(_ -> {
                             scene.victim().kill();
                             Thread.sleep(PHASE);
                             scene.victim().startFully();
