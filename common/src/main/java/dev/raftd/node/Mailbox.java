@@ -16,6 +16,8 @@ final class Mailbox {
     private static final class MailboxQueue {
         private List<Event> events = new ArrayList<>();
         private long bytes;
+        /// Whether an event did not fit since the queue was last drained.
+        private boolean hasRejected;
 
         void add(Event event, long size) {
             events.add(event);
@@ -29,6 +31,7 @@ final class Mailbox {
             List<Event> drained = events;
             events = new ArrayList<>();
             bytes = 0;
+            hasRejected = false;
             return drained;
         }
     }
@@ -59,6 +62,7 @@ final class Mailbox {
         synchronized (this) {
             int count = queue.events.size();
             if (count >= eventsMax || count > 0 && queue.bytes + size > bytesMax) {
+                queue.hasRejected = true;
                 return false;
             }
             wasEmpty = count == 0;
@@ -96,7 +100,7 @@ final class Mailbox {
     }
 
     private boolean isFull(MailboxQueue queue) {
-        return queue.events.size() >= eventsMax || queue.bytes >= bytesMax;
+        return queue.events.size() >= eventsMax || queue.bytes >= bytesMax || queue.hasRejected;
     }
 
     synchronized int size() {

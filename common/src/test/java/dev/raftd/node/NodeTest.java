@@ -154,6 +154,17 @@ class NodeTest {
     }
 
     @Test
+    void aMailboxThatRejectsLargeRequestsIsReportedAsFull() {
+        Node node = node(3, new NodeConfig(TICK, 2, 100, 1_000, 16));
+        assertThat(node.offer(propose("x".repeat(600)))).isTrue();
+        assertThat(node.isFull()).isFalse();
+        assertThat(node.offer(propose("x".repeat(600)))).isFalse();
+        assertThat(node.isFull()).isTrue();
+        run(node);
+        assertThat(node.isFull()).isFalse();
+    }
+
+    @Test
     void manyPeerMessagesLeaveRoomForRequests() {
         Node node = node(3, new NodeConfig(TICK, 2, 2, 1 << 20, 16));
         Event heartbeat = new Event.Receive(Message.builder(MessageType.MSG_HEARTBEAT).from(2).to(1).term(2).build());
