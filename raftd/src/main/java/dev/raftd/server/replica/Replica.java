@@ -306,7 +306,16 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
     /// @return whether it campaigns, so that there is more to do
     private boolean endRecovery() {
         MemberView now = processor.view();
-        if (recovered.isDone() || now.store().appliedIndex() < committedAtStart) {
+        if (recovered.isDone()) {
+            return false;
+        }
+        boolean isComplete = now.store().appliedIndex() >= committedAtStart;
+        if (processor.tick() > 0) {
+            // No campaign during a long replay: before each one, the core searches all unapplied entries for configuration changes.
+            ReplicaConfig.ReplicaTiming timing = config.timing();
+            raft.setRandomizedElectionTimeout(isComplete ? timing.electionTimeouts().next(timing.electionTicks()) : Integer.MAX_VALUE);
+        }
+        if (!isComplete) {
             return false;
         }
         recovered.complete(null);

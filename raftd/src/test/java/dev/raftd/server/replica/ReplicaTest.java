@@ -12,6 +12,7 @@ import dev.raftd.api.StatusResponse.ActivityStatus;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.api.WriteResponse;
+import dev.raftd.raft.StateType;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.kv.RequestId;
@@ -397,6 +398,28 @@ class ReplicaTest {
         assertThat(restarted.recovered()).isCompleted();
         assertThat(restarted.leader()).isZero();
         assertThat(restarted.membersNow().members()).hasSize(3);
+    }
+
+    @Test
+    void aMemberCampaignsOnlyAfterItHasReplayedItsLog() {
+        TestCluster two = TestCluster.of(2, 5);
+        long leader = two.leader();
+        for (int i = 0; i < 90; i++) {
+            two.put(leader, "large", "x".repeat(600_000));
+        }
+        two.kill(leader);
+        Replica restarted = two.start(leader);
+        restarted.raft.setRandomizedElectionTimeout(4);
+        long nowNanos = 1;
+        while (!restarted.recovered().isDone()) {
+            assertThat(restarted.view().state()).isEqualTo(StateType.FOLLOWER);
+            restarted.runOnce(nowNanos += 10_000_000_000L);
+        }
+        assertThat(restarted.processor.tick()).as("ticks during the replay").isGreaterThan(4);
+        for (int i = 0; i < TestCluster.ELECTION_TICKS; i++) {
+            restarted.runOnce(nowNanos += 10_000_000_000L);
+        }
+        assertThat(restarted.view().state()).isEqualTo(StateType.PRE_CANDIDATE);
     }
 
     @Test
