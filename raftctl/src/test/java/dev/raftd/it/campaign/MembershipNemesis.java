@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Membership changes and leadership transfers during a campaign. Each request may fail, so the resulting members are always read again.
 final class MembershipNemesis {
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
+    /// A change is cancelled after this time. On a busy machine, a new member takes more than 20 s to start and catch up.
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     static final Fault TRANSFER = new Fault("leadership transfer", Impact.NONE, 0, 100, host -> null, (cluster, host, random) -> {
