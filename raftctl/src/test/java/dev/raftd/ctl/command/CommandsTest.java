@@ -552,4 +552,12 @@ class CommandsTest {
                         + "\"status\":409,\"code\":\"compare_failed\",\"detail\":\"test rejection\",\"outcome\":\"not-applied\","
                         + "\"next\":\"read the key again and retry with its current revision\",\"requestId\":\"r-1\"}\n");
     }
+
+    @Test
+    void delRejectsAConditionForAPrefix() {
+        Run run = run("del", "--prefix", "a", "--if-revision", "5");
+        assertThat(member.requests()).isEmpty();
+        assertThat(run).isEqualTo(new Run(2, "", "raftctl: usage: --prefix and --if-revision cannot be combined; "
+                + "delete a single key, or use 'raftctl txn' with a condition\n"));
+    }
 }
