@@ -63,6 +63,9 @@ final class BenchRunCommand implements Callable<Integer> {
             throw CommandException.usage("usage", "--clients and --keys must be 1 or more, --size and --rate 0 or more",
                     "see 'raftctl bench --help'");
         }
+        if (serializable && kind != LoadGenerator.LoadKind.GET) {
+            throw CommandException.usage("usage", "--serializable applies only to reads", "remove it, or use 'raftctl bench get'");
+        }
         Cluster cluster = invocation.cluster();
         List<Endpoint> endpoints = leader ? List.of(leader(cluster)) : cluster.endpoints();
         if (grpc && endpoints.stream().anyMatch(Endpoint::isSecure)) {

@@ -49,6 +49,9 @@ final class ElectCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
+        if (value == null && spec.commandLine().getParseResult().hasMatchedOption("--ttl")) {
+            throw CommandException.usage("usage", "--ttl needs VALUE", "add VALUE to become a candidate, or remove --ttl");
+        }
         if (value == null) {
             return leader();
         }

@@ -56,13 +56,30 @@ final class GetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
+        checkOptions();
+        return prefix ? getPrefix(Bytes.utf8(name == null ? "" : name)) : getKey();
+    }
+
+    private void checkOptions() throws CommandException {
         if (limit < 1 || revision != null && revision < 1) {
             throw new ParameterException(spec.commandLine(), (limit < 1 ? "--limit" : "--rev") + " must be 1 or more");
         }
         if (prefix && raw) {
             throw new ParameterException(spec.commandLine(), "--raw and --prefix cannot be combined");
         }
-        return prefix ? getPrefix(Bytes.utf8(name == null ? "" : name)) : getKey();
+        if (raw && (count || keysOnly) || count && keysOnly) {
+            throw CommandException.usage("usage", "only one of these is allowed: --raw, --count, --keys-only", "see 'raftctl get --help'");
+        }
+        if (raw && invocation.isJson()) {
+            throw CommandException.usage("usage", "--raw and -o json cannot be combined", "use one of them");
+        }
+        boolean limited = spec.commandLine().getParseResult().hasMatchedOption("--limit");
+        if (limited && !prefix) {
+            throw CommandException.usage("usage", "--limit needs --prefix", "add --prefix, or remove --limit");
+        }
+        if (limited && count) {
+            throw CommandException.usage("usage", "--count and --limit cannot be combined", "use one of them");
+        }
     }
 
     private int getPrefix(Bytes keyPrefix) throws CommandException, RequestException {

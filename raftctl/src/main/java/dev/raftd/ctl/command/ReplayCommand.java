@@ -16,8 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 @Command(name = "replay", description = {"Replays recordings of members, event by event, with raftctl's own Raft core.",
         "Compares each Ready with the recorded one and reports the first difference. Recordings of several "
@@ -25,6 +27,10 @@ import picocli.CommandLine.Parameters;
         "Reads commands from the terminal, or one per line from standard input; 'help' lists them."})
 final class ReplayCommand implements Callable<Integer> {
     private final Invocation invocation;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
 
     @Parameters(arity = "1..*", paramLabel = "FILE", description = "Recordings written by 'raftctl record save' or 'raftd start --record'.")
     private List<Path> files = List.of();
@@ -55,6 +61,12 @@ final class ReplayCommand implements Callable<Integer> {
     public Integer call() throws CommandException {
         if ((check ? 1 : 0) + (mermaid ? 1 : 0) + (tla ? 1 : 0) + (commands.isEmpty() ? 0 : 1) > 1) {
             throw CommandException.usage("usage", "--check, --mermaid, --tla and --command cannot be combined", "use one of them");
+        }
+        if (!mermaid && (heartbeats || spec.commandLine().getParseResult().hasMatchedOption("--last"))) {
+            throw CommandException.usage("usage", "--heartbeats and --last need --mermaid", "add --mermaid, or remove them");
+        }
+        if ((mermaid || tla) && invocation.isJson()) {
+            throw CommandException.usage("usage", (mermaid ? "--mermaid" : "--tla") + " and -o json cannot be combined", "use one of them");
         }
         if (last < 1) {
             throw CommandException.usage("usage", "--last must be 1 or more", "see 'raftctl replay --help'");

@@ -73,6 +73,9 @@ final class WatchCommand implements Callable<Integer> {
         if (key().isEmpty() && !prefix) {
             throw CommandException.usage("usage", "the key is missing", "use a key, or watch all keys with: raftctl watch --prefix");
         }
+        if (previous && !command.isEmpty()) {
+            throw CommandException.usage("usage", "--prev and COMMAND cannot be combined", "remove --prev");
+        }
         if (initial && from != null) {
             throw CommandException.usage("usage", "only one of these is allowed: --initial, --from", "see 'raftctl watch --help'");
         }

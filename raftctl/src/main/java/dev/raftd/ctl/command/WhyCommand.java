@@ -11,12 +11,16 @@ import dev.raftd.why.Why.WhyQuestion;
 import dev.raftd.why.Why;
 import java.time.LocalDateTime;
 import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 @Command(name = "why", description = {"Explains why an entry is not committed or not applied, why there is no leader, or why reads wait.",
@@ -26,6 +30,10 @@ final class WhyCommand implements Callable<Integer> {
     private static final String ALL = "";
 
     private final Invocation invocation;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "INDEX", description = "Index of the entry (default: the newest entry).")
     private @Nullable Long index;
@@ -68,6 +76,7 @@ final class WhyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
+        checkCombination();
         if (explain != null) {
             return explain(explain);
         }
@@ -77,23 +86,28 @@ final class WhyCommand implements Callable<Integer> {
         if (lock != null || lease != null || watches) {
             return explainLockLeaseOrWatches();
         }
-        if (read && index != null) {
-            throw CommandException.usage("usage", "INDEX and --read cannot be combined", "see 'raftctl why --help'");
-        }
         if (index != null && index < 1) {
             throw CommandException.usage("usage", "INDEX must be 1 or more", "see 'raftctl why --help'");
         }
         WhyQuestion question = read
                 ? new WhyQuestion.AboutReads()
                 : index == null ? new WhyQuestion.Newest() : new WhyQuestion.AboutEntry(index);
-        if (follow && index != null) {
-            throw CommandException.usage("usage", "INDEX and --follow cannot be combined", "see 'raftctl why --help'");
-        }
         if (follow) {
             return new FollowedDiagnosis(invocation, question).run();
         }
         ClusterSurvey survey = new ClusterSurvey(invocation.cluster(), index == null ? 0 : index);
         return invocation.show(Why.diagnose(survey.collect(), question), WhyView::print);
+    }
+
+    /// Each argument asks a different question. Only `--read` can be combined with `--follow`.
+    private void checkCombination() throws CommandException {
+        ParseResult parsed = spec.commandLine().getParseResult();
+        Stream<String> options = Stream.of("--read", "--since", "--lock", "--lease", "--watches", "--explain", "--follow")
+                .filter(parsed::hasMatchedOption);
+        List<String> given = Stream.concat(index == null ? Stream.empty() : Stream.of("INDEX"), options).toList();
+        if (given.size() > 1 && !given.equals(List.of("--read", "--follow"))) {
+            throw CommandException.usage("usage", given.get(0) + " and " + given.get(1) + " cannot be combined", "see 'raftctl why --help'");
+        }
     }
 
     private int showIncidentsSince(String time) throws CommandException {
@@ -107,10 +121,6 @@ final class WhyCommand implements Callable<Integer> {
     }
 
     private int explainLockLeaseOrWatches() throws CommandException, RequestException {
-        if (Stream.of(lock != null, lease != null, watches, read, index != null).filter(given -> given).count() > 1) {
-            throw CommandException.usage("usage", "only one of these is allowed: INDEX, --read, --lock, --lease, --watches",
-                    "see 'raftctl why --help'");
-        }
         Cluster cluster = invocation.cluster();
         if (lock != null) {
             return invocation.show(LockReport.of(cluster, lock), LockReport::print);

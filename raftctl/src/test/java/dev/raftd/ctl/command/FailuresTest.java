@@ -133,12 +133,26 @@ class FailuresTest {
             "bench|Missing required subcommand; see 'raftctl bench --help'",
             "status --timeout 5|--timeout: '5' is not a"
                     + " duration such as 500ms, 5s, 2m or 1h; see 'raftctl status --help'",
+            "get k --limit 1|--limit needs --prefix; add --prefix, or remove --limit",
+            "get k --prefix --count --limit 1|--count and --limit cannot be combined; use one of them",
+            "get k --raw --count|only one of these is allowed: --raw, --count, --keys-only; see 'raftctl get --help'",
+            "get k --count --keys-only|only one of these is allowed: --raw, --count, --keys-only; see 'raftctl get --help'",
+            "why --since 1h --follow|--since and --follow cannot be combined; see 'raftctl why --help'",
+            "why --lock a --follow|--lock and --follow cannot be combined; see 'raftctl why --help'",
+            "why 5 --since 1h|INDEX and --since cannot be combined; see 'raftctl why --help'",
+            "why --watches --explain|--watches and --explain cannot be combined; see 'raftctl why --help'",
+            "watch k --prev -- true|--prev and COMMAND cannot be combined; remove --prev",
+            "elect a --ttl 5|--ttl needs VALUE; add VALUE to become a candidate, or remove --ttl",
+            "replay f --last 5|--heartbeats and --last need --mermaid; add --mermaid, or remove them",
+            "replay f --heartbeats|--heartbeats and --last need --mermaid; add --mermaid, or remove them",
+            "bench put --serializable --duration 1ms|--serializable applies only to reads; remove it, or use 'raftctl bench get'",
             "ready --last 0|--last must be 1 or more; see 'raftctl ready --help'",
             "ready --follow --last -1|--last must be 0 or more; see 'raftctl ready --help'",
             "-o xml status|--output: 'xml' is not an output format; use table or json; see 'raftctl"
                     + " --help'"})
     void invalidUsageExitsWith2AndOneLine(String line, String message) {
-        assertThat(Ctl.alone().run(line.split(" "))).isEqualTo(new Run(2, "", "raftctl: usage: " + message + "\n"));
+        Ctl ctl = Ctl.alone().environment(Map.of(RootCommand.ENDPOINTS_VARIABLE, FakeMember.closedUrl()));
+        assertThat(ctl.run(line.split(" "))).isEqualTo(new Run(2, "", "raftctl: usage: " + message + "\n"));
     }
 
     @Test
@@ -164,5 +178,11 @@ class FailuresTest {
     @Test
     void printsUsageErrorsAsJsonOnRequest() {
         assertThat(Ctl.alone().run("-o", "json", "get").err()).startsWith("{\"type\":\"urn:raftd:usage\",").contains("\"code\":\"usage\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"get k --raw", "replay f --mermaid", "replay f --tla"})
+    void rejectsJsonTogetherWithAnotherFormat(String line) {
+        assertThat(Ctl.at(FakeMember.closedUrl()).run((line + " -o json").split(" ")).err()).contains("and -o json cannot be combined");
     }
 }
