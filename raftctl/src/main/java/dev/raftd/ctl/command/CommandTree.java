@@ -11,6 +11,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.RunLast;
+import picocli.CommandLine.ScopeType;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
@@ -101,8 +107,23 @@ public final class CommandTree implements CommandRunner {
                 .setColorScheme(Help.defaultColorScheme(session.out().colour() ? Help.Ansi.ON : Help.Ansi.OFF))
                 .setOut(new PrintWriter(session.out().stream(), true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(session.err().stream(), true, StandardCharsets.UTF_8))
+                .setExecutionStrategy(CommandTree::runLast)
                 .setParameterExceptionHandler((e, _) -> failures.usage(e))
                 .setExecutionExceptionHandler((e, _, _) -> failures.execution(e));
+    }
+
+    /// Runs the last command of the line. Rejects arguments that only the commands before it would read.
+    private static int runLast(ParseResult line) {
+        for (ParseResult parent = line; parent.hasSubcommand(); parent = parent.subcommand()) {
+            for (ArgSpec argument : parent.matchedArgs()) {
+                if (argument.scopeType() == ScopeType.LOCAL) {
+                    String name = argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
+                    throw new ParameterException(parent.commandSpec().commandLine(),
+                            name + " and '" + parent.subcommand().commandSpec().name() + "' cannot be combined");
+                }
+            }
+        }
+        return new RunLast().execute(line);
     }
 
     private static void add(CommandLine line, String name, Object command, String... aliases) {
