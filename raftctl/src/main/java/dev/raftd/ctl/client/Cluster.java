@@ -100,8 +100,12 @@ public final class Cluster {
 
     /// Reads the value as of a revision.
     public GetResponse get(Bytes key, long revision) throws RequestException {
-        return send(
-                ApiRequest.read(new RequestTarget(Paths.KV).segment(key).parameter("revision", revision).toString(), GetResponse.class));
+        return get(key, revision, false);
+    }
+
+    public GetResponse get(Bytes key, long revision, boolean serializable) throws RequestException {
+        RequestTarget target = new RequestTarget(Paths.KV).segment(key).parameter("revision", revision);
+        return send(ApiRequest.read((serializable ? target.parameter("serializable", true) : target).toString(), GetResponse.class));
     }
 
     public WriteResponse put(Bytes key, Bytes value, @Nullable Long ifRevision) throws RequestException {

@@ -110,7 +110,7 @@ final class GetCommand implements Callable<Integer> {
         }
         Bytes key = parseKey(name);
         Cluster cluster = invocation.cluster();
-        GetResponse answer = revision == null ? cluster.get(key, serializable) : cluster.get(key, revision.longValue());
+        GetResponse answer = revision == null ? cluster.get(key, serializable) : cluster.get(key, revision, serializable);
         if (raw) {
             invocation.out().raw(answer.kv().value().array());
             return ExitCode.OK;

@@ -560,4 +560,10 @@ class CommandsTest {
         assertThat(run).isEqualTo(new Run(2, "", "raftctl: usage: --prefix and --if-revision cannot be combined; "
                 + "delete a single key, or use 'raftctl txn' with a condition\n"));
     }
+
+    @Test
+    void getReadsAnOldRevisionWithoutAQuorum() {
+        run("get", "k", "--rev", "3", "--serializable");
+        assertThat(member.requests()).extracting(r -> r.getTarget()).containsExactly("/v1/kv/k?revision=3&serializable=true");
+    }
 }
