@@ -99,8 +99,18 @@ final class TxnParser {
     static TxnRequest read(String text) throws CommandException {
         int[] number = {0};
         Iterator<String> lines = text.lines().iterator();
-        return new TxnRequest(part(lines, number, TxnParser::condition), part(lines, number, TxnParser::operation),
+        TxnRequest request = new TxnRequest(part(lines, number, TxnParser::condition), part(lines, number, TxnParser::operation),
                 part(lines, number, TxnParser::operation));
+        while (lines.hasNext()) {
+            String line = lines.next();
+            number[0]++;
+            if (!line.isBlank()) {
+                throw CommandException.usage("malformed_transaction",
+                        "line " + number[0] + ": '" + line.strip() + "' comes after the third part",
+                        "each empty line ends a part, so remove the extra ones");
+            }
+        }
+        return request;
     }
 
     private static <T> List<T> part(Iterator<String> lines, int[] number, LineParser<T> parser) throws CommandException {

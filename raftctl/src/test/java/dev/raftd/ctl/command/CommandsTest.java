@@ -566,4 +566,11 @@ class CommandsTest {
         run("get", "k", "--rev", "3", "--serializable");
         assertThat(member.requests()).extracting(r -> r.getTarget()).containsExactly("/v1/kv/k?revision=3&serializable=true");
     }
+
+    @Test
+    void txnRejectsLinesAfterTheThirdPart() {
+        Run run = Ctl.at(member.url()).input("\nput a 1\n\nput b 2\n\n\nput c 3\n").run("txn");
+        assertThat(member.requests()).isEmpty();
+        assertThat(run.err()).startsWith("raftctl: malformed_transaction: line 7: 'put c 3' comes after the third part; ");
+    }
 }
