@@ -134,6 +134,11 @@ final class KvEndpoint {
         RangeQuery withValues = RangeQuery.of(KeyRange.prefix(prefix)).at(after == null ? revision : after.revision(revision));
         boolean countOnly = query.flag("count");
         RangeQuery keys = query.flag("keysOnly") ? withValues.keysOnly() : withValues;
+        for (String other : List.of("limit", "page", "keysOnly")) {
+            if (countOnly && query.text(other) != null) {
+                throw BadRequestException.invalid("parameters count and " + other + " cannot be combined; remove one of them");
+            }
+        }
         requests.read(query.flag(SERIALIZABLE), exchange.reply(store -> {
             if (!isReadable(store, keys.revision(), exchange)) {
                 store.close();

@@ -170,6 +170,13 @@ final class TxnEndpoint {
         Bytes put = step.put();
         Bytes get = step.get();
         Bytes delete = step.delete();
+        if (put == null && (step.value() != null || step.lease() != null)) {
+            String field = step.value() != null ? "value" : "lease";
+            throw BadRequestException.invalid("a step without \"put\" has the field \"" + field + "\"; remove the field");
+        }
+        if (step.txn() != null && Boolean.TRUE.equals(step.prefix())) {
+            throw BadRequestException.invalid("a step has both \"txn\" and \"prefix\"; remove \"prefix\"");
+        }
         if (step.txn() != null && put == null && get == null && delete == null) {
             return write(step.txn());
         }

@@ -76,6 +76,11 @@ final class ErrorTextsTest extends ServerTest {
             GET /v1/status?x=1                   |                              | invalid_argument       | unknown parameter "x"; this path takes none
             GET /v1/kv?prefix=a&prefix=b         |                              | invalid_argument       | parameter prefix occurs more than once
             GET /v1/kv?limit=2147483648          |                              | invalid_argument       | parameter limit is "2147483648"; it must be a number from 1 to 1000
+            GET /v1/kv?count&limit=1             |                              | invalid_argument       | parameters count and limit cannot be combined; remove one of them
+            GET /v1/kv?count&keysOnly            |                              | invalid_argument       | parameters count and keysOnly cannot be combined; remove one of them
+            POST /v1/txn                         | {"then":[{"delete":"k","value":"v"}]} | invalid_argument | a step without "put" has the field "value"; remove the field
+            POST /v1/txn                         | {"then":[{"get":"k","lease":"1"}]} | invalid_argument | a step without "put" has the field "lease"; remove the field
+            POST /v1/txn                         | {"then":[{"txn":{},"prefix":true}]} | invalid_argument | a step has both "txn" and "prefix"; remove "prefix"
             GET /v1/kv?serializable=yes          |                              | invalid_argument       | parameter serializable is "yes"; it must be true or false
             GET /v1/kv?page=$                    |                              | invalid_argument       | parameter page is "$"; use the value of "next" from the previous page
             GET /v1/kv/%zz                       |                              | invalid_argument       | a percent sign in the URL is not followed by two hexadecimal digits
