@@ -222,8 +222,7 @@ final class EtcdCommand implements Callable<Integer> {
         ignored.addAll(EtcdFlags.ignoredVariables(environment, spec));
         ignored.forEach(flag -> log().warn(EtcdFlags.notice(flag)));
         logFlags();
-        replaceCluster();
-        return Raftd.run(config(), log()::info);
+        return Raftd.run(prepare(), log()::info);
     }
 
     private void logFlags() {
@@ -236,12 +235,13 @@ final class EtcdCommand implements Callable<Integer> {
         line.log("starting with these flags");
     }
 
-    /// Implements `--force-new-cluster`. Even without the flag, it first completes or discards an earlier, interrupted attempt.
-    void replaceCluster() throws UsageException, RecoveryException {
+    /// Returns the configuration, and implements `--force-new-cluster`. Even without the flag, it first completes or discards an earlier,
+    /// interrupted attempt, because the configuration needs the member's id from the data directory.
+    RaftdConfig prepare() throws UsageException, UnavailableException, RecoveryException {
         Path data = dataPath();
         Path parent = data.getParent();
         if (parent == null) {
-            return;
+            return config();
         }
         String directory = data.getFileName().toString();
         boolean hasMember = RealDisk.exists(data) && DataDir.identityOf(RealDisk.openReadOnly(data)) != null;
@@ -252,6 +252,8 @@ final class EtcdCommand implements Callable<Integer> {
                 SingleMemberCluster.finish(RealDisk.open(parent), directory);
             }
         }
+        // An invalid flag must fail before the cluster is replaced. The member keeps its id, so the configuration stays valid.
+        RaftdConfig config = config();
         if (forceNewCluster && hasMember) {
             String former = SingleMemberCluster.make(RealDisk.open(parent), RealDisk.openReadOnly(data), directory,
                     NewClusterOptions.newClusterId(), Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
@@ -259,6 +261,7 @@ final class EtcdCommand implements Callable<Integer> {
                 log().warn("created a new cluster with this member only; the data of the former cluster is in {}", former);
             }
         }
+        return config;
     }
 
     private Path dataPath() throws UsageException {

@@ -261,6 +261,17 @@ class EtcdCommandTest {
         }
     }
 
+    @Test
+    void anInvalidFlagIsRejectedBeforeTheClusterIsReplaced(@TempDir Path dir) {
+        Path data = dir.resolve("data");
+        createMember(data, 2);
+        EtcdCommand command = new EtcdCommand(Map.of());
+        new CommandLine(command).parseArgs("--data-dir=" + data, "--force-new-cluster", "--snapshot-count=-1");
+        assertThatThrownBy(command::prepare).isInstanceOf(UsageException.class).hasMessageContaining("--snapshot-count");
+        assertThat(dir.toFile().list()).containsExactly("data");
+        assertThat(DataDir.identityOf(RealDisk.openReadOnly(data))).isEqualTo(new Identity(1, 2));
+    }
+
     /// What a start without `--force-new-cluster` does after an attempt that stopped halfway.
     @Test
     void anInterruptedNewClusterIsCompletedOrDiscarded(@TempDir Path dir) throws Exception {
@@ -269,10 +280,10 @@ class EtcdCommandTest {
         EtcdCommand command = new EtcdCommand(Map.of());
         new CommandLine(command).parseArgs("--data-dir=" + data);
         createMember(unfinished, 2);
-        command.replaceCluster();
+        command.prepare();
         assertThat(DataDir.identityOf(RealDisk.openReadOnly(data))).as("the former directory was renamed").isEqualTo(new Identity(1, 2));
         createMember(unfinished, 3);
-        command.replaceCluster();
+        command.prepare();
         assertThat(unfinished).as("the member continues in the former directory").doesNotExist();
         assertThat(DataDir.identityOf(RealDisk.openReadOnly(data))).isEqualTo(new Identity(1, 2));
     }
