@@ -216,9 +216,7 @@ final class EtcdCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (logFormat.equals("json")) {
-            EtcdLog.configure(logLevel, logOutputs);
-        }
+        EtcdLog.configure(logFormat, logLevel, logOutputs);
         ignored.addAll(EtcdFlags.ignoredVariables(environment, spec));
         ignored.forEach(flag -> log().warn(EtcdFlags.notice(flag)));
         logFlags();

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.FileAppender;
+import ch.qos.logback.core.Layout;
 import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
@@ -26,28 +27,28 @@ final class EtcdLog extends LayoutBase<ILoggingEvent> {
 
     EtcdLog() {}
 
-    /// Configures the level and the outputs of the process's log.
+    /// Configures the format, the level and the outputs of the process's log.
     ///
     /// @param outputs `default`, `stderr`, `stdout`, `systemd/journal` or files
-    static void configure(String level, List<String> outputs) throws UsageException {
-        configure((LoggerContext) LoggerFactory.getILoggerFactory(), level, outputs);
+    static void configure(String format, String level, List<String> outputs) throws UsageException {
+        configure((LoggerContext) LoggerFactory.getILoggerFactory(), format, level, outputs);
     }
 
-    static void configure(LoggerContext context, String level, List<String> outputs) throws UsageException {
+    static void configure(LoggerContext context, String format, String level, List<String> outputs) throws UsageException {
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+        Layout<ILoggingEvent> layout = layout(format, root);
+        layout.setContext(context);
+        layout.start();
         root.setLevel(level(level));
         // logback.xml's other appender stays attached: it keeps the recent lines for 'raftctl bundle'
         root.detachAppender("STDERR");
         for (String output : outputs) {
             OutputStreamAppender<ILoggingEvent> appender = appender(output);
-            EtcdLog layout = new EtcdLog();
             LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
-            layout.setContext(context);
             encoder.setContext(context);
             encoder.setLayout(layout);
             appender.setContext(context);
             appender.setEncoder(encoder);
-            layout.start();
             encoder.start();
             appender.start();
             if (!appender.isStarted()) {
@@ -56,6 +57,18 @@ final class EtcdLog extends LayoutBase<ILoggingEvent> {
             }
             root.addAppender(appender);
         }
+    }
+
+    private static Layout<ILoggingEvent> layout(String format, Logger root) throws UsageException {
+        return switch (format) {
+            // etcd treats an empty format as the default
+            case "json", "" -> new EtcdLog();
+            case "console" -> {
+                OutputStreamAppender<ILoggingEvent> stderr = (OutputStreamAppender<ILoggingEvent>) root.getAppender("STDERR");
+                yield ((LayoutWrappingEncoder<ILoggingEvent>) stderr.getEncoder()).getLayout();
+            }
+            default -> throw new UsageException("--log-format: '" + format + "' is not json or console");
+        };
     }
 
     private static Level level(String name) throws UsageException {

@@ -1,6 +1,7 @@
 package dev.raftd.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -47,7 +48,7 @@ final class EtcdLogTest {
     @Test
     void recentLinesAreKeptForTheBundle(@TempDir Path dir) throws Exception {
         LoggerContext context = logbackXml();
-        EtcdLog.configure(context, "info", List.of(dir.resolve("etcd.log").toString()));
+        EtcdLog.configure(context, "json", "info", List.of(dir.resolve("etcd.log").toString()));
         Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         assertThat(root.getAppender("RECENT").isStarted()).isTrue();
         assertThat(root.getAppender("STDERR")).isNull();
@@ -66,5 +67,22 @@ final class EtcdLogTest {
         event.addKeyValuePair(new KeyValuePair("snapshot-count", 5));
         assertThat(new String(console.getEncoder().encode(event), StandardCharsets.UTF_8))
                 .endsWith(" INFO  ROOT: two | lines name=\"infra0\" snapshot-count=\"5\"\n");
+    }
+
+    @Test
+    void theConsoleFormatUsesTheLevelAndTheOutputs(@TempDir Path dir) throws Exception {
+        LoggerContext context = logbackXml();
+        EtcdLog.configure(context, "console", "warn", List.of(dir.resolve("etcd.log").toString()));
+        Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
+        root.info("hidden");
+        root.warn("shown");
+        context.stop();
+        assertThat(dir.resolve("etcd.log")).content().hasLineCount(1).endsWith(" WARN  ROOT: shown\n");
+    }
+
+    @Test
+    void anUnknownFormatIsRejected() {
+        assertThatThrownBy(() -> EtcdLog.configure(logbackXml(), "xml", "info", List.of("stderr")))
+                .hasMessage("--log-format: 'xml' is not json or console");
     }
 }
