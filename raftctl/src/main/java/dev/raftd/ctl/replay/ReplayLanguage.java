@@ -314,8 +314,10 @@ public final class ReplayLanguage implements LineInterpreter {
     private int diff(List<String> words) throws ReplayUsageException, RecordingException {
         require(words.size() == 3, "'diff' takes the numbers of two events");
         int here = player.position();
-        List<Map<String, String>> before = states(position(number(words.get(1))));
-        List<Map<String, String>> after = states(position(number(words.get(2))));
+        int first = position(number(words.get(1)));
+        int second = position(number(words.get(2)));
+        List<Map<String, String>> before = states(first);
+        List<Map<String, String>> after = states(second);
         player.goTo(here);
         int differences = 0;
         for (int i = 0; i < before.size(); i++) {

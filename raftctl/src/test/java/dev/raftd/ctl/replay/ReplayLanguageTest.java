@@ -124,4 +124,11 @@ class ReplayLanguageTest {
     void helpListsEveryCommand() {
         assertThat(run("help")).contains(ReplayLanguage.commands()).contains("message.type", "lastIndex");
     }
+
+    @Test
+    void diffWithAnInvalidEventKeepsThePosition() {
+        run("goto 7");
+        assertThat(language.run("diff 1 999999")).isNotZero();
+        assertThat(language.prompt()).isEqualTo("replay 7> ");
+    }
 }
