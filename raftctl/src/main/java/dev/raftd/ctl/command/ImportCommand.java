@@ -98,7 +98,7 @@ final class ImportCommand implements Callable<Integer> {
     private ExportedKey parse(String text, long number) throws CommandException {
         try {
             ExportedKey line = reader.readValue(text);
-            if (line.key() != null && !line.key().isEmpty() && line.value() != null) {
+            if (line != null && line.key() != null && !line.key().isEmpty() && line.value() != null) {
                 return line;
             }
         } catch (JsonProcessingException e) {

@@ -573,4 +573,11 @@ class CommandsTest {
         assertThat(member.requests()).isEmpty();
         assertThat(run.err()).startsWith("raftctl: malformed_transaction: line 7: 'put c 3' comes after the third part; ");
     }
+
+    @Test
+    void importRejectsALineThatIsNull() {
+        Run run = Ctl.at(member.url()).input("null\n").run("import");
+        assertThat(run.status()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).startsWith("raftctl: malformed_import: line 1 is not of the form ");
+    }
 }
