@@ -80,7 +80,8 @@ final class WordCompleter {
         }
         return switch (argument.paramLabel()) {
             case "KEY", "PREFIX" -> lookup.keys(word).stream();
-            case "ID" -> lookup.memberIds().stream();
+            // lease ids have the same label, but are text
+            case "ID" -> argument.type() == long.class ? lookup.memberIds().stream() : Stream.of();
             default -> Stream.of();
         };
     }

@@ -172,6 +172,12 @@ class ShellTest {
     }
 
     @Test
+    void doesNotCompleteALeaseIdWithAMemberId() throws IOException {
+        type("lease ttl 2" + TAB + "\nexit\n");
+        assertThat(sent("GET")).contains("/v1/leases/2");
+    }
+
+    @Test
     void openQuoteContinuesOnTheNextLine() throws IOException {
         type("put a 'one\ntwo'\nexit\n");
         assertThat(member.requests().stream().filter(r -> "PUT".equals(r.getMethod())).findFirst().orElseThrow().getBody().utf8())
