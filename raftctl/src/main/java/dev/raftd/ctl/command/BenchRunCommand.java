@@ -32,7 +32,7 @@ final class BenchRunCommand implements Callable<Integer> {
             description = "Length of the measurement (default: ${DEFAULT-VALUE}).")
     private Duration duration = Duration.ZERO;
 
-    @Option(names = "--warmup", paramLabel = "DURATION", defaultValue = "1s", converter = DurationConverter.class, //
+    @Option(names = "--warmup", paramLabel = "DURATION", defaultValue = "1s", converter = DurationConverter.OrZero.class, //
             description = "Time to run before the measurement starts (default: ${DEFAULT-VALUE}).")
     private Duration warmup = Duration.ZERO;
 

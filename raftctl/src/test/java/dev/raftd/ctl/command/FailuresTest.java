@@ -148,6 +148,7 @@ class FailuresTest {
             "bench put --serializable --duration 1ms|--serializable applies only to reads; remove it, or use 'raftctl bench get'",
             "-V del k|--version and 'del' cannot be combined; see 'raftctl --help'",
             "lab f run g|FILE and 'run' cannot be combined; see 'raftctl lab --help'",
+            "status --timeout 0s|--timeout: '0s' is too short; use 1ms or more; see 'raftctl status --help'",
             "ready --last 0|--last must be 1 or more; see 'raftctl ready --help'",
             "ready --follow --last -1|--last must be 0 or more; see 'raftctl ready --help'",
             "-o xml status|--output: 'xml' is not an output format; use table or json; see 'raftctl"

@@ -164,4 +164,12 @@ class LoadGeneratorTest {
         assertThat(run.status()).isEqualTo(1);
         assertThat(run.out()).contains("\"operations\":0").doesNotContain("\"notApplied\":0");
     }
+
+    @Test
+    void runsWithoutAWarmup() {
+        member.on("PUT /v1/kv/bench%2F00000000", Samples.WRITTEN);
+        Run run = Ctl.at(member.url()).run("bench", "put", "--clients", "1", "--keys", "1", "--duration", "50ms", "--warmup", "0s");
+        assertThat(run.status()).as(run.err()).isNotEqualTo(ExitCode.USAGE);
+        assertThat(member.requests()).anyMatch(request -> "PUT".equals(request.getMethod()));
+    }
 }
