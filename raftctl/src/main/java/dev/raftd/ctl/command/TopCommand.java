@@ -46,7 +46,7 @@ final class TopCommand implements Callable<Integer> {
             throw CommandException.usage("usage", "'top' has no JSON output", "use 'raftctl status -o json'");
         }
         if (once) {
-            createTop(ascii).once(invocation.out());
+            createTop().once(invocation.out());
             return ExitCode.OK;
         }
         return runFullScreen(invocation.session());
@@ -57,7 +57,7 @@ final class TopCommand implements Callable<Integer> {
         if (shellTerminal == null && (session.isShell() || !session.isTerminal())) {
             throw noTerminal();
         }
-        Top top = createTop(ascii || !isUtf8(session.environment()));
+        Top top = createTop();
         if (shellTerminal == null) {
             return LineCommand.onTerminal(session, (opened, _, _) -> run(top, opened));
         }
@@ -81,10 +81,11 @@ final class TopCommand implements Callable<Integer> {
         }
     }
 
-    private Top createTop(boolean inAscii) throws CommandException, RequestException {
+    private Top createTop() throws CommandException, RequestException {
         Cluster cluster = invocation.cluster();
         Duration timeout = interval.compareTo(TIMEOUT_MIN) < 0 ? TIMEOUT_MIN : interval;
         timeout = timeout.compareTo(cluster.timeout()) < 0 ? timeout : cluster.timeout();
+        boolean inAscii = ascii || !isUtf8(invocation.session().environment());
         return new Top(new StatusPoller(cluster, timeout), cluster, interval, invocation.out().colour(), inAscii);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.ctl.client.FakeMember;
 import dev.raftd.ctl.client.Samples;
 import dev.raftd.ctl.command.Ctl.Run;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,5 +68,12 @@ class TopCommandTest {
         Run run = Ctl.at(member.url()).input("top\n").run("shell");
         assertThat(run.status()).isEqualTo(ExitCode.USAGE);
         assertThat(run.err()).startsWith("raftctl: no_terminal: ");
+    }
+
+    @Test
+    void onceFollowsTheLocale() {
+        String[] words = {"top", "--once", "--interval", "100ms"};
+        assertThat(Ctl.at(member.url()).environment(Map.of("LANG", "C")).run(words).out()).matches("[\\n -~]+");
+        assertThat(Ctl.at(member.url()).environment(Map.of("LANG", "C.UTF-8")).run(words).out()).containsPattern("[^\\n -~]");
     }
 }
