@@ -32,7 +32,8 @@ final class DelCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandException, RequestException {
         if (prefix && ifRevision != null) {
-            throw CommandException.usage("usage", "--prefix and --if-revision cannot be combined", "delete a single key, or use 'raftctl txn' with a condition");
+            throw CommandException.usage("usage", "--prefix and --if-revision cannot be combined",
+                    "delete a single key, or use 'raftctl txn' with a condition");
         }
         if (prefix) {
             return invocation.show(invocation.cluster().deletePrefix(key), KeyValueView::deletedKeys);

@@ -106,7 +106,8 @@ final class WhyCommand implements Callable<Integer> {
                 .filter(parsed::hasMatchedOption);
         List<String> given = Stream.concat(index == null ? Stream.empty() : Stream.of("INDEX"), options).toList();
         if (given.size() > 1 && !given.equals(List.of("--read", "--follow"))) {
-            throw CommandException.usage("usage", given.get(0) + " and " + given.get(1) + " cannot be combined", "see 'raftctl why --help'");
+            throw CommandException.usage("usage", given.get(0) + " and " + given.get(1) + " cannot be combined",
+                    "see 'raftctl why --help'");
         }
     }
 
