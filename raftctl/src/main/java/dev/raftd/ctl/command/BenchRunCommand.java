@@ -32,7 +32,7 @@ final class BenchRunCommand implements Callable<Integer> {
             description = "Length of the measurement (default: ${DEFAULT-VALUE}).")
     private Duration duration = Duration.ZERO;
 
-    @Option(names = "--warmup", paramLabel = "DURATION", defaultValue = "1s", converter = DurationConverter.class, //
+    @Option(names = "--warmup", paramLabel = "DURATION", defaultValue = "1s", converter = DurationConverter.OrZero.class, //
             description = "Time to run before the measurement starts (default: ${DEFAULT-VALUE}).")
     private Duration warmup = Duration.ZERO;
 
@@ -62,6 +62,9 @@ final class BenchRunCommand implements Callable<Integer> {
         if (clients < 1 || sizeBytes < 0 || keys < 1 || rate < 0) {
             throw CommandException.usage("usage", "--clients and --keys must be 1 or more, --size and --rate 0 or more",
                     "see 'raftctl bench --help'");
+        }
+        if (serializable && kind != LoadGenerator.LoadKind.GET) {
+            throw CommandException.usage("usage", "--serializable applies only to reads", "remove it, or use 'raftctl bench get'");
         }
         Cluster cluster = invocation.cluster();
         List<Endpoint> endpoints = leader ? List.of(leader(cluster)) : cluster.endpoints();

@@ -552,4 +552,32 @@ class CommandsTest {
                         + "\"status\":409,\"code\":\"compare_failed\",\"detail\":\"test rejection\",\"outcome\":\"not-applied\","
                         + "\"next\":\"read the key again and retry with its current revision\",\"requestId\":\"r-1\"}\n");
     }
+
+    @Test
+    void delRejectsAConditionForAPrefix() {
+        Run run = run("del", "--prefix", "a", "--if-revision", "5");
+        assertThat(member.requests()).isEmpty();
+        assertThat(run).isEqualTo(new Run(2, "", "raftctl: usage: --prefix and --if-revision cannot be combined; "
+                + "delete a single key, or use 'raftctl txn' with a condition\n"));
+    }
+
+    @Test
+    void getReadsAnOldRevisionWithoutAQuorum() {
+        run("get", "k", "--rev", "3", "--serializable");
+        assertThat(member.requests()).extracting(r -> r.getTarget()).containsExactly("/v1/kv/k?revision=3&serializable=true");
+    }
+
+    @Test
+    void txnRejectsLinesAfterTheThirdPart() {
+        Run run = Ctl.at(member.url()).input("\nput a 1\n\nput b 2\n\n\nput c 3\n").run("txn");
+        assertThat(member.requests()).isEmpty();
+        assertThat(run.err()).startsWith("raftctl: malformed_transaction: line 7: 'put c 3' comes after the third part; ");
+    }
+
+    @Test
+    void importRejectsALineThatIsNull() {
+        Run run = Ctl.at(member.url()).input("null\n").run("import");
+        assertThat(run.status()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).startsWith("raftctl: malformed_import: line 1 is not of the form ");
+    }
 }
