@@ -64,7 +64,7 @@ final class WatchStream implements GrpcHandler {
             switch (request.getRequestUnionCase()) {
                 case CREATE_REQUEST -> create(request.getCreateRequest());
                 case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
-                case PROGRESS_REQUEST -> watches.progress(active(), revision -> send(response(ALL, revision)));
+                case PROGRESS_REQUEST -> watches.progressNow(active(), revision -> send(response(ALL, revision)));
                 case REQUESTUNION_NOT_SET -> {
                     // ignored, as in etcd
                 }

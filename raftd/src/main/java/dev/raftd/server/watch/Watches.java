@@ -132,12 +132,15 @@ public final class Watches implements StoreListener {
     /// Reports the revision up to which every change was reported to the given watches. Does nothing if one of them is behind, or starts
     /// at a later revision: its client would resume too early.
     public void progress(Collection<? extends Watch> watches, LongConsumer reached) {
-        executor.execute(() -> {
-            reportAll();
-            if (watches.stream().allMatch(w -> ((Cursor) w).hasReached(revision))) {
-                reached.accept(revision);
-            }
-        });
+        executor.execute(() -> progressNow(watches, reached));
+    }
+
+    /// Like [#progress], but reports before it returns. To be called in a task of [#execute] only.
+    public void progressNow(Collection<? extends Watch> watches, LongConsumer reached) {
+        reportAll();
+        if (watches.stream().allMatch(w -> ((Cursor) w).hasReached(revision))) {
+            reached.accept(revision);
+        }
     }
 
     private void turn() {

@@ -243,6 +243,16 @@ final class WatchStreamTest {
     }
 
     @Test
+    void progressDoesNotOvertakeAWatchThatIsCreatedAfterTheRequest() {
+        for (int i = 0; i < 2_500; i++) {
+            put("a", "");
+        }
+        requestProgress();
+        create(watch("a").setStartRevision(2));
+        assertThat(received().stream().filter(line -> !line.contains("+a"))).containsExactly("-1 progress@2501", "0 created@2501");
+    }
+
+    @Test
     void progressWaitsForASlowWatch() {
         create(watch("slow"));
         create(watch("a"));
