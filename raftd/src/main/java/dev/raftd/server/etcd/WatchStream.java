@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class WatchStream implements GrpcHandler {
     /// Maximum size of sent events that the client has not received. Above it, watches pause, and continue from the store later.
     private static final int PENDING_BYTES_MAX = 1 << 20;
-    /// Events of several revisions are combined into one message up to this size.
-    private static final int MESSAGE_BYTES = 1 << 20;
+    /// A fragment ends with the event that reaches this size.
+    private static final int FRAGMENT_BYTES = 1 << 20;
     private static final int REFUSED = -1;
     /// The id that represents all watches of the stream.
     private static final int ALL = -1;
@@ -219,22 +219,18 @@ final class WatchStream implements GrpcHandler {
             return pendingBytes.get() < PENDING_BYTES_MAX;
         }
 
-        /// Splits the events into messages of limited size. A client that accepts fragments joins them again. For other clients, the events
-        /// of one revision stay together.
+        /// Splits large batches only for a client that accepts fragments, because the events of one revision must stay together.
         @Override
         public void changed(long revision, List<WatchEvent> events) {
             idle = false;
             EtcdApi.WatchResponse.Builder response = response(id, revision);
-            long at = 0;
             int bytes = 0;
             for (EtcdApi.Event message : messages.of(events)) {
-                long modRevision = message.getKv().getModRevision();
-                if (bytes >= MESSAGE_BYTES && (fragments || modRevision != at)) {
-                    send(fragments ? response.setFragment(true) : response.setHeader(headers.at(at)));
+                if (fragments && bytes >= FRAGMENT_BYTES) {
+                    send(response.setFragment(true));
                     response = response(id, revision);
                     bytes = 0;
                 }
-                at = modRevision;
                 bytes += message.getSerializedSize();
                 response.addEvents(message);
             }

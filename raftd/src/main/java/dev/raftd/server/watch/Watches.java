@@ -19,14 +19,16 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /// All watches of a member. Thread-safe: the work is done on one sequential executor.
 public final class Watches implements StoreListener {
     /// Maximum number of changes examined in one task, so that a watch that reads a long history does not delay the others.
     private static final int TASK_CHANGES_MAX = 2_000;
+    /// A batch ends with the revision in which its events reach this size, because a receiver can pause only between batches.
+    private static final int BATCH_BYTES = 1 << 20;
 
     private final Supplier<StoreView> store;
     private final Executor executor;
@@ -188,8 +190,7 @@ public final class Watches implements StoreListener {
             return false;
         }
         Map<Cursor, List<WatchEvent>> events = new LinkedHashMap<>();
-        ChangeBatch batch = new ChangeBatch(view.revision(),
-                version -> current.find(version.key(), cursor -> cursor.add(view, version, events)));
+        ChangeBatch batch = new ChangeBatch(view.revision(), version -> addToCurrent(view, version, events));
         view.events(revision + 1, batch::visit);
         revision = batch.reached();
         events.forEach(Cursor::report);
@@ -205,16 +206,25 @@ public final class Watches implements StoreListener {
         return true;
     }
 
-    /// Visits a limited number of changes, but never only a part of a revision.
+    /// @return the size of the largest event that was added
+    private int addToCurrent(StoreView view, KeyVersion version, Map<Cursor, List<WatchEvent>> events) {
+        int[] largest = {0};
+        current.find(version.key(), cursor -> largest[0] = Math.max(largest[0], cursor.add(view, version, events)));
+        return largest[0];
+    }
+
+    /// Visits changes up to a limited number and size, but never only a part of a revision.
     private static final class ChangeBatch {
         private final long last;
-        private final Consumer<KeyVersion> visitor;
+        private final ToIntFunction<KeyVersion> visitor;
         private int left = TASK_CHANGES_MAX;
+        private long bytes;
         private long at;
         private boolean cut;
 
-        /// @param last revision to visit
-        ChangeBatch(long last, Consumer<KeyVersion> visitor) {
+        /// @param last    revision to visit
+        /// @param visitor returns the size of the event that it creates, 0 for none
+        ChangeBatch(long last, ToIntFunction<KeyVersion> visitor) {
             this.last = last;
             this.visitor = visitor;
         }
@@ -228,8 +238,8 @@ public final class Watches implements StoreListener {
                 return false;
             }
             at = version.modRevision();
-            left--;
-            visitor.accept(version);
+            bytes += visitor.applyAsInt(version);
+            left = bytes < BATCH_BYTES ? left - 1 : 0;
             return true;
         }
 
@@ -276,10 +286,14 @@ public final class Watches implements StoreListener {
             return state == WatchState.CURRENT && next <= current + 1;
         }
 
-        void add(StoreView view, KeyVersion version, Map<Cursor, List<WatchEvent>> events) {
-            if (version.modRevision() >= next && (version.isTombstone() ? request.deletes() : request.puts())) {
-                events.computeIfAbsent(this, c -> new ArrayList<>()).add(event(view, version));
+        /// @return the size of the event, 0 if the watch does not report this change
+        int add(StoreView view, KeyVersion version, Map<Cursor, List<WatchEvent>> events) {
+            if (version.modRevision() < next || !(version.isTombstone() ? request.deletes() : request.puts())) {
+                return 0;
             }
+            WatchEvent event = event(view, version);
+            events.computeIfAbsent(this, c -> new ArrayList<>()).add(event);
+            return version.size() + (event.previous() == null ? 0 : event.previous().size());
         }
 
         private WatchEvent event(StoreView view, KeyVersion version) {
@@ -339,11 +353,7 @@ public final class Watches implements StoreListener {
         private void read(StoreView view) {
             Map<Cursor, List<WatchEvent>> events = new LinkedHashMap<>();
             KeyRange keys = request.keys();
-            ChangeBatch batch = new ChangeBatch(revision, version -> {
-                if (keys.contains(version.key())) {
-                    add(view, version, events);
-                }
-            });
+            ChangeBatch batch = new ChangeBatch(revision, version -> keys.contains(version.key()) ? add(view, version, events) : 0);
             view.events(next, batch::visit);
             next = batch.reached() + 1;
             List<WatchEvent> found = events.get(this);

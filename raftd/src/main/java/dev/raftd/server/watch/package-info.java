@@ -11,6 +11,7 @@
 /// 2. A watcher receives every change of its keys once, in the order of revisions, and all changes of one revision together.
 /// 3. A revision is reported as reached only after all changes up to it.
 /// 4. Matching a change costs a search among the watched ranges, not a visit to every watch.
+/// 5. A batch of events exceeds 1 MiB only by its last revision.
 ///
 /// This package never waits for a watcher, keeps no view of the store open between turns, and reads no clock.
 ///

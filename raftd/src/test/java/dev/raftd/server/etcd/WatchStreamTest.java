@@ -301,6 +301,41 @@ final class WatchStreamTest {
         assertThat(received()).as("the event already contained the revision").isEmpty();
     }
 
+    // flow control
+
+    @Test
+    void aClientThatDoesNotReadReceivesALimitedPartOfTheHistory() {
+        for (int i = 0; i < 100; i++) {
+            put("a", "x".repeat(100_000));
+        }
+        client.reads = false;
+        create(watch("a").setStartRevision(2));
+        assertLimitedUntilTheClientReads(100);
+    }
+
+    @Test
+    void previousValuesCountTowardsTheLimitOfACurrentWatch() {
+        for (int i = 0; i < 100; i++) {
+            put("k" + i, "x".repeat(100_000));
+        }
+        create(watch("k").setRangeEnd(ByteString.copyFromUtf8("l")).setPrevKv(true));
+        client.reads = false;
+        for (int i = 0; i < 100; i++) {
+            apply(Write.delete(Bytes.utf8("k" + i)));
+        }
+        run();
+        assertLimitedUntilTheClientReads(100);
+    }
+
+    private void assertLimitedUntilTheClientReads(int events) {
+        assertThat(client.received.stream().mapToInt(WatchResponse::getSerializedSize).sum()).isLessThan(3 << 20);
+        client.reads = true;
+        stream.writable();
+        run();
+        assertThat(client.received.stream().flatMap(r -> r.getEventsList().stream()).map(e -> e.getKv().getModRevision()))
+                .hasSize(events).isSorted().doesNotHaveDuplicates();
+    }
+
     // fragments
 
     private void putTogether(int keys, String value) {
@@ -324,17 +359,17 @@ final class WatchStreamTest {
 
     @Test
     void aClientCanJoinTheFragmentsOfSeveralRevisions() {
-        for (int i = 0; i < 4; i++) {
-            put("k", "x".repeat(600_000));
-        }
-        create(watch("k").setStartRevision(1).setFragment(true));
-        create(watch("k").setStartRevision(1));
+        put("k", "1");
+        putTogether(4, "x".repeat(600_000));
+        ByteString end = ByteString.copyFromUtf8("l");
+        create(watch("k").setRangeEnd(end).setStartRevision(1).setFragment(true));
+        create(watch("k").setRangeEnd(end).setStartRevision(1));
         run();
         List<WatchResponse> joined = client.received.stream().filter(r -> r.getWatchId() == 0 && r.getEventsCount() > 0).toList();
         assertThat(joined).extracting(WatchResponse::getFragment).containsExactly(true, false);
-        assertThat(joined).as("the client keeps the first header").allMatch(r -> r.getHeader().getRevision() == 5);
+        assertThat(joined).as("the client keeps the first header").allMatch(r -> r.getHeader().getRevision() == 3);
         assertThat(client.received.stream().filter(r -> r.getWatchId() == 1 && r.getEventsCount() > 0).toList())
-                .extracting(WatchResponse::getFragment).containsExactly(false, false);
+                .extracting(WatchResponse::getFragment).containsExactly(false);
     }
 
     @Test
