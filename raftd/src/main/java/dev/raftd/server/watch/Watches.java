@@ -162,17 +162,18 @@ public final class Watches implements StoreListener {
     ///
     /// @return whether none are left
     private boolean reportSome() {
-        StoreView earlier = beforeCompactions.peek();
-        if (earlier == null) {
-            try (StoreView view = store.get()) {
+        // open the view first: if it contains a compaction, the state before that compaction is already in the queue
+        try (StoreView view = store.get()) {
+            StoreView earlier = beforeCompactions.peek();
+            if (earlier == null) {
                 return report(view);
             }
+            if (report(earlier)) {
+                beforeCompactions.remove();
+                earlier.close();
+            }
+            return false;
         }
-        if (report(earlier)) {
-            beforeCompactions.remove();
-            earlier.close();
-        }
-        return false;
     }
 
     private boolean report(StoreView view) {

@@ -28,7 +28,9 @@ final class WatchesTest {
     private final KvStore store = new KvStore();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final List<String> reports = new ArrayList<>();
-    private final Watches watches = new Watches(store::view, tasks::add, (after, upTo) -> reports.add(after + ".." + upTo));
+    private final Watches watches = new Watches(this::view, tasks::add, (after, upTo) -> reports.add(after + ".." + upTo));
+    /// Steps of the raft loop that run just before the watches open their next view.
+    private final Queue<Runnable> beforeView = new ArrayDeque<>();
 
     WatchesTest() {
         store.observe(new StoreObserver() {
@@ -44,6 +46,13 @@ final class WatchesTest {
             public void leaseEnded(long lease) {}
         });
         store.publish();
+    }
+
+    private StoreView view() {
+        while (!beforeView.isEmpty()) {
+            beforeView.remove().run();
+        }
+        return store.view();
     }
 
     /// Records changes as text, such as `+a=1@2` for a put and `-a@3` for a delete.
@@ -207,6 +216,19 @@ final class WatchesTest {
         assertThat(log.lines).containsExactly("started 1", "+a=1@2", "+a=2@3 was 1");
         assertThat(late.lines).containsExactly("started 3", "compacted 3");
         assertThat(watches.count()).isEqualTo(1);
+        assertThat(store.openViews()).isZero();
+    }
+
+    @Test
+    void aCompactionDuringATurnDoesNotEndCurrentWatches() {
+        ChangeLog log = new ChangeLog();
+        watch(KeyRange.ALL, 0, log);
+        run();
+        put("a", "1");
+        put("a", "2");
+        beforeView.add(() -> apply(new Command.Compact(3)));
+        run();
+        assertThat(log.lines).containsExactly("started 1", "+a=1@2", "+a=2@3 was 1");
         assertThat(store.openViews()).isZero();
     }
 
