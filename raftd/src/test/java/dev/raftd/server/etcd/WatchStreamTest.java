@@ -327,6 +327,16 @@ final class WatchStreamTest {
         assertLimitedUntilTheClientReads(100);
     }
 
+    /// A client that resumes after the revision in the header must not skip events.
+    @Test
+    void theHeaderOfOldEventsDoesNotCoverLaterOnes() {
+        for (int i = 0; i < 4; i++) {
+            put("a", "x".repeat(600_000));
+        }
+        create(watch("a").setStartRevision(2));
+        assertThat(client.received).extracting(r -> r.getHeader().getRevision()).containsExactly(5L, 3L, 5L);
+    }
+
     private void assertLimitedUntilTheClientReads(int events) {
         assertThat(client.received.stream().mapToInt(WatchResponse::getSerializedSize).sum()).isLessThan(3 << 20);
         client.reads = true;
