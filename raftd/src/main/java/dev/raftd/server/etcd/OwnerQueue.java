@@ -169,7 +169,8 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
         private void await(Bytes blocking, long from) {
             watches.execute(() -> {
                 if (!cancelled) {
-                    watch = watches.start(new WatchRequest(KeyRange.of(blocking), from, false, false, true), this);
+                    // starts in a later task, so that the field is set before the first event
+                    watch = watches.watch(new WatchRequest(KeyRange.of(blocking), from, false, false, true), this);
                 }
             });
         }

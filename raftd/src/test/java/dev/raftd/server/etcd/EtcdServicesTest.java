@@ -16,6 +16,7 @@ import dev.raftd.server.reply.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -117,6 +118,30 @@ final class EtcdServicesTest {
         awaitCount("post", 2);
         waiting.cancel();
         awaitCount("post", 1);
+    }
+
+    private TestCall lock(long lease) {
+        return open("v3lockpb.Lock/Lock").request(EtcdApi.LockRequest.newBuilder().setName(NAME).setLease(lease));
+    }
+
+    @Test
+    void aLockThatIsReleasedDuringTheCheckLeavesNoWatch() throws InterruptedException {
+        ByteString first = lock(lease(60)).next(EtcdApi.LockResponse.class).getKey();
+        long lease = lease(60);
+        requests.delaysResponses = true;
+        TestCall second = lock(lease);
+        requests.delayed.take().run();
+        Runnable outdatedCheck = requests.delayed.take();
+        requests.delaysResponses = false;
+        call("v3lockpb.Lock/Unlock", EtcdApi.UnlockRequest.newBuilder().setKey(first), EtcdApi.UnlockResponse.class);
+        outdatedCheck.run();
+        second.next(EtcdApi.LockResponse.class);
+        awaitWatchTasks();
+        assertThat(services.services().watches().count()).isZero();
+    }
+
+    private void awaitWatchTasks() {
+        CompletableFuture.runAsync(() -> {}, services.services().watches()::execute).join();
     }
 
     // leases
