@@ -12,9 +12,12 @@ import dev.raftd.server.kv.Operation;
 import dev.raftd.server.kv.OperationResult;
 import dev.raftd.server.kv.RangeQuery;
 import dev.raftd.server.kv.RangeResult;
+import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.replica.Requests;
+import dev.raftd.server.reply.Reply;
+import dev.raftd.server.reply.Result;
 import dev.raftd.server.watch.Watch;
 import dev.raftd.server.watch.WatchEvent;
 import dev.raftd.server.watch.WatchReceiver;
@@ -125,6 +128,8 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
         private final Bytes key;
         private final Owned owned;
         private long created;
+        /// Whether this call created the key. If not, the key belongs to an earlier call, which may already be the owner.
+        private boolean joined;
         private @Nullable Watch watch;
         private boolean cancelled;
 
@@ -136,6 +141,7 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
         }
 
         private void created(WriteResult.Applied applied) {
+            joined = applied.succeeded();
             OperationResult result = applied.results().getLast();
             created = result instanceof OperationResult.PutResult put
                     ? put.createRevision()
@@ -145,7 +151,7 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
 
         /// Checks whether the client's key is the oldest one. If not, waits for the deletion of the key that was created just before it.
         private void checkTurn() {
-            requests.read(false, CallReply.of(call, view -> {
+            Reply<StoreView> check = CallReply.of(call, view -> {
                 try (view) {
                     KeyValue own = view.get(key);
                     if (own == null || own.createRevision() != created) {
@@ -163,7 +169,17 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
                         await(blocking.getFirst().key(), view.revision() + 1);
                     }
                 }
-            }));
+            });
+            requests.read(false, result -> {
+                if (joined && result instanceof Result.Failed<StoreView>) {
+                    // report the failure after the deletion, which could otherwise remove the key of the client's next attempt
+                    Compare same = new Compare(KeyRange.of(key), Compare.Relation.EQUAL, new Compare.CreateRevision(created));
+                    Write leave = new Write(List.of(same), List.of(new Operation.Delete(KeyRange.of(key), false)), List.of());
+                    call.execute(() -> requests.write(leave, null, _ -> check.answer(result)));
+                } else {
+                    check.answer(result);
+                }
+            });
         }
 
         private void await(Bytes blocking, long from) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.server.etcd.EtcdApi.HealthCheckResponse.ServingStatus;
@@ -12,6 +13,7 @@ import dev.raftd.server.http.GrpcMethod;
 import dev.raftd.server.http.GrpcStatus;
 import dev.raftd.server.http.HttpConfig;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 final class EtcdServicesTest {
     private static final ByteString NAME = ByteString.copyFromUtf8("post");
+    private static final Failure NO_LEADER = Failure.notApplied(ErrorCode.NO_LEADER, "no leader");
 
     private final FakeRequests requests = new FakeRequests();
     private final EtcdServices services = requests.etcd(1);
@@ -142,6 +145,25 @@ final class EtcdServicesTest {
 
     private void awaitWatchTasks() {
         CompletableFuture.runAsync(() -> {}, services.services().watches()::execute).join();
+    }
+
+    @Test
+    void aFailedLockOrCampaignLeavesTheQueue() throws InterruptedException {
+        requests.readFailure = NO_LEADER;
+        assertThat(lock(lease(60)).end()).isEqualTo(EtcdErrors.TIMED_OUT);
+        assertThat(campaign(lease(60), "one").end()).isEqualTo(EtcdErrors.TIMED_OUT);
+        requests.readFailure = null;
+        assertThat(count("post")).isZero();
+    }
+
+    @Test
+    void theOwnerKeepsTheLockIfItsRepeatedRequestFails() throws InterruptedException {
+        long lease = lease(60);
+        lock(lease).next(EtcdApi.LockResponse.class);
+        requests.readFailure = NO_LEADER;
+        assertThat(lock(lease).end()).isEqualTo(EtcdErrors.TIMED_OUT);
+        requests.readFailure = null;
+        assertThat(count("post")).isOne();
     }
 
     // leases

@@ -88,6 +88,8 @@ public final class FakeRequests implements Requests, Inspection {
     public volatile boolean delaysResponses;
     volatile @Nullable Supplier<Backup> backups;
     volatile @Nullable Failure failure;
+    /// Makes only linearizable reads fail.
+    public volatile @Nullable Failure readFailure;
     /// Whether [#failure] also applies to requests for the member list.
     volatile boolean membersFail = true;
     public volatile MembersResponse members = MEMBERS;
@@ -166,6 +168,11 @@ public final class FakeRequests implements Requests, Inspection {
 
     @Override
     public void read(boolean serializable, Reply<StoreView> reply) {
+        Failure failed = readFailure;
+        if (failed != null && !serializable) {
+            reply.failed(failed);
+            return;
+        }
         answer("read " + serializable, reply, view());
     }
 
