@@ -6,7 +6,6 @@ import dev.raftd.server.mvcc.KeyVersion;
 import dev.raftd.server.mvcc.Visitor;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -34,18 +33,34 @@ interface RangeReader {
         if (query.detail() == RangeQuery.Detail.COUNT_ONLY) {
             return new RangeResult(revision, List.of(), false, count);
         }
+        // one more than the limit shows whether there are more
+        long wanted = query.limit() == 0 || query.limit() == Long.MAX_VALUE ? Long.MAX_VALUE : query.limit() + 1;
+        return result(query, revision, first(query, wanted), count);
+    }
+
+    /// The first versions that pass a query's filter, in its order. Ignores its limit. The memory depends on `count`, not on the range.
+    default List<KeyVersion> first(RangeQuery query, long count) {
         boolean sorted = query.order().equals(RangeQuery.RangeOrder.BY_KEY);
+        Comparator<KeyVersion> order = comparator(query.order());
         List<KeyVersion> found = new ArrayList<>();
         visit(query.keys(), version -> {
             if (admits(query.filter(), version)) {
                 found.add(version);
             }
-            return !sorted || query.limit() == 0 || found.size() <= query.limit();
+            if (found.size() / 2 >= count) {
+                keepFirst(found, order, count);
+            }
+            return !sorted || found.size() < count;
         });
         if (!sorted) {
-            sort(found, query.order());
+            keepFirst(found, order, count);
         }
-        return result(query, revision, found, count);
+        return found;
+    }
+
+    private static void keepFirst(List<KeyVersion> versions, Comparator<KeyVersion> order, long count) {
+        versions.sort(order);
+        versions.subList((int) Math.min(count, versions.size()), versions.size()).clear();
     }
 
     private static RangeResult result(RangeQuery query, long revision, List<KeyVersion> found, long count) {
@@ -69,7 +84,7 @@ interface RangeReader {
         return new KeyValue(v.key(), withValue ? v.value() : Bytes.EMPTY, v.createRevision(), v.modRevision(), v.version(), v.lease());
     }
 
-    private static boolean admits(RangeQuery.Filter filter, KeyVersion v) {
+    static boolean admits(RangeQuery.Filter filter, KeyVersion v) {
         return isWithin(v.modRevision(), filter.minModRevision(), filter.maxModRevision())
                 && isWithin(v.createRevision(), filter.minCreateRevision(), filter.maxCreateRevision());
     }
@@ -78,19 +93,17 @@ interface RangeReader {
         return revision >= min && (max == 0 || revision <= max);
     }
 
-    private static void sort(List<KeyVersion> inKeyOrder, RangeQuery.RangeOrder order) {
+    private static Comparator<KeyVersion> comparator(RangeQuery.RangeOrder order) {
+        Comparator<KeyVersion> byKey = (a, b) -> Arrays.compareUnsigned(a.array(), a.keyOffset(), a.valueOffset(), b.array(), b.keyOffset(),
+                b.valueOffset());
         Comparator<KeyVersion> comparator = switch (order.target()) {
-            case KEY -> null;
+            case KEY -> byKey;
             case VERSION -> Comparator.comparingLong(KeyVersion::version);
             case CREATE_REVISION -> Comparator.comparingLong(KeyVersion::createRevision);
             case MOD_REVISION -> Comparator.comparingLong(KeyVersion::modRevision);
             case VALUE -> (a, b) -> Arrays.compareUnsigned(a.array(), a.valueOffset(), a.array().length, b.array(), b.valueOffset(),
                     b.array().length);
         };
-        if (comparator != null) {
-            inKeyOrder.sort(order.descending() ? comparator.reversed() : comparator);
-        } else if (order.descending()) {
-            Collections.reverse(inKeyOrder);
-        }
+        return (order.descending() ? comparator.reversed() : comparator).thenComparing(byKey);
     }
 }

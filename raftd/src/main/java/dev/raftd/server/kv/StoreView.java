@@ -8,10 +8,14 @@ import dev.raftd.server.mvcc.View;
 import dev.raftd.server.mvcc.Visitor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The store as of an applied index, readable on any thread. It never changes, and must be closed.
 public final class StoreView implements AutoCloseable {
+    /// A lower bound for [KeyVersion#size].
+    private static final int VERSION_BYTES_MIN = 88;
+
     private final View view;
 
     StoreView(View view) {
@@ -115,7 +119,11 @@ public final class StoreView implements AutoCloseable {
 
     /// Answers a query whose revision passes [#check].
     public RangeResult range(RangeQuery query) {
-        return new ViewReader(view, query.revision() == 0 ? revision() : query.revision()).range(query, revision());
+        return reader(query).range(query, revision());
+    }
+
+    private RangeReader reader(RangeQuery query) {
+        return new ViewReader(view, query.revision() == 0 ? revision() : query.revision());
     }
 
     /// Runs a read-only transaction, see [Write#isReadOnly].
@@ -141,18 +149,26 @@ public final class StoreView implements AutoCloseable {
         view.events(fromRevision, visitor);
     }
 
-    /// An upper bound for the size of a query's key-values: ignores its filter and, if it sorts, its limit. Stops counting above
-    /// `bytesMax`.
+    /// The size of the key-values that a query returns. Stops counting above `bytesMax`. Copies no data.
     public long sizeBytes(RangeQuery query, long bytesMax) {
         if (query.detail() == RangeQuery.Detail.COUNT_ONLY) {
             return 0;
         }
         boolean values = query.detail() == RangeQuery.Detail.KEYS_AND_VALUES;
-        long keys = query.limit() > 0 && query.order().equals(RangeQuery.RangeOrder.BY_KEY) ? query.limit() : Long.MAX_VALUE;
+        ToLongFunction<KeyVersion> size = version -> version.size() - (values ? 0 : version.valueSize());
+        if (query.limit() > 0 && !query.order().equals(RangeQuery.RangeOrder.BY_KEY)) {
+            // this many keys exceed the maximum, whatever their size
+            long tooMany = bytesMax / VERSION_BYTES_MIN + 1;
+            return reader(query).first(query, Math.min(query.limit(), tooMany)).stream().mapToLong(size).sum();
+        }
+        long keys = query.limit() > 0 ? query.limit() : Long.MAX_VALUE;
         long[] seen = new long[2];
-        view.range(query.keys().from(), query.keys().to(), query.revision() == 0 ? View.NEWEST : query.revision(), version -> {
-            seen[1] += version.size() - (values ? 0 : version.valueSize());
-            return ++seen[0] < keys && seen[1] <= bytesMax;
+        reader(query).visit(query.keys(), version -> {
+            if (RangeReader.admits(query.filter(), version)) {
+                seen[0]++;
+                seen[1] += size.applyAsLong(version);
+            }
+            return seen[0] < keys && seen[1] <= bytesMax;
         });
         return seen[1];
     }
