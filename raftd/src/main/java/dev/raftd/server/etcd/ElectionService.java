@@ -13,12 +13,14 @@ import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.Operation;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.kv.WriteResult;
+import dev.raftd.server.mvcc.KeyVersion;
 import dev.raftd.server.replica.Requests;
 import dev.raftd.server.watch.Watch;
 import dev.raftd.server.watch.WatchEvent;
 import dev.raftd.server.watch.WatchReceiver;
 import dev.raftd.server.watch.WatchRequest;
 import dev.raftd.server.watch.Watches;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -145,15 +147,17 @@ final class ElectionService {
         return EtcdApi.LeaderResponse.newBuilder().setHeader(headers.at(revision)).setKv(Messages.keyValue(leader)).build();
     }
 
-    /// Reports the leader and each change of it. Confined to tasks run by [Watches#execute].
+    /// Reports the leader and each of its proclamations. Like etcd, it reads the leader, watches until the leader's key is deleted, and
+    /// then reads again. Confined to tasks run by [Watches#execute].
     private final class Observer implements GrpcHandler, WatchReceiver {
         private final GrpcCall call;
         private Bytes name = Bytes.EMPTY;
         private @Nullable Watch watch;
-        /// Revisions of the last reported leader's key. The next leader always has a higher create revision, but may have a lower mod
-        /// revision if the previous leader changed its value recently.
-        private long createRevision;
-        private long modRevision;
+        /// The last reported value of the current leader, null if there is no leader.
+        private @Nullable KeyValue leader;
+        /// Whether the client has not received the last responses yet.
+        private boolean sending;
+        private boolean cancelled;
 
         Observer(GrpcCall call) {
             this.call = call;
@@ -164,54 +168,103 @@ final class ElectionService {
             Bytes requested = Messages.bytes(EtcdApi.LeaderRequest.parseFrom(message).getName());
             watches.execute(() -> {
                 name = requested;
-                watch = watches.start(new WatchRequest(OwnerQueue.queueKeys(requested), 0), this);
+                readLeader();
             });
         }
 
         @Override
         public void cancelled() {
             watches.execute(() -> {
-                if (watch != null) {
-                    watch.cancel();
+                cancelled = true;
+                stop();
+            });
+        }
+
+        private void stop() {
+            if (watch != null) {
+                watches.end(watch);
+                watch = null;
+            }
+        }
+
+        private void readLeader() {
+            stop();
+            requests.read(true, CallReply.of(call, view -> {
+                try (view) {
+                    List<KeyValue> first = view.range(OwnerQueue.owner(name)).kvs();
+                    long revision = view.revision();
+                    watches.execute(() -> follow(first.isEmpty() ? null : first.getFirst(), revision));
+                }
+            }));
+        }
+
+        private void follow(@Nullable KeyValue found, long revision) {
+            if (cancelled) {
+                return;
+            }
+            if (found != null && !found.equals(leader)) {
+                send(List.of(response(revision, found)));
+            }
+            leader = found;
+            watch = watches.watch(new WatchRequest(OwnerQueue.queueKeys(name), revision + 1), this);
+        }
+
+        @Override
+        public void started(long revision) {}
+
+        @Override
+        public void changed(long revision, List<WatchEvent> events) {
+            List<EtcdApi.LeaderResponse> responses = new ArrayList<>();
+            for (WatchEvent event : events) {
+                KeyVersion version = event.version();
+                // without a leader the queue is empty, so the next key is the new leader
+                if (leader != null && !version.hasKey(leader.key().array())) {
+                    continue;
+                }
+                if (version.isTombstone()) {
+                    send(responses);
+                    readLeader();
+                    return;
+                }
+                leader = new KeyValue(version.key(), version.value(), version.createRevision(), version.modRevision(), version.version(),
+                        version.lease());
+                responses.add(response(version.modRevision(), leader));
+            }
+            send(responses);
+        }
+
+        private void send(List<EtcdApi.LeaderResponse> responses) {
+            if (responses.isEmpty()) {
+                return;
+            }
+            sending = true;
+            call.execute(() -> {
+                responses.forEach(call::send);
+                if (call.isWritable()) {
+                    writable();
                 }
             });
         }
 
         @Override
-        public void started(long revision) {
-            report();
-        }
-
-        @Override
-        public void changed(long revision, List<WatchEvent> events) {
-            report();
-        }
-
-        private void report() {
-            requests.read(true, CallReply.of(call, view -> {
-                try (view) {
-                    List<KeyValue> first = view.range(OwnerQueue.owner(name)).kvs();
-                    if (!first.isEmpty() && isNew(first.getFirst())) {
-                        createRevision = first.getFirst().createRevision();
-                        modRevision = first.getFirst().modRevision();
-                        call.send(response(view.revision(), first.getFirst()));
-                    }
+        public void writable() {
+            watches.execute(() -> {
+                sending = false;
+                if (watch != null) {
+                    watch.resume();
                 }
-            }));
+            });
         }
 
-        private boolean isNew(KeyValue leader) {
-            return leader.createRevision() > createRevision || leader.modRevision() > modRevision;
-        }
-
+        /// A slow client skips the compacted proclamations and continues with the current leader.
         @Override
         public void compacted(long compacted) {
-            call.end(EtcdErrors.COMPACTED);
+            readLeader();
         }
 
         @Override
         public boolean isReady() {
-            return true;
+            return !sending;
         }
     }
 }

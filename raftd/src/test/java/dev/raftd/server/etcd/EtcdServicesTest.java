@@ -88,6 +88,47 @@ final class EtcdServicesTest {
         assertThat(two.next(EtcdApi.CampaignResponse.class).getLeader().getRev()).isGreaterThan(one.getRev());
     }
 
+    private TestCall observe() {
+        return open("v3electionpb.Election/Observe").request(EtcdApi.LeaderRequest.newBuilder().setName(NAME));
+    }
+
+    private void proclaim(EtcdApi.LeaderKey leader, String value) throws InterruptedException {
+        call("v3electionpb.Election/Proclaim",
+                EtcdApi.ProclaimRequest.newBuilder().setLeader(leader).setValue(ByteString.copyFromUtf8(value)),
+                EtcdApi.ProclaimResponse.class);
+    }
+
+    @Test
+    void observersReceiveProclamationsThatAreAppliedTogether() throws InterruptedException {
+        TestCall observer = observe();
+        EtcdApi.LeaderKey one = campaign(lease(60), "one").next(EtcdApi.CampaignResponse.class).getLeader();
+        assertThat(leader(observer)).isEqualTo("one");
+        CompletableFuture<Void> applied = new CompletableFuture<>();
+        services.services().watches().execute(applied::join);
+        proclaim(one, "a");
+        proclaim(one, "b");
+        applied.complete(null);
+        assertThat(leader(observer)).isEqualTo("a");
+        assertThat(leader(observer)).isEqualTo("b");
+    }
+
+    @Test
+    void proclamationsWaitForAnObserverThatDoesNotRead() throws InterruptedException {
+        EtcdApi.LeaderKey one = campaign(lease(60), "one").next(EtcdApi.CampaignResponse.class).getLeader();
+        TestCall observer = observe();
+        assertThat(leader(observer)).isEqualTo("one");
+        observer.pause();
+        for (int i = 0; i < 10; i++) {
+            proclaim(one, "v" + i);
+            awaitWatchTasks();
+        }
+        assertThat(observer.pending()).isLessThan(2);
+        observer.resume();
+        for (int i = 0; i < 10; i++) {
+            assertThat(leader(observer)).isEqualTo("v" + i);
+        }
+    }
+
     private void awaitCount(String prefix, int keys) throws InterruptedException {
         while (count(prefix) != keys) {
             Thread.onSpinWait();

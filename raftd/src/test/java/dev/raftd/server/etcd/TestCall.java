@@ -25,6 +25,7 @@ final class TestCall implements GrpcCall {
     private final BlockingQueue<Object> received = new LinkedBlockingQueue<>();
     private final Set<String> metadata;
     private @Nullable GrpcHandler handler;
+    private volatile boolean reads = true;
 
     /// @param metadata names of the headers whose value is `true`
     TestCall(GrpcMethod method, String... metadata) {
@@ -63,6 +64,22 @@ final class TestCall implements GrpcCall {
         handle(GrpcHandler::cancelled);
     }
 
+    /// Makes the call unwritable, as if the client had stopped reading.
+    TestCall pause() {
+        reads = false;
+        return this;
+    }
+
+    void resume() {
+        reads = true;
+        handle(GrpcHandler::writable);
+    }
+
+    /// The number of responses that were sent but not taken yet, after the tasks that are queued now.
+    int pending() {
+        return CompletableFuture.supplyAsync(received::size, loop).join();
+    }
+
     /// Waits for the next response.
     <T extends MessageLite> T next(Class<T> type) throws InterruptedException {
         Object next = received.poll(WAIT_SECONDS, TimeUnit.SECONDS);
@@ -99,7 +116,7 @@ final class TestCall implements GrpcCall {
 
     @Override
     public boolean isWritable() {
-        return true;
+        return reads;
     }
 
     @Override
