@@ -20,6 +20,7 @@ public final class EtcdServices {
 
     private final Map<String, GrpcMethod> methods = new HashMap<>();
     private final CallGuard guard;
+    private final KvService kvService;
     private final WatchService watchService;
     private final HealthService healthService;
     private final Watches watches;
@@ -50,7 +51,8 @@ public final class EtcdServices {
     public EtcdServices(LocalMember member, Limits limits, Requests requests, Watches watches, Executor background) {
         this.watches = watches;
         Headers headers = new Headers(member.clusterId, member.id, member.term, member.revision);
-        methods.putAll(new KvService(requests, headers, limits).methods());
+        kvService = new KvService(requests, headers, limits, background);
+        methods.putAll(kvService.methods());
         methods.putAll(new ClusterService(requests, headers, limits.learnersMax()).methods());
         methods.putAll(new MaintenanceService(requests, headers, compactionHash, background).methods());
         methods.putAll(new AuthService(headers).methods());
@@ -73,6 +75,7 @@ public final class EtcdServices {
     /// Must be called every [#TICK], by one thread at a time.
     public void tick() {
         guard.tick();
+        kvService.tick();
         watchService.tick();
         healthService.tick();
     }

@@ -14,29 +14,33 @@ import dev.raftd.server.kv.Write;
 import dev.raftd.server.kv.WriteCheck;
 import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.replica.Requests;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 
 /// etcd's service `KV`: reads, puts, deletes, transactions, compaction.
 final class KvService {
-    /// Number of key-values per message of a streamed range.
-    private static final int STREAMED_KEYS = 1_000;
     private static final long RESPONSE_BYTES_MAX = 64 << 20;
 
     private final Requests requests;
     private final Headers headers;
     private final EtcdServices.Limits limits;
+    private final Executor background;
+    private final Set<RangeStreamCall> rangeStreams = ConcurrentHashMap.newKeySet();
 
-    KvService(Requests requests, Headers headers, EtcdServices.Limits limits) {
+    KvService(Requests requests, Headers headers, EtcdServices.Limits limits, Executor background) {
         this.requests = requests;
         this.headers = headers;
         this.limits = limits;
+        this.background = background;
     }
 
     Map<String, GrpcMethod> methods() {
         return Map.of(
                 "/etcdserverpb.KV/Range", GrpcMethod.unary(EtcdApi.RangeRequest.parser(), this::range),
-                "/etcdserverpb.KV/RangeStream", GrpcMethod.unary(EtcdApi.RangeRequest.parser(), this::rangeStream),
+                "/etcdserverpb.KV/RangeStream",
+                GrpcMethod.oneRequest(call -> new RangeStreamCall(call, requests, headers, background, rangeStreams)),
                 "/etcdserverpb.KV/Put", GrpcMethod.unary(EtcdApi.PutRequest.parser(), this::put),
                 "/etcdserverpb.KV/DeleteRange", GrpcMethod.unary(EtcdApi.DeleteRangeRequest.parser(), this::delete),
                 "/etcdserverpb.KV/Txn", GrpcMethod.unary(EtcdApi.TxnRequest.parser(), this::transaction),
@@ -45,7 +49,7 @@ final class KvService {
 
     private void range(EtcdApi.RangeRequest request, GrpcCall call) {
         CallReply.run(call, () -> {
-            requireVoter(request);
+            requireVoter(requests, request);
             RangeQuery query = Messages.query(request);
             requests.read(request.getSerializable(), CallReply.of(call, view -> {
                 try (view) {
@@ -56,7 +60,7 @@ final class KvService {
         });
     }
 
-    private void requireVoter(EtcdApi.RangeRequest request) throws GrpcException {
+    static void requireVoter(Requests requests, EtcdApi.RangeRequest request) throws GrpcException {
         if (!request.getSerializable() && requests.isLearner()) {
             throw EtcdErrors.exception(EtcdErrors.NOT_FOR_LEARNERS);
         }
@@ -79,28 +83,9 @@ final class KvService {
         }
     }
 
-    /// Sends the response of a range in several messages. Only the last one has the header, `more` and `count`.
-    private void rangeStream(EtcdApi.RangeRequest request, GrpcCall call) {
-        CallReply.run(call, () -> {
-            requireVoter(request);
-            RangeQuery query = Messages.query(request);
-            requests.read(request.getSerializable(), CallReply.of(call, view -> {
-                try (view) {
-                    requireReadable(view, query);
-                    EtcdApi.RangeResponse response = Messages.range(headers.at(view.revision()), view.range(query));
-                    List<EtcdApi.KeyValue> kvs = response.getKvsList();
-                    int from = 0;
-                    for (; kvs.size() - from > STREAMED_KEYS; from += STREAMED_KEYS) {
-                        call.send(chunk(EtcdApi.RangeResponse.newBuilder().addAllKvs(kvs.subList(from, from + STREAMED_KEYS)).build()));
-                    }
-                    call.respond(chunk(response.toBuilder().clearKvs().addAllKvs(kvs.subList(from, kvs.size())).build()));
-                }
-            }));
-        });
-    }
-
-    private static EtcdApi.RangeStreamResponse chunk(EtcdApi.RangeResponse part) {
-        return EtcdApi.RangeStreamResponse.newBuilder().setRangeResponse(part).build();
+    /// Must be called every [EtcdServices#TICK].
+    void tick() {
+        rangeStreams.forEach(RangeStreamCall::tick);
     }
 
     private void put(EtcdApi.PutRequest request, GrpcCall call) {

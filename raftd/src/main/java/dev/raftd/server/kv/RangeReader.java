@@ -35,16 +35,18 @@ interface RangeReader {
         }
         // one more than the limit shows whether there are more
         long wanted = query.limit() == 0 || query.limit() == Long.MAX_VALUE ? Long.MAX_VALUE : query.limit() + 1;
-        return result(query, revision, first(query, wanted), count);
+        return result(query, revision, first(query, null, wanted), count);
     }
 
     /// The first versions that pass a query's filter, in its order. Ignores its limit. The memory depends on `count`, not on the range.
-    default List<KeyVersion> first(RangeQuery query, long count) {
+    ///
+    /// @param after the version after which to continue in that order, null to start at the beginning
+    default List<KeyVersion> first(RangeQuery query, @Nullable KeyVersion after, long count) {
         boolean sorted = query.order().equals(RangeQuery.RangeOrder.BY_KEY);
         Comparator<KeyVersion> order = comparator(query.order());
         List<KeyVersion> found = new ArrayList<>();
-        visit(query.keys(), version -> {
-            if (admits(query.filter(), version)) {
+        visit(sorted && after != null ? query.after(after.key()).keys() : query.keys(), version -> {
+            if (admits(query.filter(), version) && (after == null || order.compare(version, after) > 0)) {
                 found.add(version);
             }
             if (found.size() / 2 >= count) {
@@ -80,7 +82,7 @@ interface RangeReader {
         return keyValue(version, true);
     }
 
-    private static KeyValue keyValue(KeyVersion v, boolean withValue) {
+    static KeyValue keyValue(KeyVersion v, boolean withValue) {
         return new KeyValue(v.key(), withValue ? v.value() : Bytes.EMPTY, v.createRevision(), v.modRevision(), v.version(), v.lease());
     }
 

@@ -122,6 +122,11 @@ public final class StoreView implements AutoCloseable {
         return reader(query).range(query, revision());
     }
 
+    /// Answers a query whose revision passes [#check] in parts. This view must stay open meanwhile.
+    public RangeCursor cursor(RangeQuery query) {
+        return new RangeCursor(reader(query), query, revision());
+    }
+
     private RangeReader reader(RangeQuery query) {
         return new ViewReader(view, query.revision() == 0 ? revision() : query.revision());
     }
@@ -159,7 +164,7 @@ public final class StoreView implements AutoCloseable {
         if (query.limit() > 0 && !query.order().equals(RangeQuery.RangeOrder.BY_KEY)) {
             // this many keys exceed the maximum, whatever their size
             long tooMany = bytesMax / VERSION_BYTES_MIN + 1;
-            return reader(query).first(query, Math.min(query.limit(), tooMany)).stream().mapToLong(size).sum();
+            return reader(query).first(query, null, Math.min(query.limit(), tooMany)).stream().mapToLong(size).sum();
         }
         long keys = query.limit() > 0 ? query.limit() : Long.MAX_VALUE;
         long[] seen = new long[2];

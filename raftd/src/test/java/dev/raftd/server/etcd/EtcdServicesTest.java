@@ -15,6 +15,7 @@ import dev.raftd.server.http.HttpConfig;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -307,25 +308,63 @@ final class EtcdServicesTest {
 
     // reading and maintenance
 
-    @Test
-    void aRangeCanArriveInSeveralResponses() throws InterruptedException {
-        int keys = 2_500;
-        for (int i = 0; i < keys; i++) {
-            put("k/" + i, "");
-        }
-        TestCall stream = open("etcdserverpb.KV/RangeStream").request(
+    private TestCall rangeStream(boolean reads) {
+        TestCall stream = open("etcdserverpb.KV/RangeStream");
+        return (reads ? stream : stream.pause()).request(
                 EtcdApi.RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k/")).setRangeEnd(ByteString.copyFromUtf8("k0")));
-        List<EtcdApi.KeyValue> received = new ArrayList<>();
+    }
+
+    private void putLargeValues(int keys) throws InterruptedException {
+        for (int i = 0; i < keys; i++) {
+            put("k/" + i, "x".repeat(100_000));
+        }
+    }
+
+    @Test
+    void aRangeAboveTheResponseLimitIsStreamedInSmallParts() throws InterruptedException {
+        int keys = 700;
+        putLargeValues(keys);
+        TestCall stream = rangeStream(true);
+        List<String> received = new ArrayList<>();
         EtcdApi.RangeResponse part = EtcdApi.RangeResponse.getDefaultInstance();
         while (!part.hasHeader()) {
             assertThat(part.getCount()).isZero();
             part = stream.next(EtcdApi.RangeStreamResponse.class).getRangeResponse();
-            assertThat(part.getKvsCount()).isBetween(1, 1_000);
-            received.addAll(part.getKvsList());
+            assertThat(part.getSerializedSize()).isLessThan(1 << 20);
+            part.getKvsList().forEach(kv -> received.add(kv.getKey().toStringUtf8()));
         }
         assertThat(stream.end()).isEqualTo(GrpcStatus.OK);
         assertThat(part.getCount()).isEqualTo(keys);
-        assertThat(received).extracting(kv -> kv.getKey().toStringUtf8()).doesNotHaveDuplicates().isSorted().hasSize(keys);
+        assertThat(received).doesNotHaveDuplicates().isSorted().hasSize(keys);
+    }
+
+    @Test
+    void aStreamedRangeWaitsForTheClientAndKeepsItsRevision() throws InterruptedException {
+        put("k/a", "1");
+        TestCall stream = rangeStream(false);
+        assertThat(stream.pending()).isZero();
+        put("k/b", "1");
+        assertThat(stream.pending()).isZero();
+        stream.resume();
+        EtcdApi.RangeResponse only = stream.next(EtcdApi.RangeStreamResponse.class).getRangeResponse();
+        assertThat(only.getHeader().getRevision()).isEqualTo(2);
+        assertThat(only.getKvsCount()).isOne();
+    }
+
+    @Test
+    void aStreamedRangeReleasesItsViewIfTheClientCancelsOrDoesNotRead() throws InterruptedException {
+        putLargeValues(10);
+        TestCall cancelled = rangeStream(false);
+        TestCall stalled = rangeStream(false);
+        cancelled.cancel();
+        // the first call of pending waits for the request, the second one for the reply to its read
+        assertThat(cancelled.pending() + cancelled.pending() + stalled.pending() + stalled.pending()).isZero();
+        assertThat(requests.openViews()).isOne();
+        for (long i = 0; i <= Duration.ofMinutes(1).dividedBy(EtcdServices.TICK); i++) {
+            services.tick();
+        }
+        assertThat(stalled.end().code()).isEqualTo(GrpcStatus.GrpcCode.DEADLINE_EXCEEDED);
+        assertThat(requests.openViews()).isZero();
     }
 
     @Test

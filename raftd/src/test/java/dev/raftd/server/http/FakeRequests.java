@@ -152,6 +152,10 @@ public final class FakeRequests implements Requests, Inspection {
         return store.view();
     }
 
+    public int openViews() {
+        return store.openViews();
+    }
+
     private synchronized CommandResult apply(Command command, @Nullable RequestId requestId) {
         ProposalOrigin origin = new ProposalOrigin(1, 1, ++sequence);
         byte[] data = CommandCodec.encode(new Proposal(origin, requestId, command));

@@ -7,6 +7,7 @@ import dev.raftd.api.KeyValue;
 import dev.raftd.server.kv.RangeQuery.Filter;
 import dev.raftd.server.kv.RangeQuery.RangeOrder;
 import dev.raftd.server.kv.RangeQuery.Target;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -63,6 +64,39 @@ final class RangeSizeTest {
             }
             assertThat(view.range(ALL.order(new RangeOrder(Target.VALUE, true)).limit(2)).kvs()).as("ties are sorted by key")
                     .extracting(KeyValue::key).containsExactly(Bytes.utf8("k1000"), Bytes.utf8("k1007"));
+        }
+    }
+
+    private static void assertCursorMatchesRange(StoreView view, RangeQuery query) {
+        RangeCursor cursor = view.cursor(query);
+        List<KeyValue> kvs = new ArrayList<>();
+        while (cursor.hasNext()) {
+            kvs.addAll(cursor.next(BYTES_MAX));
+        }
+        assertThat(cursor.result(kvs).equals(view.range(query))).as("%s", query).isTrue();
+    }
+
+    @Test
+    void aCursorReturnsTheSameResultAsARange() {
+        putKeys(2_500);
+        List<RangeQuery> queries = List.of(ALL, ALL.limit(1), ALL.limit(1_001), ALL.limit(2_500), ALL.keysOnly(), ALL.countOnly(),
+                ALL.at(1_200), ALL.filter(new Filter(100, 2_000, 0, 0)).limit(1_500), RangeQuery.of(KeyRange.of(Bytes.utf8("k7"))),
+                RangeQuery.of(new KeyRange(Bytes.utf8("l"), Bytes.utf8("k"))));
+        try (StoreView view = driver.view()) {
+            for (RangeQuery query : queries) {
+                for (Target target : Target.values()) {
+                    assertCursorMatchesRange(view, query.order(new RangeOrder(target, false)));
+                    assertCursorMatchesRange(view, query.order(new RangeOrder(target, true)));
+                }
+            }
+        }
+    }
+
+    @Test
+    void aCursorContinuesASortedRangeBetweenEqualValues() {
+        putKeys(101_000);
+        try (StoreView view = driver.view()) {
+            assertCursorMatchesRange(view, ALL.order(new RangeOrder(Target.VALUE, true)));
         }
     }
 }

@@ -1,0 +1,72 @@
+package dev.raftd.server.kv;
+
+import dev.raftd.api.KeyValue;
+import dev.raftd.server.mvcc.KeyVersion;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the result of a query in parts, with memory that does not depend on the size of the range. Not thread-safe.
+public final class RangeCursor {
+    /// Number of keys that are selected at once in key order.
+    private static final int PAGE_KEYS = 1_000;
+    /// The same for other orders, in which each page scans the whole range.
+    private static final int SORTED_PAGE_KEYS = 100_000;
+
+    private final RangeReader reader;
+    private final RangeQuery query;
+    private final long revision;
+    /// Selected versions that were not returned yet. They share their data with the store.
+    private final Queue<KeyVersion> page = new ArrayDeque<>();
+    private @Nullable KeyVersion last;
+    private boolean lastPage;
+    /// Number of key-values that the limit still allows.
+    private long left;
+
+    RangeCursor(RangeReader reader, RangeQuery query, long revision) {
+        this.reader = reader;
+        this.query = query;
+        this.revision = revision;
+        lastPage = query.detail() == RangeQuery.Detail.COUNT_ONLY;
+        left = query.limit() == 0 ? Long.MAX_VALUE : query.limit();
+    }
+
+    public boolean hasNext() {
+        return left > 0 && fillPage();
+    }
+
+    /// The next key-values that fit into `bytesMax`, but at least one if any is left.
+    public List<KeyValue> next(long bytesMax) {
+        boolean values = query.detail() == RangeQuery.Detail.KEYS_AND_VALUES;
+        List<KeyValue> kvs = new ArrayList<>();
+        long bytes = 0;
+        while (hasNext()) {
+            KeyVersion version = page.element();
+            bytes += version.size() - (values ? 0 : version.valueSize());
+            if (bytes > bytesMax && !kvs.isEmpty()) {
+                break;
+            }
+            kvs.add(RangeReader.keyValue(version, values));
+            last = page.remove();
+            left--;
+        }
+        return kvs;
+    }
+
+    /// Completes the last key-values with the revision, `more` and the count of the whole query.
+    public RangeResult result(List<KeyValue> kvs) {
+        return new RangeResult(revision, kvs, fillPage(), reader.count(query.keys()));
+    }
+
+    /// @return whether a version is left, regardless of the limit
+    private boolean fillPage() {
+        if (page.isEmpty() && !lastPage) {
+            long wanted = Math.min(left, query.order().equals(RangeQuery.RangeOrder.BY_KEY) ? PAGE_KEYS : SORTED_PAGE_KEYS) + 1;
+            page.addAll(reader.first(query, last, wanted));
+            lastPage = page.size() < wanted;
+        }
+        return !page.isEmpty();
+    }
+}
