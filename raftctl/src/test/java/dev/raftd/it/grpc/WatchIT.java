@@ -12,7 +12,6 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -88,12 +87,10 @@ final class WatchIT {
                         assertThat(events.next()).isEqualTo(revision);
                     }
                 }
-                Iterator<EtcdApi.HealthCheckResponse> health = first.watchHealth();
-                assertThat(health.next().getStatus()).isEqualTo(ServingStatus.SERVING);
                 followers.getLast().kill();
                 assertThat(watches.getFirst().next()).isEqualTo("UNAVAILABLE: etcdserver: no leader");
                 assertThatThrownBy(() -> put(first)).hasMessageEndingWith("UNAVAILABLE: etcdserver: request timed out");
-                assertThat(health.next().getStatus()).isEqualTo(ServingStatus.NOT_SERVING);
+                assertThat(first.watchHealth().next().getStatus()).as("without a leader").isEqualTo(ServingStatus.SERVING);
             }
         }
     }

@@ -43,8 +43,9 @@ final class HealthService {
         watches.forEach(watch -> watch.report(now));
     }
 
+    /// As in etcd, the status does not depend on a leader, because serializable reads and watches work without one.
     private ServingStatus status() {
-        return requests.notServingReason() == null && requests.leader() != 0 ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+        return requests.notServingReason() == null ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
     }
 
     private static HealthCheckResponse response(ServingStatus status) {

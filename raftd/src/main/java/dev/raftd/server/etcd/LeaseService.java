@@ -90,7 +90,8 @@ final class LeaseService {
 
     /// Lists the leases in the order of their grants, so that leases with the same time to live are in the order of their expiry.
     private void list(EtcdApi.LeaseLeasesRequest request, GrpcCall call) {
-        requests.read(false, CallReply.of(call, view -> {
+        // as in etcd, this reads the member's own state and needs no leader
+        requests.read(true, CallReply.of(call, view -> {
             try (view) {
                 EtcdApi.LeaseLeasesResponse.Builder response = EtcdApi.LeaseLeasesResponse.newBuilder()
                         .setHeader(headers.at(view.revision()));

@@ -405,6 +405,9 @@ final class EtcdServicesTest {
     void healthIsThatOfTheMember() throws InterruptedException {
         assertThat(health("").next(EtcdApi.HealthCheckResponse.class).getStatus()).isEqualTo(ServingStatus.SERVING);
         requests.leader = 0;
+        assertThat(health("").next(EtcdApi.HealthCheckResponse.class).getStatus()).as("serializable reads and watches need no leader")
+                .isEqualTo(ServingStatus.SERVING);
+        requests.notServingReason = Failure.notApplied(ErrorCode.SHUTTING_DOWN, "the member is stopping");
         assertThat(health("").next(EtcdApi.HealthCheckResponse.class).getStatus()).isEqualTo(ServingStatus.NOT_SERVING);
         assertThat(health("other").end().code()).isEqualTo(GrpcStatus.GrpcCode.NOT_FOUND);
     }
@@ -430,5 +433,13 @@ final class EtcdServicesTest {
         }
         assertThat(call("etcdserverpb.Lease/LeaseLeases", EtcdApi.LeaseLeasesRequest.newBuilder(), EtcdApi.LeaseLeasesResponse.class)
                 .getLeasesList()).extracting(EtcdApi.LeaseStatus::getID).containsExactly(9L, 3L, 7L);
+    }
+
+    @Test
+    void leasesAreListedWithoutALeader() throws InterruptedException {
+        long lease = lease(60);
+        requests.readFailure = NO_LEADER;
+        assertThat(call("etcdserverpb.Lease/LeaseLeases", EtcdApi.LeaseLeasesRequest.newBuilder(), EtcdApi.LeaseLeasesResponse.class)
+                .getLeasesList()).extracting(EtcdApi.LeaseStatus::getID).containsExactly(lease);
     }
 }

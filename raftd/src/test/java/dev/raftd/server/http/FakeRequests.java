@@ -95,7 +95,7 @@ public final class FakeRequests implements Requests, Inspection {
     public volatile MembersResponse members = MEMBERS;
     volatile JourneyPart journey = JOURNEY;
     volatile @Nullable RuntimeException bug;
-    volatile @Nullable Failure notServingReason;
+    public volatile @Nullable Failure notServingReason;
     volatile boolean quiet;
     volatile List<Alarm> alarms = List.of();
     volatile List<String> clientUrls = List.of("http://127.0.0.1:2379");
