@@ -134,6 +134,8 @@ class CommandsTest {
         member.on("PUT /v1/kv/k", Samples.WRITTEN).on("DELETE /v1/kv/k", Samples.WRITTEN);
         assertThat(run("set", "k", "v").status()).isZero();
         assertThat(run("delete", "k").status()).isZero();
+        member.on("GET /v1/kv?prefix=a&limit=1000&serializable=false", new RangeResponse(1, 7, List.of(Samples.kv("a", "1")), null));
+        assertThat(run("list", "a").out()).startsWith("KEY ").isEqualTo(run("ls", "a").out());
         assertThat(run("?", "put").out()).startsWith("Usage: raftctl put ");
         assertThat(run("help").out()).contains("\n  put  ").doesNotContain("set,");
         assertThat(run("member", "list").err()).contains("unknown command 'member' (did you mean 'members'?)");

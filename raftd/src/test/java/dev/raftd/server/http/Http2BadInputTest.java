@@ -29,11 +29,15 @@ import static dev.raftd.server.http.RawHttp2Client.repeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.netty.handler.codec.http2.Http2Error;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -106,6 +110,50 @@ final class Http2BadInputTest {
             assertThat(reset).isNotNull();
             assertThat(reset.errorCode()).as("NO_ERROR: clients must not discard the response").isZero();
             assertStatus(client.send(echo(3)), 3, 0);
+        }
+    }
+
+    /// Opens calls that stay open on the streams 1, 3, 5 and so on.
+    private static void openCalls(RawHttp2Client client, int count) throws IOException {
+        client.send(frame(SETTINGS, ACK, 0, new byte[0]));
+        client.send(join(IntStream.range(0, count).mapToObj(i -> frame(HEADERS, END_HEADERS, 2 * i + 1, call(SILENT)))
+                .toArray(byte[][]::new)));
+        assertThat(client.send(frame(PING, 0, 0, new byte[8])).await(f -> f.type() == PING || f.type() == RST_STREAM))
+                .extracting(Frame::type).isEqualTo(PING);
+    }
+
+    private static void assertRefused(RawHttp2Client client, int stream) throws IOException {
+        Frame reset = client.send(frame(HEADERS, END_HEADERS, stream, call(SILENT))).await(RST_STREAM);
+        assertThat(reset).isNotNull();
+        assertThat(reset.stream()).isEqualTo(stream);
+        assertThat((long) reset.errorCode()).isEqualTo(Http2Error.REFUSED_STREAM.code());
+    }
+
+    @Test
+    void callsAboveTheLimitOfAConnectionAreRefusedUntilOneEnds() throws IOException {
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            openCalls(client, 10_000);
+            assertRefused(client, 20_001);
+            assertOthersAreServed();
+            assertStatus(client.send(frame(RST_STREAM, 0, 1, new byte[4])).send(echo(20_003)), 20_003, 0);
+        }
+    }
+
+    @Test
+    void callsAboveTheLimitOfTheMemberAreRefusedUntilOneEnds() throws IOException {
+        List<RawHttp2Client> full = new ArrayList<>();
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            while (full.size() < 10) {
+                full.add(new RawHttp2Client(port));
+                openCalls(full.getLast(), 10_000);
+            }
+            assertRefused(client, 1);
+            full.getFirst().send(frame(RST_STREAM, 0, 1, new byte[4])).send(frame(PING, 0, 0, new byte[8])).await(PING);
+            assertStatus(client.send(echo(3)), 3, 0);
+        } finally {
+            for (RawHttp2Client client : full) {
+                client.close();
+            }
         }
     }
 

@@ -30,7 +30,7 @@ class StateHashTest {
         Random random = new Random(seed);
         List<Entry> log = new ArrayList<>();
         for (int index = 1; index <= size; index++) {
-            log.add(switch (random.nextInt(16)) {
+            log.add(switch (random.nextInt(19)) {
                 case 0 -> new Entry(1, index, EntryType.NORMAL, new byte[0]);
                 case 1 -> new Entry(1, index, EntryType.NORMAL, new byte[]{1, 99});
                 case 2 -> change(index, ConfChangeType.values()[random.nextInt(4)], 1 + random.nextInt(3), "http://p" + index);
@@ -43,11 +43,34 @@ class StateHashTest {
                 case 10 ->
                     command(index, null, Write.of(new Operation.Put(key(random), Bytes.utf8("leased"), 1L + random.nextInt(3), false)));
                 case 11 -> command(index, null, new Command.Compact(1 + random.nextInt(index)));
+                case 12, 13 -> command(index, null, transaction(random));
+                case 14 -> command(index, null, expiry(log));
                 default -> command(index, null, put(key(random), LONG_VALUE.substring(random.nextInt(LONG_VALUE.length())),
                         random.nextInt(4) == 0 ? random.nextInt(5) : -1));
             });
         }
         return log;
+    }
+
+    /// Several operations in each branch, and a nested transaction. Each branch changes a key at most once.
+    private static Write transaction(Random random) {
+        Operation put = new Operation.Put(key(random), Bytes.utf8("outer"));
+        Operation leased = new Operation.Put(Bytes.utf8("set/" + random.nextInt(3)), Bytes.utf8("inner"), 1L + random.nextInt(3), false);
+        Operation delete = new Operation.Delete(KeyRange.prefix(Bytes.utf8("set/")), false);
+        Write nested = new Write(List.of(Compare.modRevision(key(random), 0)), List.of(delete), List.of(leased));
+        return new Write(List.of(Compare.modRevision(key(random), 0)), List.of(put, delete), List.of(nested, put));
+    }
+
+    /// Expires the lease of the last grant in a log. It has no effect if that grant was rejected or the lease has ended.
+    private static Command expiry(List<Entry> log) {
+        for (Entry e : log.reversed()) {
+            if (e.type() == EntryType.NORMAL && e.data().length > 0
+                    && CommandCodec.decode(e.data()) instanceof CommandCodec.DecodedEntry.DecodedCommand decoded
+                    && decoded.proposal().command() instanceof Command.GrantLease grant) {
+                return new Command.ExpireLease(grant.id(), e.index(), e.term());
+            }
+        }
+        return new Command.ExpireLease(1, 1, 1);
     }
 
     private static Bytes key(Random random) {
@@ -158,6 +181,27 @@ class StateHashTest {
         assertHashesDiffer(added, change(50, ConfChangeType.ADD_LEARNER_NODE, 9, "http://p"));
         assertHashesDiffer(change(50, ConfChangeType.REMOVE_NODE, 1, ""), change(50, ConfChangeType.REMOVE_NODE, 2, ""));
         assertHashesDiffer(announced, command(50, null, new Command.Announce(1, "name", "http://d", 0)));
+    }
+
+    private static Entry nestedPut(String value) {
+        Write nested = Write.put(Bytes.utf8("inner"), Bytes.utf8(value));
+        return command(50, null, new Write(List.of(), List.of(new Operation.Put(Bytes.utf8("outer"), Bytes.EMPTY), nested), List.of()));
+    }
+
+    @Test
+    void aDifferenceInANestedTransactionChangesAllLaterHashes() {
+        assertHashesDiffer(nestedPut("1"), nestedPut("2"));
+    }
+
+    @Test
+    void anExpiryChangesTheHashOfTheContent() throws CodecException {
+        StoreDriver driver = new StoreDriver();
+        driver.apply(new Command.GrantLease(7, 10));
+        driver.apply(Write.of(new Operation.Put(Bytes.utf8("key"), Bytes.EMPTY, 7L, false)));
+        long before = driver.store.content();
+        assertThat(driver.applied(new Command.ExpireLease(7, 1, StoreDriver.TERM)).revision()).isEqualTo(3);
+        assertThat(driver.store.content()).isNotEqualTo(before)
+                .isEqualTo(StoreDriver.decode(StoreDriver.snapshot(driver.store), 1 << 16).content());
     }
 
     private static void assertHashesDiffer(Entry one, Entry other) {

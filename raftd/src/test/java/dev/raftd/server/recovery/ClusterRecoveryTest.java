@@ -109,8 +109,7 @@ final class ClusterRecoveryTest {
                 .isEqualTo(String.join("\n", report) + "\n");
     }
 
-    @Test
-    void transactionsLeasesAndCompactionsAreRecoveredAndReported() throws RecoveryException {
+    private static TestDirectory survivorWithAllCommands() {
         Bytes leased = Bytes.utf8("leased");
         Operation put = new Operation.Put(leased, Bytes.utf8("1"), 7L, false);
         Operation set = new Operation.Put(Bytes.utf8("set/1"), Bytes.utf8("2"));
@@ -119,7 +118,13 @@ final class ClusterRecoveryTest {
                 new Command.GrantLease(8, 60), new Command.ExpireLease(8, 6, 2),
                 new Write(List.of(), List.of(new Operation.Delete(KeyRange.prefix(Bytes.utf8("set/")), false)), List.of()),
                 new Command.Compact(3), new Command.OpenSession(), new Command.GrantLease(9, 60), new Command.RevokeLease(9)};
-        List<String> report = salvage(NONE, TestDirectory.of(1, 1, 2, 3).commands(2, commands).write(2, 3));
+        return TestDirectory.of(1, 1, 2, 3).commands(2, commands).write(2, 3);
+    }
+
+    @Test
+    void transactionsLeasesAndCompactionsAreRecoveredAndReported() throws RecoveryException {
+        Bytes leased = Bytes.utf8("leased");
+        List<String> report = salvage(NONE, survivorWithAllCommands());
         KvStore store = store(parent.subdirectory("new"));
         store.publish();
         try (StoreView view = store.view()) {
@@ -271,8 +276,12 @@ final class ClusterRecoveryTest {
     // backups
 
     private byte[] backup() throws RecoveryException {
+        return backup(survivor());
+    }
+
+    private static byte[] backup(TestDirectory from) throws RecoveryException {
         SimDisk disk = new SimDisk();
-        salvage(disk, NONE, survivor());
+        salvage(disk, NONE, from);
         return disk.contents().entrySet().stream().filter(e -> e.getKey().endsWith(".snap")).findFirst().orElseThrow().getValue();
     }
 
@@ -292,6 +301,24 @@ final class ClusterRecoveryTest {
         assertThat(report).contains("created from the snapshot /sim/b",
                 "store: index 7, term 2, revision 1000004 (advanced by 1000000), 3 keys");
         assertThat(open(parent.subdirectory("new")).log().lastIndex()).isEqualTo(7);
+    }
+
+    @Test
+    void aRestoredBackupKeepsTransactionsLeasesAndTheCompaction() throws Exception {
+        BackupRestore.run(diskWith(backup(survivorWithAllCommands())), "b", target(parent, 0));
+        KvStore store = store(parent.subdirectory("new"));
+        store.publish();
+        Bytes leased = Bytes.utf8("leased");
+        try (StoreView view = store.view()) {
+            assertThat(view.revision()).isEqualTo(3);
+            assertThat(view.compactedRevision()).isEqualTo(3);
+            assertThat(view.range(Bytes.EMPTY, null, 10)).containsExactly(new KeyValue(leased, Bytes.utf8("1"), 2, 2, 1, 7));
+            assertThat(view.leases()).containsExactly(new Lease(7, 60, 4));
+            assertThat(view.leaseKeys(7)).containsExactly(leased);
+            List<String> events = new ArrayList<>();
+            view.events(3, version -> events.add(version.toString()));
+            assertThat(events).containsExactly("set/1 deleted at 3.0");
+        }
     }
 
     @Test

@@ -1,0 +1,64 @@
+package dev.raftd.server.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.api.Bytes;
+import dev.raftd.raftpb.Entry;
+import dev.raftd.raftpb.EntryType;
+import dev.raftd.raftpb.HardState;
+import dev.raftd.server.kv.Command;
+import dev.raftd.server.kv.CommandCodec;
+import dev.raftd.server.kv.Compare;
+import dev.raftd.server.kv.KeyRange;
+import dev.raftd.server.kv.Operation;
+import dev.raftd.server.kv.Proposal;
+import dev.raftd.server.kv.ProposalOrigin;
+import dev.raftd.server.kv.RangeQuery;
+import dev.raftd.server.kv.Write;
+import dev.raftd.server.storage.DataDir;
+import dev.raftd.server.storage.Identity;
+import dev.raftd.server.storage.LogConfig;
+import dev.raftd.server.storage.RealDisk;
+import dev.raftd.server.storage.Recovery;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+final class LogFilesCommandTest {
+    private static void writeLog(Path dir, Command... commands) {
+        List<Entry> entries = new ArrayList<>();
+        for (Command command : commands) {
+            long index = entries.size() + 1;
+            byte[] data = CommandCodec.encode(new Proposal(new ProposalOrigin(1, 7, index), null, command));
+            entries.add(new Entry(2, index, EntryType.NORMAL, data));
+        }
+        try (DataDir data = DataDir.open(RealDisk.open(dir), new Identity(1, 42))) {
+            Recovery.Recovered fresh = Recovery.open(data, new LogConfig(64 << 10, 0, 0));
+            fresh.log().append(new HardState(2, 0, entries.size()), entries);
+            fresh.log().sync();
+            fresh.log().close();
+        }
+    }
+
+    @Test
+    void dumpDescribesTransactionsLeasesAndCompactions(@TempDir Path dir) {
+        Bytes key = Bytes.utf8("k");
+        Operation put = new Operation.Put(key, Bytes.utf8("v"), 0xabL, false);
+        Write transaction = new Write(List.of(Compare.modRevision(key, 0)), List.of(put, Write.delete(Bytes.utf8("old"))),
+                List.of(RangeQuery.of(KeyRange.of(key))));
+        writeLog(dir, new Command.GrantLease(0xab, 60), transaction, new Command.RevokeLease(0xab), new Command.Compact(3));
+        StringWriter out = new StringWriter();
+        assertThat(new CommandLine(new LogFilesCommand()).setOut(new PrintWriter(out)).execute("dump", "--data-dir", dir.toString()))
+                .isZero();
+        assertThat(out.toString().lines().map(line -> line.replaceFirst(" \\d+ \\S+@\\d+", ""))).containsExactly(
+                "2/1 EntryNormal grant lease ab 60s",
+                "2/2 EntryNormal if mod \"k\" = 0 then put \"k\" \"v\" lease=ab; (del \"old\") else get \"k\"",
+                "2/3 EntryNormal revoke lease ab",
+                "2/4 EntryNormal compact 3");
+    }
+}
