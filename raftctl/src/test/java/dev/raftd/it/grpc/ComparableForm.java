@@ -18,14 +18,6 @@ final class ComparableForm {
     static final long CURRENT = 2;
     private static final int TEXT_MAX = 2_000;
 
-    /// Fields that may differ, with the reason. They are compared only if they are -1, the TTL of a lease that does not exist.
-    private static final Map<String, String> INCOMPARABLE = Map.of(
-            "etcdserverpb.ResponseHeader.cluster_id", "each cluster has its own id",
-            "etcdserverpb.ResponseHeader.member_id", "each member has its own id",
-            "etcdserverpb.ResponseHeader.raft_term", "the number of elections may differ",
-            "etcdserverpb.LeaseTimeToLiveResponse.TTL", "the remaining time depends on the time of the call",
-            "etcdserverpb.HashKVResponse.hash_revision", "etcd 3.4 does not have this field");
-
     private ComparableForm() {}
 
     @FunctionalInterface
@@ -43,14 +35,14 @@ final class ComparableForm {
     /// @param start the store's revision at the beginning of the sequence
     static Message comparable(Message message, long start) {
         return map(sorted(message), (field, value) -> {
-            if (INCOMPARABLE.containsKey(field.getFullName())) {
+            if (KnownDifference.affects(field.getFullName())) {
                 return (Long) value == -1 ? value : (Object) 0L;
             }
             return isRevision(field, value) ? (Object) ((Long) value - start + START) : value;
         });
     }
 
-    /// Sorts leases and their keys by name. etcd sorts leases by their remaining time and does not sort keys.
+    /// Sorts leases and their keys by name; see [KnownDifference#LEASE_ORDER].
     private static Message sorted(Message message) {
         return switch (message) {
             case EtcdApi.LeaseLeasesResponse r -> r.toBuilder().clearLeases()

@@ -182,7 +182,7 @@ final class Comparison {
             return null;
         }
 
-        /// etcd 3.4 rejects this request. raftd responds to it, as newer versions of etcd do.
+        /// See [KnownDifference#HASH_AT_COMPACTED_REVISION].
         private boolean isHashAtCompactedRevision(Message request, Answer inRaftd, Answer inEtcd) {
             return request instanceof EtcdApi.HashKVRequest hash && hash.getRevision() == compacted && inEtcd instanceof Answer.Error
                     && inRaftd instanceof Answer.Response;

@@ -9,20 +9,10 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /// Generates random steps with all options of all requests, including invalid ones. It uses only a few keys and leases, so that steps
-/// affect each other.
-/// It does not generate:
-///
-/// 1. A transaction with both a delete without an upper bound and a put that keeps a key's value or lease. It crashes etcd. See [#keeps].
-/// 2. A range with an unknown sort order. In a transaction, it crashes etcd 3.4. Newer versions reject it.
-/// 3. A put with two errors: it keeps the value of a missing key, and its lease is unknown. etcd reports the first error in a transaction
-///    and the second one outside of it.
-/// 4. A range with a limit and a sort target, but no sort order. etcd selects the first keys by name and then sorts them; raftd sorts all
-///    keys first, as with a sort order.
-/// 5. A range at a negative revision in a transaction. After the first compaction, etcd rejects it as compacted; raftd reads the current
-///    revision.
+/// affect each other. It leaves out requests that would show a [KnownDifference].
 final class StepGenerator {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
-    /// At most 12 keys, including the one that [Comparison] writes first. etcd sorts more keys with equal values in an arbitrary order.
+    /// At most 12 keys, including the one that [Comparison] writes first; see [KnownDifference#ORDER_OF_TIES].
     private static final List<ByteString> KEYS = Stream.concat(
             Stream.of("a", "b", "c", "aa", "ab", "b\0", "k1", "k2").map(ByteString::copyFromUtf8),
             Stream.of(ZERO, ByteString.copyFrom(new byte[]{(byte) 0xFF}), ByteString.copyFrom(new byte[]{(byte) 0xFF, 0}))).toList();
@@ -35,10 +25,11 @@ final class StepGenerator {
     private static final int REQUEST_BYTES_TOO_MANY = (3 << 19) + 1;
 
     private final SplittableRandom random;
-    /// Whether the sequence contains compactions. If so, watches do not start at revisions that could be compacted soon: etcd reads past
-    /// events up to 0.1 s later, and cancels the watch if a compaction removes them first.
+    /// Whether the sequence contains compactions. If so, watches do not start at revisions that could be compacted soon; see
+    /// [KnownDifference#WATCH_BEFORE_COMPACTION].
     private final boolean compacts;
     /// Whether the current transaction may contain puts that keep a value or lease. If not, it may contain deletes without an upper bound.
+    /// See [KnownDifference#PUT_AFTER_UNBOUNDED_DELETE].
     private boolean keeps = true;
 
     private StepGenerator(long seed) {
@@ -60,6 +51,7 @@ final class StepGenerator {
         keeps = true;
         if (kind < 260) {
             EtcdApi.PutRequest put = put();
+            // avoids KnownDifference.PUT_WITH_TWO_ERRORS
             return new Step.Call(Method.PUT, put.getIgnoreValue() ? put.toBuilder().clearLease().build() : put);
         }
         if (kind < 340) {
@@ -147,6 +139,7 @@ final class StepGenerator {
             range.setLimit(random.nextInt(-1, 6));
         }
         if (oneIn(2)) {
+            // avoids KnownDifference.UNKNOWN_SORT_ORDER and LIMIT_WITHOUT_SORT_ORDER
             range.setSortOrderValue(range.getLimit() > 0 ? random.nextInt(1, 3) : random.nextInt(3)).setSortTargetValue(random.nextInt(5));
         }
         if (oneIn(5)) {
@@ -202,6 +195,7 @@ final class StepGenerator {
         return (switch (random.nextInt(10)) {
             case 0, 1, 2, 3 -> operation.setRequestPut(put());
             case 4, 5 -> operation.setRequestDeleteRange(delete());
+            // avoids KnownDifference.NEGATIVE_REVISION_IN_TRANSACTION
             case 6, 7 -> operation.setRequestRange(range().toBuilder().setRevision(oneIn(4) ? age() : 0));
             default -> depth == 0 || oneIn(50) ? operation : operation.setRequestTxn(transaction(depth - 1));
         }).build();

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
-/// Records the responses of a stream of watches. It records single events, because servers may group revisions differently. Thread-safe.
+/// Records the responses of a stream of watches. It records single events; see [KnownDifference#WATCH_BATCHES]. Thread-safe.
 final class WatchLog implements StreamObserver<EtcdApi.WatchResponse> {
     private final long start;
     /// Responses to requests, in order.

@@ -1,4 +1,4 @@
-/// Compares raftd with a running etcd: the same requests must get the same responses.
+/// Compares raftd with a running etcd: the same requests must get the same responses, except for a [KnownDifference].
 ///
 ///     StepGenerator ── steps ──> Comparison ──> EtcdClient ──> raftd
 ///                                    │    └───> EtcdClient ──> etcd

@@ -1,0 +1,60 @@
+package dev.raftd.it.grpc;
+
+import java.util.Arrays;
+import java.util.List;
+
+/// All legitimate differences between raftd and etcd 3.4. The code that avoids or ignores one refers to it. `ETCD.md` lists those that
+/// affect clients.
+enum KnownDifference {
+    // Fields that ComparableForm ignores.
+
+    /// Each cluster and each member has its own id.
+    IDS("etcdserverpb.ResponseHeader.cluster_id", "etcdserverpb.ResponseHeader.member_id"),
+    /// The number of elections may differ.
+    TERM("etcdserverpb.ResponseHeader.raft_term"),
+    /// The remaining time of a lease depends on the time of the call. It is compared only if it is -1, for a lease that does not exist.
+    REMAINING_TTL("etcdserverpb.LeaseTimeToLiveResponse.TTL"),
+    /// etcd 3.4 does not have this field.
+    HASH_REVISION("etcdserverpb.HashKVResponse.hash_revision"),
+
+    // Responses that are normalized or tolerated.
+
+    /// etcd sorts leases by their remaining time and does not sort their keys.
+    LEASE_ORDER,
+    /// etcd 3.4 rejects `HashKV` at the compacted revision. raftd responds to it, as newer versions of etcd do.
+    HASH_AT_COMPACTED_REVISION,
+    /// The servers group revisions into watch responses differently. With past events, etcd's header has the current revision, and raftd's
+    /// the revision that the watch has reached.
+    WATCH_BATCHES,
+
+    // Requests that StepGenerator leaves out.
+
+    /// A transaction with both a delete without an upper bound and a put that keeps a key's value or lease crashes etcd.
+    PUT_AFTER_UNBOUNDED_DELETE,
+    /// A range with an unknown sort order in a transaction crashes etcd 3.4. Newer versions reject it.
+    UNKNOWN_SORT_ORDER,
+    /// If a put keeps the value of a missing key and its lease is unknown, etcd reports the first error in a transaction and the second one
+    /// outside of it.
+    PUT_WITH_TWO_ERRORS,
+    /// With a limit and a sort target, but no sort order, etcd selects the first keys by name and then sorts them. raftd sorts all keys
+    /// first, as with a sort order.
+    LIMIT_WITHOUT_SORT_ORDER,
+    /// After the first compaction, etcd rejects a range at a negative revision in a transaction as compacted. raftd reads the current
+    /// revision.
+    NEGATIVE_REVISION_IN_TRANSACTION,
+    /// etcd sorts more than 12 keys with equal values in an arbitrary order. raftd sorts them by key.
+    ORDER_OF_TIES,
+    /// etcd reads past events up to 0.1 s later than raftd, and cancels the watch if a compaction removes them first.
+    WATCH_BEFORE_COMPACTION;
+
+    private final List<String> fields;
+
+    /// @param fields full names of the protobuf fields that may differ
+    KnownDifference(String... fields) {
+        this.fields = List.of(fields);
+    }
+
+    static boolean affects(String field) {
+        return Arrays.stream(values()).anyMatch(difference -> difference.fields.contains(field));
+    }
+}
