@@ -8,10 +8,14 @@ import dev.raftd.server.mvcc.View;
 import dev.raftd.server.mvcc.Visitor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The store as of an applied index, readable on any thread. It never changes, and must be closed.
 public final class StoreView implements AutoCloseable {
+    /// A lower bound for [KeyVersion#size].
+    private static final int VERSION_BYTES_MIN = 88;
+
     private final View view;
 
     StoreView(View view) {
@@ -115,7 +119,16 @@ public final class StoreView implements AutoCloseable {
 
     /// Answers a query whose revision passes [#check].
     public RangeResult range(RangeQuery query) {
-        return new ViewReader(view, query.revision() == 0 ? revision() : query.revision()).range(query, revision());
+        return reader(query).range(query, revision());
+    }
+
+    /// Answers a query whose revision passes [#check] in parts. This view must stay open meanwhile.
+    public RangeCursor cursor(RangeQuery query) {
+        return new RangeCursor(reader(query), query, revision());
+    }
+
+    private RangeReader reader(RangeQuery query) {
+        return new ViewReader(view, query.revision() == 0 ? revision() : query.revision());
     }
 
     /// Runs a read-only transaction, see [Write#isReadOnly].
@@ -141,19 +154,27 @@ public final class StoreView implements AutoCloseable {
         view.events(fromRevision, visitor);
     }
 
-    /// Estimates the size of a query's key-values: ignores its filter and, if it sorts, its limit. Stops counting above
-    /// `bytesMax`.
+    /// The size of the key-values that a query returns. Stops counting above `bytesMax`. Copies no data.
     public long sizeBytes(RangeQuery query, long bytesMax) {
         if (query.detail() == RangeQuery.Detail.COUNT_ONLY) {
             return 0;
         }
         boolean values = query.detail() == RangeQuery.Detail.KEYS_AND_VALUES;
-        long keys = query.limit() > 0 && query.order().equals(RangeQuery.RangeOrder.BY_KEY) ? query.limit() : Long.MAX_VALUE;
-        long[] visited = {0};
+        ToLongFunction<KeyVersion> size = version -> version.size() - (values ? 0 : version.valueSize());
+        if (query.limit() > 0 && !query.order().equals(RangeQuery.RangeOrder.BY_KEY)) {
+            // this many keys exceed the maximum, whatever their size
+            long tooMany = bytesMax / VERSION_BYTES_MIN + 1;
+            return reader(query).first(query, null, Math.min(query.limit(), tooMany)).stream().mapToLong(size).sum();
+        }
+        long keys = query.limit() > 0 ? query.limit() : Long.MAX_VALUE;
+        long[] matched = {0};
         long[] bytes = {0};
-        view.range(query.keys().from(), query.keys().to(), query.revision() == 0 ? View.NEWEST : query.revision(), version -> {
-            bytes[0] += version.size() - (values ? 0 : version.valueSize());
-            return ++visited[0] < keys && bytes[0] <= bytesMax;
+        reader(query).visit(query.keys(), version -> {
+            if (RangeReader.matches(query.filter(), version)) {
+                matched[0]++;
+                bytes[0] += size.applyAsLong(version);
+            }
+            return matched[0] < keys && bytes[0] <= bytesMax;
         });
         return bytes[0];
     }

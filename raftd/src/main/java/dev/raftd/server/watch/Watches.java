@@ -19,14 +19,16 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /// All watches of a member. Thread-safe: the work is done on one sequential executor.
 public final class Watches implements StoreListener {
     /// Maximum number of changes examined in one task, so that a watch that reads a long history does not delay the others.
     private static final int TASK_CHANGES_MAX = 2_000;
+    /// A batch ends with the revision in which its events reach this size, because a receiver can pause only between batches.
+    private static final int BATCH_BYTES = 1 << 20;
 
     private final Supplier<StoreView> store;
     private final Executor executor;
@@ -133,12 +135,15 @@ public final class Watches implements StoreListener {
     /// Reports the revision up to which every change was reported to the given watches. Does nothing if one of them is behind, or starts
     /// at a later revision, because its client would then resume from the wrong revision.
     public void progress(Collection<? extends Watch> watches, LongConsumer reached) {
-        executor.execute(() -> {
-            reportAll();
-            if (watches.stream().allMatch(w -> ((Cursor) w).hasReached(revision))) {
-                reached.accept(revision);
-            }
-        });
+        executor.execute(() -> progressNow(watches, reached));
+    }
+
+    /// Like [#progress], but reports before it returns. To be called in a task of [#execute] only.
+    public void progressNow(Collection<? extends Watch> watches, LongConsumer reached) {
+        reportAll();
+        if (watches.stream().allMatch(w -> ((Cursor) w).hasReached(revision))) {
+            reached.accept(revision);
+        }
     }
 
     private void turn() {
@@ -158,17 +163,18 @@ public final class Watches implements StoreListener {
     ///
     /// @return whether none are left
     private boolean reportSome() {
-        StoreView earlier = beforeCompactions.peek();
-        if (earlier == null) {
-            try (StoreView view = store.get()) {
+        // open the view first: if it contains a compaction, the state before that compaction is already in the queue
+        try (StoreView view = store.get()) {
+            StoreView earlier = beforeCompactions.peek();
+            if (earlier == null) {
                 return report(view);
             }
+            if (report(earlier)) {
+                beforeCompactions.remove();
+                earlier.close();
+            }
+            return false;
         }
-        if (report(earlier)) {
-            beforeCompactions.remove();
-            earlier.close();
-        }
-        return false;
     }
 
     private boolean report(StoreView view) {
@@ -185,8 +191,7 @@ public final class Watches implements StoreListener {
             return true;
         }
         Map<Cursor, List<WatchEvent>> events = new LinkedHashMap<>();
-        ChangeBatch batch = new ChangeBatch(view.revision(),
-                version -> current.find(version.key(), cursor -> cursor.add(view, version, events)));
+        ChangeBatch batch = new ChangeBatch(view.revision(), version -> addToCurrent(view, version, events));
         view.events(revision + 1, batch::visit);
         revision = batch.reached();
         events.forEach(Cursor::report);
@@ -202,16 +207,25 @@ public final class Watches implements StoreListener {
         return true;
     }
 
-    /// Visits a limited number of changes, but never only a part of a revision.
+    /// @return the size of the largest event that was added
+    private int addToCurrent(StoreView view, KeyVersion version, Map<Cursor, List<WatchEvent>> events) {
+        int[] largest = {0};
+        current.find(version.key(), cursor -> largest[0] = Math.max(largest[0], cursor.add(view, version, events)));
+        return largest[0];
+    }
+
+    /// Visits changes up to a limited number and size, but never only a part of a revision.
     private static final class ChangeBatch {
         private final long last;
-        private final Consumer<KeyVersion> visitor;
+        private final ToIntFunction<KeyVersion> visitor;
         private int left = TASK_CHANGES_MAX;
+        private long bytes;
         private long at;
         private boolean truncated;
 
-        /// @param last the last revision to visit
-        ChangeBatch(long last, Consumer<KeyVersion> visitor) {
+        /// @param last    the last revision to visit
+        /// @param visitor returns the size of the event that it creates, 0 for none
+        ChangeBatch(long last, ToIntFunction<KeyVersion> visitor) {
             this.last = last;
             this.visitor = visitor;
         }
@@ -225,8 +239,8 @@ public final class Watches implements StoreListener {
                 return false;
             }
             at = version.modRevision();
-            left--;
-            visitor.accept(version);
+            bytes += visitor.applyAsInt(version);
+            left = bytes < BATCH_BYTES ? left - 1 : 0;
             return true;
         }
 
@@ -274,10 +288,14 @@ public final class Watches implements StoreListener {
             return state == WatchState.CURRENT && next <= current + 1;
         }
 
-        void add(StoreView view, KeyVersion version, Map<Cursor, List<WatchEvent>> events) {
-            if (version.modRevision() >= next && (version.isTombstone() ? request.deletes() : request.puts())) {
-                events.computeIfAbsent(this, c -> new ArrayList<>()).add(event(view, version));
+        /// @return the size of the event, 0 if the watch does not report this change
+        int add(StoreView view, KeyVersion version, Map<Cursor, List<WatchEvent>> events) {
+            if (version.modRevision() < next || !(version.isTombstone() ? request.deletes() : request.puts())) {
+                return 0;
             }
+            WatchEvent event = event(view, version);
+            events.computeIfAbsent(this, c -> new ArrayList<>()).add(event);
+            return version.size() + (event.previous() == null ? 0 : event.previous().size());
         }
 
         private WatchEvent event(StoreView view, KeyVersion version) {
@@ -337,11 +355,7 @@ public final class Watches implements StoreListener {
         private void read(StoreView view) {
             Map<Cursor, List<WatchEvent>> events = new LinkedHashMap<>();
             KeyRange keys = request.keys();
-            ChangeBatch batch = new ChangeBatch(revision, version -> {
-                if (keys.contains(version.key())) {
-                    add(view, version, events);
-                }
-            });
+            ChangeBatch batch = new ChangeBatch(revision, version -> keys.contains(version.key()) ? add(view, version, events) : 0);
             view.events(next, batch::visit);
             next = batch.reached() + 1;
             List<WatchEvent> found = events.get(this);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.server.etcd.EtcdApi.HealthCheckResponse.ServingStatus;
@@ -12,10 +13,13 @@ import dev.raftd.server.http.GrpcMethod;
 import dev.raftd.server.http.GrpcStatus;
 import dev.raftd.server.http.HttpConfig;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 final class EtcdServicesTest {
     private static final ByteString NAME = ByteString.copyFromUtf8("post");
+    private static final Failure NO_LEADER = Failure.notApplied(ErrorCode.NO_LEADER, "no leader");
 
     private final FakeRequests requests = new FakeRequests();
     private final EtcdServices services = requests.etcd(1);
@@ -84,6 +89,47 @@ final class EtcdServicesTest {
         assertThat(two.next(EtcdApi.CampaignResponse.class).getLeader().getRev()).isGreaterThan(one.getRev());
     }
 
+    private TestCall observe() {
+        return open("v3electionpb.Election/Observe").request(EtcdApi.LeaderRequest.newBuilder().setName(NAME));
+    }
+
+    private void proclaim(EtcdApi.LeaderKey leader, String value) throws InterruptedException {
+        call("v3electionpb.Election/Proclaim",
+                EtcdApi.ProclaimRequest.newBuilder().setLeader(leader).setValue(ByteString.copyFromUtf8(value)),
+                EtcdApi.ProclaimResponse.class);
+    }
+
+    @Test
+    void observersReceiveProclamationsThatAreAppliedTogether() throws InterruptedException {
+        TestCall observer = observe();
+        EtcdApi.LeaderKey one = campaign(lease(60), "one").next(EtcdApi.CampaignResponse.class).getLeader();
+        assertThat(leader(observer)).isEqualTo("one");
+        CompletableFuture<Void> applied = new CompletableFuture<>();
+        services.services().watches().execute(applied::join);
+        proclaim(one, "a");
+        proclaim(one, "b");
+        applied.complete(null);
+        assertThat(leader(observer)).isEqualTo("a");
+        assertThat(leader(observer)).isEqualTo("b");
+    }
+
+    @Test
+    void proclamationsWaitForAnObserverThatDoesNotRead() throws InterruptedException {
+        EtcdApi.LeaderKey one = campaign(lease(60), "one").next(EtcdApi.CampaignResponse.class).getLeader();
+        TestCall observer = observe();
+        assertThat(leader(observer)).isEqualTo("one");
+        observer.pause();
+        for (int i = 0; i < 10; i++) {
+            proclaim(one, "v" + i);
+            awaitWatchTasks();
+        }
+        assertThat(observer.pending()).isLessThan(2);
+        observer.resume();
+        for (int i = 0; i < 10; i++) {
+            assertThat(leader(observer)).isEqualTo("v" + i);
+        }
+    }
+
     private void awaitCount(String prefix, int keys) throws InterruptedException {
         while (count(prefix) != keys) {
             Thread.onSpinWait();
@@ -135,6 +181,49 @@ final class EtcdServicesTest {
         awaitCount("post", 2);
         waiting.cancel();
         awaitCount("post", 1);
+    }
+
+    private TestCall lock(long lease) {
+        return open("v3lockpb.Lock/Lock").request(EtcdApi.LockRequest.newBuilder().setName(NAME).setLease(lease));
+    }
+
+    @Test
+    void aLockThatIsReleasedDuringTheCheckLeavesNoWatch() throws InterruptedException {
+        ByteString first = lock(lease(60)).next(EtcdApi.LockResponse.class).getKey();
+        long lease = lease(60);
+        requests.delaysResponses = true;
+        TestCall second = lock(lease);
+        requests.delayed.take().run();
+        Runnable outdatedCheck = requests.delayed.take();
+        requests.delaysResponses = false;
+        call("v3lockpb.Lock/Unlock", EtcdApi.UnlockRequest.newBuilder().setKey(first), EtcdApi.UnlockResponse.class);
+        outdatedCheck.run();
+        second.next(EtcdApi.LockResponse.class);
+        awaitWatchTasks();
+        assertThat(services.services().watches().count()).isZero();
+    }
+
+    private void awaitWatchTasks() {
+        CompletableFuture.runAsync(() -> {}, services.services().watches()::execute).join();
+    }
+
+    @Test
+    void aFailedLockOrCampaignLeavesTheQueue() throws InterruptedException {
+        requests.readFailure = NO_LEADER;
+        assertThat(lock(lease(60)).end()).isEqualTo(EtcdErrors.TIMED_OUT);
+        assertThat(campaign(lease(60), "one").end()).isEqualTo(EtcdErrors.TIMED_OUT);
+        requests.readFailure = null;
+        assertThat(count("post")).isZero();
+    }
+
+    @Test
+    void theOwnerKeepsTheLockIfItsRepeatedRequestFails() throws InterruptedException {
+        long lease = lease(60);
+        lock(lease).next(EtcdApi.LockResponse.class);
+        requests.readFailure = NO_LEADER;
+        assertThat(lock(lease).end()).isEqualTo(EtcdErrors.TIMED_OUT);
+        requests.readFailure = null;
+        assertThat(count("post")).isOne();
     }
 
     // leases
@@ -237,25 +326,63 @@ final class EtcdServicesTest {
 
     // reading and maintenance
 
-    @Test
-    void aRangeCanArriveInSeveralResponses() throws InterruptedException {
-        int keys = 2_500;
-        for (int i = 0; i < keys; i++) {
-            put("k/" + i, "");
-        }
-        TestCall stream = open("etcdserverpb.KV/RangeStream").request(
+    private TestCall rangeStream(boolean reads) {
+        TestCall stream = open("etcdserverpb.KV/RangeStream");
+        return (reads ? stream : stream.pause()).request(
                 EtcdApi.RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k/")).setRangeEnd(ByteString.copyFromUtf8("k0")));
-        List<EtcdApi.KeyValue> received = new ArrayList<>();
+    }
+
+    private void putLargeValues(int keys) throws InterruptedException {
+        for (int i = 0; i < keys; i++) {
+            put("k/" + i, "x".repeat(100_000));
+        }
+    }
+
+    @Test
+    void aRangeAboveTheResponseLimitIsStreamedInSmallParts() throws InterruptedException {
+        int keys = 700;
+        putLargeValues(keys);
+        TestCall stream = rangeStream(true);
+        List<String> received = new ArrayList<>();
         EtcdApi.RangeResponse part = EtcdApi.RangeResponse.getDefaultInstance();
         while (!part.hasHeader()) {
             assertThat(part.getCount()).isZero();
             part = stream.next(EtcdApi.RangeStreamResponse.class).getRangeResponse();
-            assertThat(part.getKvsCount()).isBetween(1, 1_000);
-            received.addAll(part.getKvsList());
+            assertThat(part.getSerializedSize()).isLessThan(1 << 20);
+            part.getKvsList().forEach(kv -> received.add(kv.getKey().toStringUtf8()));
         }
         assertThat(stream.end()).isEqualTo(GrpcStatus.OK);
         assertThat(part.getCount()).isEqualTo(keys);
-        assertThat(received).extracting(kv -> kv.getKey().toStringUtf8()).doesNotHaveDuplicates().isSorted().hasSize(keys);
+        assertThat(received).doesNotHaveDuplicates().isSorted().hasSize(keys);
+    }
+
+    @Test
+    void aStreamedRangeWaitsForTheClientAndKeepsItsRevision() throws InterruptedException {
+        put("k/a", "1");
+        TestCall stream = rangeStream(false);
+        assertThat(stream.pending()).isZero();
+        put("k/b", "1");
+        assertThat(stream.pending()).isZero();
+        stream.resume();
+        EtcdApi.RangeResponse only = stream.next(EtcdApi.RangeStreamResponse.class).getRangeResponse();
+        assertThat(only.getHeader().getRevision()).isEqualTo(2);
+        assertThat(only.getKvsCount()).isOne();
+    }
+
+    @Test
+    void aStreamedRangeReleasesItsViewIfTheClientCancelsOrDoesNotRead() throws InterruptedException {
+        putLargeValues(10);
+        TestCall cancelled = rangeStream(false);
+        TestCall stalled = rangeStream(false);
+        cancelled.cancel();
+        // the first call of pending waits for the request, the second one for the reply to its read
+        assertThat(cancelled.pending() + cancelled.pending() + stalled.pending() + stalled.pending()).isZero();
+        assertThat(requests.openViews()).isOne();
+        for (long i = 0; i <= Duration.ofMinutes(1).dividedBy(EtcdServices.TICK); i++) {
+            services.tick();
+        }
+        assertThat(stalled.end().code()).isEqualTo(GrpcStatus.GrpcCode.DEADLINE_EXCEEDED);
+        assertThat(requests.openViews()).isZero();
     }
 
     @Test
@@ -296,6 +423,9 @@ final class EtcdServicesTest {
     void healthIsThatOfTheMember() throws InterruptedException {
         assertThat(health("").next(EtcdApi.HealthCheckResponse.class).getStatus()).isEqualTo(ServingStatus.SERVING);
         requests.leader = 0;
+        assertThat(health("").next(EtcdApi.HealthCheckResponse.class).getStatus()).as("serializable reads and watches need no leader")
+                .isEqualTo(ServingStatus.SERVING);
+        requests.notServingReason = Failure.notApplied(ErrorCode.SHUTTING_DOWN, "the member is stopping");
         assertThat(health("").next(EtcdApi.HealthCheckResponse.class).getStatus()).isEqualTo(ServingStatus.NOT_SERVING);
         assertThat(health("other").end().code()).isEqualTo(GrpcStatus.GrpcCode.NOT_FOUND);
     }
@@ -321,5 +451,13 @@ final class EtcdServicesTest {
         }
         assertThat(call("etcdserverpb.Lease/LeaseLeases", EtcdApi.LeaseLeasesRequest.newBuilder(), EtcdApi.LeaseLeasesResponse.class)
                 .getLeasesList()).extracting(EtcdApi.LeaseStatus::getID).containsExactly(9L, 3L, 7L);
+    }
+
+    @Test
+    void leasesAreListedWithoutALeader() throws InterruptedException {
+        long lease = lease(60);
+        requests.readFailure = NO_LEADER;
+        assertThat(call("etcdserverpb.Lease/LeaseLeases", EtcdApi.LeaseLeasesRequest.newBuilder(), EtcdApi.LeaseLeasesResponse.class)
+                .getLeasesList()).extracting(EtcdApi.LeaseStatus::getID).containsExactly(lease);
     }
 }

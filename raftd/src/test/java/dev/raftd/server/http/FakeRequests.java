@@ -88,12 +88,14 @@ public final class FakeRequests implements Requests, Inspection {
     public volatile boolean delaysResponses;
     volatile @Nullable Supplier<Backup> backups;
     volatile @Nullable Failure failure;
+    /// Makes only linearizable reads fail.
+    public volatile @Nullable Failure readFailure;
     /// Whether [#failure] also applies to requests for the member list.
     volatile boolean membersFail = true;
     public volatile MembersResponse members = MEMBERS;
     volatile JourneyPart journey = JOURNEY;
     volatile @Nullable RuntimeException bug;
-    volatile @Nullable Failure notServingReason;
+    public volatile @Nullable Failure notServingReason;
     volatile boolean quiet;
     volatile List<Alarm> alarms = List.of();
     volatile List<String> clientUrls = List.of("http://127.0.0.1:2379");
@@ -150,6 +152,10 @@ public final class FakeRequests implements Requests, Inspection {
         return store.view();
     }
 
+    public int openViews() {
+        return store.openViews();
+    }
+
     private synchronized CommandResult apply(Command command, @Nullable RequestId requestId) {
         ProposalOrigin origin = new ProposalOrigin(1, 1, ++sequence);
         byte[] data = CommandCodec.encode(new Proposal(origin, requestId, command));
@@ -166,6 +172,11 @@ public final class FakeRequests implements Requests, Inspection {
 
     @Override
     public void read(boolean serializable, Reply<StoreView> reply) {
+        Failure failed = readFailure;
+        if (failed != null && !serializable) {
+            reply.failed(failed);
+            return;
+        }
         answer("read " + serializable, reply, view());
     }
 
