@@ -6,6 +6,7 @@ import dev.raftd.api.Member;
 import dev.raftd.ctl.client.Attempt;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.why.ClusterEvidence.ForeignMember;
 import dev.raftd.why.ClusterEvidence.SilentMember.FailureKind;
 import dev.raftd.why.ClusterEvidence.SilentMember;
@@ -21,12 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionService;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -94,10 +89,8 @@ final class ClusterSurvey {
     }
 
     private void askAll() {
-        try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
-            ask(new ExecutorCompletionService<>(executor));
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("an attempt returns its failure", e.getCause());
+        try (ParallelRequests<SurveyedMember> requests = new ParallelRequests<>()) {
+            ask(requests);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("unexpected interrupt", e);
@@ -105,32 +98,27 @@ final class ClusterSurvey {
     }
 
     /// Asks the endpoints, and then every further member that an answer contains.
-    private void ask(CompletionService<SurveyedMember> answers) throws ExecutionException, InterruptedException {
+    private void ask(ParallelRequests<SurveyedMember> requests) throws InterruptedException {
         long startNanos = System.nanoTime();
         long lastRequestNanos = startNanos;
         boolean cancelled = false;
-        int waiting = 0;
-        for (List<Endpoint> next = cluster.endpoints(); waiting > 0 || !next.isEmpty(); next = cancelled ? List.of() : unasked()) {
+        for (var next = cluster.endpoints(); requests.hasPending() || !next.isEmpty(); next = cancelled ? List.of() : unasked()) {
             for (Endpoint endpoint : next) {
                 asked.add(endpoint);
-                answers.submit(() -> ask(endpoint));
+                requests.start(() -> ask(endpoint));
                 lastRequestNanos = System.nanoTime();
-                waiting++;
             }
             boolean noneAnswered = answered().isEmpty();
-            Future<SurveyedMember> done = noneAnswered || cancelled
-                    ? answers.take()
-                    : answers.poll(Math.min(endNanos, lastRequestNanos + remainingTimeout.toNanos()) - System.nanoTime(),
-                            TimeUnit.NANOSECONDS);
-            if (done == null) {
+            SurveyedMember answer = noneAnswered || cancelled
+                    ? requests.take()
+                    : requests.poll(Math.min(endNanos, lastRequestNanos + remainingTimeout.toNanos()) - System.nanoTime());
+            if (answer == null) {
                 cluster.cancel();
                 cancelled = true;
                 continue;
             }
-            SurveyedMember answer = done.get();
             attempts.put(answer.endpoint, answer.attempt);
             attemptMillis.put(answer.endpoint, answer.millis);
-            waiting--;
             if (noneAnswered && !answered().isEmpty()) {
                 remainingTimeout = Duration.ofNanos(Math.max(REMAINING_TIMEOUT.toNanos(), SLOW_FACTOR * (System.nanoTime() - startNanos)));
             }

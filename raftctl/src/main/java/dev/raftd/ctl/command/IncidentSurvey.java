@@ -5,6 +5,7 @@ import dev.raftd.api.IncidentsResponse;
 import dev.raftd.api.Member;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.view.IncidentsView.IncidentReport;
 import dev.raftd.ctl.view.IncidentsView;
@@ -49,24 +50,18 @@ final class IncidentSurvey {
     /// @param answered evidence that the members have just returned
     static List<IncidentsResponse> collect(Cluster cluster, ClusterEvidence answered, long sinceMillis) {
         Map<Long, IncidentsResponse> byMember = new ConcurrentHashMap<>();
-        List<Thread> requests = new ArrayList<>();
+        List<Runnable> requests = new ArrayList<>();
         for (Endpoint endpoint : endpoints(cluster, answered)) {
-            requests.add(Thread.ofVirtual().start(() -> {
+            requests.add(() -> {
                 try {
                     IncidentsResponse response = cluster.with(List.of(endpoint), TIMEOUT).incidents(sinceMillis);
                     byMember.put(response.id(), response);
                 } catch (RequestException e) {
                     // other members may have noticed why this one does not respond
                 }
-            }));
+            });
         }
-        try {
-            for (Thread request : requests) {
-                request.join();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        ParallelRequests.runAll(requests);
         return List.copyOf(new TreeMap<>(byMember).values());
     }
 

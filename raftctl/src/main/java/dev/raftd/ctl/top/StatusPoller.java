@@ -4,6 +4,7 @@ import dev.raftd.api.Member;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.top.StatusPoller.Poll.PolledMember;
 import java.time.Duration;
@@ -12,11 +13,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /// Requests the status of all members. Confined to one thread at a time.
@@ -58,23 +54,17 @@ public final class StatusPoller {
 
     /// Asks all members in parallel, and also updates the list of members. The old list stays in use if that request fails.
     Poll take() {
-        List<Callable<@Nullable Void>> requests = new ArrayList<>();
+        List<Runnable> requests = new ArrayList<>();
         Map<Long, PolledMember> answers = new TreeMap<>(Long::compareUnsigned);
         List<Member> asked = members;
-        requests.add(() -> {
-            askMembers();
-            return null;
-        });
+        requests.add(this::askMembers);
         for (Member member : asked) {
-            requests.add(() -> {
-                put(answers, ask(member));
-                return null;
-            });
+            requests.add(() -> put(answers, ask(member)));
         }
         long startNanos = System.nanoTime();
-        runAll(requests);
+        ParallelRequests.runAll(requests);
         if (answers.values().stream().allMatch(a -> a.status() == null)) {
-            runAll(endpointRequests(answers));
+            ParallelRequests.runAll(endpointRequests(answers));
         }
         return new Poll(startNanos,
                 answers.values().stream().sorted(Comparator.comparing(PolledMember::id, Long::compareUnsigned)).toList());
@@ -95,8 +85,8 @@ public final class StatusPoller {
     }
 
     /// Asks the endpoints from the command line. Needed if the announced URLs only work inside another network.
-    private List<Callable<@Nullable Void>> endpointRequests(Map<Long, PolledMember> answers) {
-        List<Callable<@Nullable Void>> requests = new ArrayList<>();
+    private List<Runnable> endpointRequests(Map<Long, PolledMember> answers) {
+        List<Runnable> requests = new ArrayList<>();
         for (Endpoint endpoint : cluster.endpoints()) {
             requests.add(() -> {
                 try {
@@ -104,7 +94,6 @@ public final class StatusPoller {
                 } catch (RequestException e) {
                     // the member's row already has a reason
                 }
-                return null;
             });
         }
         return requests;
@@ -133,17 +122,5 @@ public final class StatusPoller {
         String detail = e.problem().detail();
         int at = detail.lastIndexOf(url + ": ");
         return at < 0 ? detail : detail.substring(at + url.length() + 2);
-    }
-
-    private static void runAll(List<Callable<@Nullable Void>> requests) {
-        try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (Future<@Nullable Void> future : executor.invokeAll(requests)) {
-                future.get();
-            }
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("unexpected failure of a request", e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

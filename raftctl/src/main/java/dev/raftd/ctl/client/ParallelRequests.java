@@ -1,0 +1,70 @@
+package dev.raftd.ctl.client;
+
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Runs requests to several members at once, and returns their results in the order of arrival. Each request must handle its expected
+/// failures itself. Confined to one thread.
+public final class ParallelRequests<T> implements AutoCloseable {
+    private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
+    private final CompletionService<T> results = new ExecutorCompletionService<>(executor);
+    private int pending;
+
+    /// Runs the requests and waits for all of them. An interrupt is passed to the requests, and the caller's interrupt flag stays set.
+    public static void runAll(List<Runnable> requests) {
+        try (ParallelRequests<Object> parallel = new ParallelRequests<>()) {
+            requests.forEach(request -> parallel.start(Executors.callable(request)));
+            try {
+                while (parallel.hasPending()) {
+                    parallel.take();
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    public void start(Callable<T> request) {
+        results.submit(request);
+        pending++;
+    }
+
+    /// Whether the result of a started request has not been returned yet.
+    public boolean hasPending() {
+        return pending > 0;
+    }
+
+    /// Waits for the next result.
+    public T take() throws InterruptedException {
+        return result(results.take());
+    }
+
+    /// Waits for the next result; returns null after the timeout.
+    public @Nullable T poll(long timeoutNanos) throws InterruptedException {
+        Future<T> done = results.poll(timeoutNanos, TimeUnit.NANOSECONDS);
+        return done == null ? null : result(done);
+    }
+
+    private T result(Future<T> done) throws InterruptedException {
+        pending--;
+        try {
+            return done.get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("unexpected failure of a request", e.getCause());
+        }
+    }
+
+    /// Waits for the requests that are still running.
+    @Override
+    public void close() {
+        executor.close();
+    }
+}
