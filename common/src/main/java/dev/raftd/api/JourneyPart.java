@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param originErrorNanos error bound of `originMicros`, since the wall clock and the monotonic clock cannot be read at the same instant
 public record JourneyPart(long member, String role, long index, long term, String type, @Nullable String text, List<Long> voters,
         List<Long> votersOutgoing, long originMicros, List<JourneyStage> stages, List<JourneyExchange> exchanges, long originErrorNanos) {
+    public static final String LEARNER = "learner";
+
     public JourneyPart {
         if (originErrorNanos < 0) {
             throw new IllegalArgumentException("originErrorNanos must not be negative");
@@ -27,6 +29,11 @@ public record JourneyPart(long member, String role, long index, long term, Strin
         votersOutgoing = List.copyOf(votersOutgoing);
         stages = List.copyOf(stages);
         exchanges = List.copyOf(exchanges);
+    }
+
+    /// The name of a member's role in a journey.
+    public static String roleName(boolean leads, boolean isLearner) {
+        return leads ? "leader" : isLearner ? LEARNER : "follower";
     }
 
     /// A message to a peer about an entry, and the message from the peer about the same entry. A leader sends the MsgApp and receives its

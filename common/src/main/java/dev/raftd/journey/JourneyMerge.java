@@ -170,7 +170,7 @@ public final class JourneyMerge {
     private List<JourneyMember> members(long origin) {
         List<JourneyMember> members = new ArrayList<>();
         for (JourneyPart p : parts) {
-            String role = p.member() == leader ? "leader" : p.role().equals("learner") ? "learner" : "follower";
+            String role = JourneyPart.roleName(p.member() == leader, p.role().equals(JourneyPart.LEARNER));
             members.add(new JourneyMember(p.member(), role, clocks.get(p.member()), timeline.of(p.member(), origin)));
         }
         members.sort(Comparator.<JourneyMember, Boolean>comparing(m -> m.id() != leader).thenComparing(JourneyMember::id,

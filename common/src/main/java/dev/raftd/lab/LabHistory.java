@@ -1,5 +1,6 @@
 package dev.raftd.lab;
 
+import dev.raftd.api.StateName;
 import dev.raftd.lab.Lab.LabEvent.MessageFate;
 import dev.raftd.lab.Lab.LabEvent.MessagePassed;
 import dev.raftd.lab.Lab.LabEvent.Note;
@@ -49,7 +50,7 @@ final class LabHistory {
 
     private void compare(BasicStatus before, BasicStatus now) {
         if (before.state() != now.state() || before.term() != now.term() && now.state() != StateType.FOLLOWER) {
-            note(now.id(), now.state().displayName() + " of term " + now.term());
+            note(now.id(), StateName.displayName(now.state().toString()) + " of term " + now.term());
         }
         if (before.commit() != now.commit()) {
             note(now.id(), "commits " + now.commit());

@@ -17,16 +17,6 @@ public enum StateType {
         this.text = text;
     }
 
-    /// The name in sentences and tables, such as `follower`.
-    public String displayName() {
-        return switch (this) {
-            case FOLLOWER -> "follower";
-            case CANDIDATE -> "candidate";
-            case LEADER -> "leader";
-            case PRE_CANDIDATE -> "pre-candidate";
-        };
-    }
-
     /// etcd's name, such as `StateFollower`.
     @Override
     public String toString() {

@@ -22,7 +22,6 @@ final class Phrases {
     }
 
     static String role(String role) {
-        String name = StateName.shortName(role);
-        return name.equals("PreCandidate") ? "pre-candidate" : name.toLowerCase(Locale.ROOT);
+        return StateName.displayName(role);
     }
 }

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.lab;
 
+import dev.raftd.api.StateName;
 import dev.raftd.lab.NodeState;
 import dev.raftd.tracker.ProgressState;
 
@@ -11,7 +12,7 @@ final class Roles {
         if (!node.isUp()) {
             return "down";
         }
-        return node.basic().state().displayName();
+        return StateName.displayName(node.basic().state().toString());
     }
 
     static String of(ProgressState state) {

@@ -86,7 +86,7 @@ final class JourneyReporter {
         long origin = times.origin();
         ClockOrigin begin = clockOrigin(clock);
         long originMicros = (begin.nanos + origin) / 1_000;
-        String role = view.leads() ? "leader" : view.isLearner(self) ? "learner" : "follower";
+        String role = JourneyPart.roleName(view.leads(), view.isLearner(self));
         JourneyPart part = new JourneyPart(self, role, times.index(), times.term(), times.type(), null, view.conf().voters(),
                 view.conf().votersOutgoing(), originMicros, times.stages(origin, journeys.reportedNanos(times.index())),
                 journeys.exchanges(times.index(), origin),
