@@ -7,9 +7,19 @@ import java.util.stream.Collectors;
 public final class MemberIds {
     private MemberIds() {}
 
+    /// Such as `3`.
+    public static String text(long id) {
+        return Long.toUnsignedString(id);
+    }
+
+    /// Such as `3`, or `-` for 0, which means no member.
+    public static String orDash(long id) {
+        return id == 0 ? "-" : text(id);
+    }
+
     /// Such as `member 3`.
     public static String member(long id) {
-        return "member " + Long.toUnsignedString(id);
+        return "member " + text(id);
     }
 
     /// Such as `member 1` or `members 1 and 2`.
@@ -21,6 +31,11 @@ public final class MemberIds {
 
     /// Such as `1, 2`.
     public static String list(Collection<Long> ids) {
-        return ids.stream().map(Long::toUnsignedString).collect(Collectors.joining(", "));
+        return ids.stream().map(MemberIds::text).collect(Collectors.joining(", "));
+    }
+
+    /// Such as `{1,2}`.
+    public static String set(Collection<Long> ids) {
+        return ids.stream().map(MemberIds::text).collect(Collectors.joining(",", "{", "}"));
     }
 }

@@ -1,8 +1,8 @@
 package dev.raftd.why;
 
+import dev.raftd.MemberIds;
 import java.util.SortedSet;
 import java.util.function.LongPredicate;
-import java.util.stream.Collectors;
 import dev.raftd.quorum.MajorityConfig;
 
 /// A set of voters that decides by majority: all voters, or those of one half of a joint configuration.
@@ -26,7 +26,7 @@ record Majority(SortedSet<Long> voters) {
     }
 
     String formatIds(LongPredicate has) {
-        return voters.stream().filter(has::test).map(Long::toUnsignedString).collect(Collectors.joining(",", "{", "}"));
+        return MemberIds.set(voters.stream().filter(has::test).toList());
     }
 
     @Override

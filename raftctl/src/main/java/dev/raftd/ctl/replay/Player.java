@@ -81,7 +81,7 @@ public final class Player {
     }
 
     String name(int member) {
-        return Long.toUnsignedString(id(member));
+        return MemberIds.text(id(member));
     }
 
     /// Number of events replayed so far.

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.replay;
 
+import dev.raftd.MemberIds;
 import dev.raftd.api.StateName;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
@@ -66,7 +67,7 @@ final class ReplayText {
     }
 
     private static String node(long id) {
-        return LocalNodes.isStorageThread(id) ? Describe.node(id) : Long.toUnsignedString(id);
+        return LocalNodes.isStorageThread(id) ? Describe.node(id) : MemberIds.text(id);
     }
 
     private static String count(int n, String one, String many) {

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.top;
 
+import dev.raftd.MemberIds;
 import dev.raftd.api.StateName;
 import dev.raftd.api.StatusResponse.PeerStatus;
 import dev.raftd.api.StatusResponse;
@@ -17,7 +18,7 @@ final class CellText {
 
     /// Shortens a long id to its last characters.
     static String id(long id) {
-        String text = Long.toUnsignedString(id);
+        String text = MemberIds.text(id);
         return text.length() <= ID_COLUMNS_MAX ? text : "…" + text.substring(text.length() - ID_COLUMNS_MAX + 1);
     }
 

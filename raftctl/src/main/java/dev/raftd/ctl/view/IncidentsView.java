@@ -64,7 +64,7 @@ public final class IncidentsView {
         for (Noticed n : all) {
             table.row(TIME.format(Instant.ofEpochMilli(n.incident.atMillis())), Long.toUnsignedString(n.by),
                     Printable.line(n.incident.code()),
-                    ViewText.id(n.incident.member()), Printable.line(n.incident.detail()));
+                    MemberIds.orDash(n.incident.member()), Printable.line(n.incident.detail()));
         }
         out.table(table);
     }

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.view;
 
+import dev.raftd.MemberIds;
 import dev.raftd.api.Journey.JourneyMember;
 import dev.raftd.api.Journey;
 import dev.raftd.api.JourneyPart.JourneyStage;
@@ -51,7 +52,7 @@ public final class JourneyDiagram {
             case "ack-sent" -> lost(member, stage, stage.peer(), "ack-received", "MsgAppResp");
             case "committed" -> note(here, stage, stage.peer() == 0 || stage.peer() == member.id()
                     ? "committed"
-                    : "committed after the acknowledgement of member " + JourneyView.id(stage.peer()));
+                    : "committed after the acknowledgement of " + MemberIds.member(stage.peer()));
             default -> note(here, stage, stage.stage());
         }
     }
@@ -62,7 +63,7 @@ public final class JourneyDiagram {
         if (isShown(stage.peer())) {
             line(stage, () -> diagram.message(stage.peer(), Arrow.ARRIVED, member.id(), type + " at " + at(stage) + took));
         } else {
-            note(member.id(), stage, type + " from member " + JourneyView.id(stage.peer()));
+            note(member.id(), stage, type + " from " + MemberIds.member(stage.peer()));
         }
     }
 
@@ -73,7 +74,7 @@ public final class JourneyDiagram {
         if (!arrived && isShown(to)) {
             line(stage, () -> diagram.message(member.id(), Arrow.LOST, to, type + " at " + at(stage) + ", arrival not recorded"));
         } else if (!arrived) {
-            note(member.id(), stage, type + " to member " + JourneyView.id(to));
+            note(member.id(), stage, type + " to " + MemberIds.member(to));
         }
     }
 

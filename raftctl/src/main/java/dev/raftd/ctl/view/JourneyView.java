@@ -1,5 +1,6 @@
 package dev.raftd.ctl.view;
 
+import dev.raftd.MemberIds;
 import dev.raftd.api.Journey.JourneyClock;
 import dev.raftd.api.Journey.JourneyMember;
 import dev.raftd.api.Journey.JourneyMissing;
@@ -12,8 +13,6 @@ import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.Style;
 import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Collectors;
 
 /// A journey as bars on one axis of time.
 ///
@@ -58,7 +57,7 @@ public final class JourneyView {
         }
         longest();
         for (JourneyMissing missing : journey.missing()) {
-            out.line(Style.BAD, "member " + id(missing.member()) + ": " + Printable.line(missing.reason()));
+            out.line(Style.BAD, MemberIds.member(missing.member()) + ": " + Printable.line(missing.reason()));
         }
         journey.notes().forEach(note -> out.line(Style.FAINT, "note: " + Printable.line(note)));
     }
@@ -72,14 +71,6 @@ public final class JourneyView {
         return text.isEmpty() ? "empty, first entry of a new leader" : Printable.cut(Printable.line(text), TEXT_CHARACTERS_MAX);
     }
 
-    static String id(long member) {
-        return Long.toUnsignedString(member);
-    }
-
-    private static String ids(List<Long> members) {
-        return members.stream().map(Long::toUnsignedString).collect(Collectors.joining(",", "{", "}"));
-    }
-
     private String committed() {
         JourneyQuorum quorum = journey.quorum();
         if (quorum == null) {
@@ -91,12 +82,14 @@ public final class JourneyView {
                             ? "committed: part of every founding member's initial log"
                             : "committed; the acknowledgements are not recorded";
         }
-        String voters = ids(quorum.voters()) + (quorum.votersOutgoing().isEmpty() ? "" : " and " + ids(quorum.votersOutgoing()));
+        String voters = MemberIds.set(quorum.voters())
+                + (quorum.votersOutgoing().isEmpty() ? "" : " and " + MemberIds.set(quorum.votersOutgoing()));
         String by = quorum.closedBy() == 0
                 ? "completed by a configuration change"
-                : "completed by member " + id(quorum.closedBy())
+                : "completed by " + MemberIds.member(quorum.closedBy())
                         + (quorum.closedBy() == journey.leader() ? "'s own disk" : "'s acknowledgement");
-        return "committed at " + glyphs.nanos(quorum.nanos()) + " with " + ids(quorum.acknowledged()) + " of " + voters + ", " + by;
+        return "committed at " + glyphs.nanos(quorum.nanos()) + " with " + MemberIds.set(quorum.acknowledged()) + " of " + voters
+                + ", " + by;
     }
 
     private void axis() {
@@ -105,7 +98,7 @@ public final class JourneyView {
     }
 
     private String member(JourneyMember member) {
-        String name = "member " + id(member.id()) + ", " + member.role();
+        String name = MemberIds.member(member.id()) + ", " + member.role();
         JourneyClock clock = member.clock();
         if (clock == null) {
             return name;
@@ -117,7 +110,7 @@ public final class JourneyView {
     private void row(JourneyMember member, JourneyStage stage) {
         boolean critical = isCritical(member, stage);
         long startNanos = StageWait.begin(journey, member, stage);
-        String name = stage.stage() + (stage.peer() == 0 || stage.stage().equals("committed") ? "" : " " + id(stage.peer()));
+        String name = stage.stage() + (stage.peer() == 0 || stage.stage().equals("committed") ? "" : " " + MemberIds.text(stage.peer()));
         String took = startNanos < 0 ? "" : "+" + glyphs.nanos(stage.nanos() - startNanos);
         String text = (critical ? "* " : "  ") + pad(name, 20) + left(glyphs.nanos(stage.nanos()), 9) + left(took, 10) + " "
                 + glyphs.edge() + bar(startNanos < 0 ? stage.nanos() : startNanos, stage.nanos(), critical) + glyphs.edge();
@@ -156,8 +149,8 @@ public final class JourneyView {
     }
 
     private String step(JourneyStep step) {
-        String to = step.fromMember() == step.toMember() ? step.toStage() : "member " + id(step.toMember()) + " " + step.toStage();
-        return "member " + id(step.fromMember()) + " " + step.fromStage() + " " + glyphs.arrow() + " " + to;
+        String to = step.fromMember() == step.toMember() ? step.toStage() : MemberIds.member(step.toMember()) + " " + step.toStage();
+        return MemberIds.member(step.fromMember()) + " " + step.fromStage() + " " + glyphs.arrow() + " " + to;
     }
 
     private static String pad(String text, int width) {

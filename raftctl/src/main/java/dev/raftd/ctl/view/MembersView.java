@@ -48,9 +48,9 @@ public final class MembersView {
         if (!pendingRole.becomes().equals(PendingRole.VOTER)) {
             return pendingRole.replacedBy() == 0
                     ? "is being removed"
-                    : "will be removed when member " + ViewText.id(pendingRole.replacedBy()) + " has caught up";
+                    : "will be removed when member " + MemberIds.orDash(pendingRole.replacedBy()) + " has caught up";
         }
-        String becomes = pendingRole.replaces() == 0 ? "becomes a voter" : "replaces member " + ViewText.id(pendingRole.replaces());
+        String becomes = pendingRole.replaces() == 0 ? "becomes a voter" : "replaces member " + MemberIds.orDash(pendingRole.replaces());
         return becomes + " when caught up" + (pendingRole.waitsFor() == null ? "" : ": " + pendingRole.waitsFor());
     }
 

@@ -48,7 +48,7 @@ public final class StatusView {
         for (BusyMember member : status.busy()) {
             rows.put(member.id(),
                     () -> table.row(Style.BAD, Long.toUnsignedString(member.id()), StateName.shortName(member.role()), member.term(),
-                            ViewText.id(member.lead()), "-", "-", "-", "-", "-", "-", "-"));
+                            MemberIds.orDash(member.lead()), "-", "-", "-", "-", "-", "-", "-"));
         }
         rows.values().forEach(Runnable::run);
         out.table(table);
@@ -129,7 +129,7 @@ public final class StatusView {
     private static Object[] cells(StatusResponse member, long leaderCommitted) {
         RaftLogStatus log = member.log();
         return new Object[]{Long.toUnsignedString(member.self().id()), role(member), member.raft().term(),
-                ViewText.id(member.raft().lead()), log.firstIndex(),
+                MemberIds.orDash(member.raft().lead()), log.firstIndex(),
                 log.snapshot().snapshotIndex(), log.stable().stableIndex(), ViewText.unstable(log), log.committed(), log.applied(),
                 leaderCommitted < 0 ? "-" : (Object) Math.max(0, leaderCommitted - log.applied())};
     }

@@ -6,10 +6,6 @@ import dev.raftd.api.StatusResponse.RaftLogStatus;
 final class ViewText {
     private ViewText() {}
 
-    static String id(long id) {
-        return id == 0 ? "-" : Long.toUnsignedString(id);
-    }
-
     /// A size in KiB, MiB or GiB.
     static String bytes(long bytes) {
         if (bytes < 1 << 20) {

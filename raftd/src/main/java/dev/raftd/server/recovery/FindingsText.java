@@ -39,7 +39,7 @@ public final class FindingsText {
                 lines.add("  damaged and ignored: " + m.damage());
                 continue;
             }
-            lines.add("  term " + m.term() + ", vote " + (m.vote() == 0 ? "-" : Long.toUnsignedString(m.vote())) + ", commit "
+            lines.add("  term " + m.term() + ", vote " + MemberIds.orDash(m.vote()) + ", commit "
                     + m.log().commit() + ", snapshot "
                     + (m.log().snapshotIndex() == 0 ? "-" : m.log().snapshotIndex()) + ", log "
                     + (m.log().firstIndex() > m.log().lastIndex()
