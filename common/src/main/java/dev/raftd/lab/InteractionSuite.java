@@ -125,7 +125,7 @@ final class InteractionSuite implements Suite {
 
     private String compact(Directive d) throws TestFailureException {
         if (d.arguments().size() < 2) {
-            throw new TestFailureException("compact requires a node and an index");
+            throw new TestFailureException("compact requires a member and an index");
         }
         LabNode node = node(d);
         MemoryStorage.AppendOutcome outcome = node.storage().compact(d.arguments().get(1).uint64Key());
@@ -230,7 +230,7 @@ final class InteractionSuite implements Suite {
 
     private String readIndex(Directive d) throws TestFailureException {
         if (d.arguments().size() != 2 || d.arguments().stream().anyMatch(a -> !a.values().isEmpty())) {
-            throw new TestFailureException("read-index requires a node and a name for the read");
+            throw new TestFailureException("read-index requires a member and a name for the read");
         }
         byte[] context = d.arguments().get(1).key().getBytes(StandardCharsets.UTF_8);
         return LabGroup.error(node(d).readIndex(context));
@@ -248,7 +248,7 @@ final class InteractionSuite implements Suite {
     private String sendSnapshot(Directive d) throws TestFailureException {
         List<LabNode> nodes = nodes(d);
         if (nodes.size() != 2) {
-            throw new TestFailureException("send-snapshot requires two nodes");
+            throw new TestFailureException("send-snapshot requires two members");
         }
         group.sendSnapshot(nodes.get(0), nodes.get(1));
         return "";

@@ -125,7 +125,7 @@ public final class Lab {
     public String load(String path, String text) throws DataFileException, TestFailureException {
         DataFile file = DataDriven.parse(path, text);
         if (!file.blocks().isEmpty() && SuiteKind.of(file) != SuiteKind.INTERACTION) {
-            throw new TestFailureException(path + ": not a scenario of nodes and messages");
+            throw new TestFailureException(path + ": not a scenario of members and messages");
         }
         String mismatch = "";
         for (DataFile.Block block : file.blocks()) {

@@ -44,7 +44,7 @@ final class LabFaults {
         for (String id : text.split(",", -1)) {
             long node = group.upOrDownNode(new Argument(id, List.of()).uint64Key()).id();
             if (!rest.remove(node)) {
-                throw new TestFailureException("node " + node + " is in two parts");
+                throw new TestFailureException("member " + node + " is in two parts");
             }
             part.add(node);
         }
@@ -87,7 +87,7 @@ final class LabFaults {
     String restart(long id) throws TestFailureException {
         LabNode node = group.upOrDownNode(id);
         if (node.isUp()) {
-            return "node " + id + " is up";
+            return "member " + id + " is up";
         }
         node.restart();
         group.history.note(id, "restarts");

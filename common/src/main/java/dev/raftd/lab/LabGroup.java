@@ -26,7 +26,7 @@ final class LabGroup {
         private static final long serialVersionUID = 1L;
 
         NodeDownException(long id) {
-            super("node " + id + " is down");
+            super("member " + id + " is down");
         }
     }
 
@@ -54,7 +54,7 @@ final class LabGroup {
     /// The node, even if it is down.
     LabNode upOrDownNode(long id) throws TestFailureException {
         if (id < 1 || id > nodes.size()) {
-            throw new TestFailureException("unknown node " + Long.toUnsignedString(id));
+            throw new TestFailureException("unknown member " + Long.toUnsignedString(id));
         }
         return nodes.get((int) id - 1);
     }

@@ -108,7 +108,7 @@ final class LabNode {
 
     /// Fails if the node is down.
     RawNode rawNode() {
-        Invariant.check(rawNode != null, "node %d is down", id());
+        Invariant.check(rawNode != null, "member %d is down", id());
         return Objects.requireNonNull(rawNode);
     }
 

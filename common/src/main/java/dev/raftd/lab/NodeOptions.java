@@ -99,7 +99,7 @@ final class NodeOptions {
         try {
             return new LabNode(config(group.nodes.size() + 1, storage, group.out), storage, initial);
         } catch (IllegalArgumentException e) {
-            throw new TestFailureException("invalid node options: " + e.getMessage());
+            throw new TestFailureException("invalid member options: " + e.getMessage());
         }
     }
 

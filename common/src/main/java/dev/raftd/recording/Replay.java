@@ -157,7 +157,7 @@ public final class Replay {
             ready = feed(event.input());
             difference = difference != null ? difference : difference(event, ready);
         } catch (InvariantError | RuntimeException broken) {
-            difference = difference != null ? difference : "the replayed node fails: " + broken.getMessage();
+            difference = difference != null ? difference : "the replayed member fails: " + broken.getMessage();
         } finally {
             storage.end();
         }
@@ -173,7 +173,7 @@ public final class Replay {
             return null;
         }
         if (event.ready() == null) {
-            return "the recorded node did not finish this Ready";
+            return "the recorded member did not finish this Ready";
         }
         bytes.clear();
         codec.write(ready, bytes);
@@ -204,7 +204,7 @@ public final class Replay {
         Message response = applying.poll();
         if (response == null) {
             throw new ReplayStorage.UnexpectedCall(
-                    "the recording contains an apply response, but the replayed node applies no entries");
+                    "the recording contains an apply response, but the replayed member applies no entries");
         }
         node.step(response);
     }

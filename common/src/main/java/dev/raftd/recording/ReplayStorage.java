@@ -117,7 +117,7 @@ final class ReplayStorage implements Storage, ElectionTimeouts {
     }
 
     private UnexpectedCall unexpected(String call) {
-        return new UnexpectedCall("the replayed node reads " + call + ", but the recorded node did not");
+        return new UnexpectedCall("the replayed member reads " + call + ", but the recorded member did not");
     }
 
     @Override

@@ -26,20 +26,21 @@ class InteractionSuiteTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = ';', value = {"campaign 9; unknown node 9", "campaign 0; unknown node 0",
+    @CsvSource(delimiter = ';', value = {"campaign 9; unknown member 9", "campaign 0; unknown member 0",
             "campaign; campaign requires an argument",
             "campaign x; argument x: \"x\" is not a number: invalid syntax",
-            "raft-log 18446744073709551615; unknown node 18446744073709551615",
-            "process-ready 1 7; unknown node 7", "transfer-leadership from=1 to=7; unknown node 7",
-            "transfer-leadership from=1; missing argument to", "compact 1; compact requires a node and an index",
-            "propose 1; expected exactly one key with no vals: propose ID DATA", "send-snapshot 1; send-snapshot requires two nodes",
+            "raft-log 18446744073709551615; unknown member 18446744073709551615",
+            "process-ready 1 7; unknown member 7", "transfer-leadership from=1 to=7; unknown member 7",
+            "transfer-leadership from=1; missing argument to", "compact 1; compact requires a member and an index",
+            "propose 1; expected exactly one key with no vals: propose ID DATA", "send-snapshot 1; send-snapshot requires two members",
             "deliver-msgs 1 drop=1; can't both deliver and drop msgs to 1", "deliver-msgs 1 type=MsgFoo; unknown message type MsgFoo",
             "propose-conf-change 1 v1=true; a v1 conf change needs an operation",
             "set-randomized-election-timeout 1 timeout=0; the timeout must not be 0",
             "add-nodes 1 content=x; invalid argument content",
             "add-nodes 1 prevote=maybe; argument prevote: \"maybe\" is not a boolean",
-            "add-nodes 1 inflight=0; invalid node options: max inflight messages must be greater than 0",
-            "add-nodes 1 read-only=lease-based; invalid node options: CheckQuorum must be enabled when ReadOnlyOption is ReadOnlyLeaseBased"})
+            "add-nodes 1 inflight=0; invalid member options: max inflight messages must be greater than 0",
+            "add-nodes 1 read-only=lease-based; invalid member options: "
+                    + "CheckQuorum must be enabled when ReadOnlyOption is ReadOnlyLeaseBased"})
     void invalidDirectivesFailWithAMessage(String line, String message) throws Exception {
         run("add-nodes 2 voters=(1,2) index=2");
         assertThatThrownBy(() -> run(line)).isInstanceOf(TestFailureException.class).hasMessage(message);
@@ -48,7 +49,7 @@ class InteractionSuiteTest {
     @Test
     void aFailureContainsFileAndLine() throws Exception {
         DataFile file = DataDriven.parse("some.txt", "# one\n\ncampaign 3\n----\n");
-        assertThat(DataDriven.run(file, suite)).isEqualTo(new FileResult.Aborted("some.txt:3: unknown node 3"));
+        assertThat(DataDriven.run(file, suite)).isEqualTo(new FileResult.Aborted("some.txt:3: unknown member 3"));
     }
 
     @Test

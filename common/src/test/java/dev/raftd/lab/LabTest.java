@@ -104,17 +104,17 @@ class LabTest {
         String text = "log-level none\n----\nsomething\n\nadd-nodes 1 voters=(1) index=2\n----\nok\n";
         assertThat(lab.load("f", text)).isEqualTo("f:1: log-level printed something other than the file expects");
         assertThat(lab.size()).isEqualTo(2);
-        assertThat(lab.load("f", "campaign 9\n----\n")).isEqualTo("f:1: unknown node 9");
+        assertThat(lab.load("f", "campaign 9\n----\n")).isEqualTo("f:1: unknown member 9");
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = ';', value = {"campaign 9; unknown node 9", "nonsense 1; unknown command nonsense",
+    @CsvSource(delimiter = ';', value = {"campaign 9; unknown member 9", "nonsense 1; unknown command nonsense",
             "campaign =; cannot parse directive at column 10: campaign =",
             "campaign 1\\; enter the directive and its input on separate lines",
-            "subtest end; subtest end without a subtest", "partition 1,1|2; node 1 is in two parts",
+            "subtest end; subtest end without a subtest", "partition 1,1|2; member 1 is in two parts",
             "partition 1,2,3; 'a partition needs at least two parts, such as partition 1,2|3'",
             "partition x; argument x: \"x\" is not a number: invalid syntax",
-            "read-index 1; read-index requires a node and a name for the read"})
+            "read-index 1; read-index requires a member and a name for the read"})
     void invalidDirectivesAreRefusedWithoutAChange(String line, String reason) {
         threeNodesWithALeader();
         String before = state();
@@ -176,11 +176,11 @@ class LabTest {
         run("propose 1 y");
         run("propose 1 z");
         assertThat(run("crash 1")).isEqualTo("1 crashed and lost entry 1/5, entry 1/6\n");
-        assertThat(run("campaign 1")).isEqualTo("node 1 is down");
+        assertThat(run("campaign 1")).isEqualTo("member 1 is down");
         assertThat(run("raft-state")).startsWith("1: down\n2: StateFollower");
         assertThat(run("raft-log 1")).isEqualTo("1/3 EntryNormal \"\"\n1/4 EntryNormal \"x\"\n");
         assertThat(run("restart 1")).contains("INFO newRaft 1 [peers: [1,2,3], term: 1, commit: 3, applied: 2, lastindex: 4, lastterm: 1]");
-        assertThat(run("restart 1")).isEqualTo("node 1 is up");
+        assertThat(run("restart 1")).isEqualTo("member 1 is up");
         run("campaign 1");
         run("stabilize");
         assertThat(lab.nodes().getFirst().basic().applied()).isEqualTo(5);

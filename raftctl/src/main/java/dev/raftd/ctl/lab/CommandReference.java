@@ -71,37 +71,37 @@ final class CommandReference {
     private void addGroup() {
         CommandGroup k = CommandGroup.GROUP;
         add(k, "add-nodes N",
-                "Adds N nodes. With voters or learners, they start from a snapshot with that configuration; this requires index > 1.",
+                "Adds N members. With voters or learners, they start from a snapshot with that configuration; this requires index > 1.",
                 "add-nodes 3 voters=(1,2,3) index=2", "voters=IDLIST", "learners=IDLIST", "index=INDEX", "prevote=" + FLAG,
                 "checkquorum=" + FLAG, "async-storage-writes=" + FLAG, "read-only=safe|lease-based", "inflight=COUNT",
                 "max-size-per-msg=BYTES", "max-committed-size-per-ready=BYTES", "step-down-on-removal=" + FLAG,
                 "disable-conf-change-validation=" + FLAG);
-        add(k, "campaign ID", "Makes a node start an election.", "campaign 1");
-        add(k, "propose ID DATA", "Proposes an entry at a node. A follower forwards it to its leader.", "propose 1 hello");
+        add(k, "campaign ID", "Makes a member start an election.", "campaign 1");
+        add(k, "propose ID DATA", "Proposes an entry at a member. A follower forwards it to its leader.", "propose 1 hello");
         add(k, "propose-conf-change ID", "Proposes a configuration change. Give the changes after the id or on the next line: v4 makes 4 a"
                 + " voter, l4 a learner, r4 removes it. An empty line leaves a joint configuration.",
                 "propose-conf-change 1 v4 r1", "transition=auto|implicit|explicit", "v1=" + FLAG);
-        add(k, "stabilize IDS", "Processes the Readys, messages and storage work of all nodes, or only of the given ones, until nothing is"
-                + " left to do.", "stabilize 1 2", "log-level=LEVEL");
-        add(k, "process-ready IDS", "Takes one Ready of each node and processes it: stores, sends, applies.", "process-ready 1");
-        add(k, "deliver-msgs IDS", "Delivers the messages in flight to these nodes, or drops them.", "deliver-msgs 2 type=MsgApp",
+        add(k, "stabilize IDS", "Processes the Readys, messages and storage work of all members, or only of the given ones,"
+                + " until nothing is left to do.", "stabilize 1 2", "log-level=LEVEL");
+        add(k, "process-ready IDS", "Takes one Ready of each member and processes it: stores, sends, applies.", "process-ready 1");
+        add(k, "deliver-msgs IDS", "Delivers the messages in flight to these members, or drops them.", "deliver-msgs 2 type=MsgApp",
                 "type=TYPE",
                 "drop=IDLIST");
-        add(k, "process-append-thread IDS", "Processes one item of a node's append queue, with asynchronous storage writes.",
+        add(k, "process-append-thread IDS", "Processes one item of a member's append queue, with asynchronous storage writes.",
                 "process-append-thread 1");
-        add(k, "process-apply-thread IDS", "Processes one item of a node's apply queue, with asynchronous storage writes.",
+        add(k, "process-apply-thread IDS", "Processes one item of a member's apply queue, with asynchronous storage writes.",
                 "process-apply-thread 1");
-        add(k, "tick-heartbeat ID", "Advances a node's clock by one heartbeat interval, 1 tick.", "tick-heartbeat 1");
-        add(k, "tick-election ID", "Advances a node's clock by one election timeout, 3 ticks.", "tick-election 2");
-        add(k, "set-randomized-election-timeout ID", "Sets a node's randomized election timeout, in ticks.",
+        add(k, "tick-heartbeat ID", "Advances a member's clock by one heartbeat interval, 1 tick.", "tick-heartbeat 1");
+        add(k, "tick-election ID", "Advances a member's clock by one election timeout, 3 ticks.", "tick-election 2");
+        add(k, "set-randomized-election-timeout ID", "Sets a member's randomized election timeout, in ticks.",
                 "set-randomized-election-timeout 1 timeout=5", "timeout=TICKS");
-        add(k, "transfer-leadership", "Transfers leadership to another node.", "transfer-leadership from=1 to=2", "from=ID", "to=ID");
+        add(k, "transfer-leadership", "Transfers leadership to another member.", "transfer-leadership from=1 to=2", "from=ID", "to=ID");
         add(k, "forget-leader ID", "Makes a follower forget its leader, so that it grants pre-votes immediately.", "forget-leader 2");
-        add(k, "report-unreachable ID ID", "Reports to the first node that the second is unreachable.", "report-unreachable 1 2");
-        add(k, "send-snapshot ID ID", "Sends a snapshot of the first node's state to the second.", "send-snapshot 1 2");
-        add(k, "compact ID INDEX", "Removes a node's log entries up to an applied index.", "compact 1 5");
-        add(k, "raft-log ID", "Prints a node's stable log.", "raft-log 1");
-        add(k, "raft-state", "Prints each node's role, term and leader.", "raft-state");
+        add(k, "report-unreachable ID ID", "Reports to the first member that the second is unreachable.", "report-unreachable 1 2");
+        add(k, "send-snapshot ID ID", "Sends a snapshot of the first member's state to the second.", "send-snapshot 1 2");
+        add(k, "compact ID INDEX", "Removes a member's log entries up to an applied index.", "compact 1 5");
+        add(k, "raft-log ID", "Prints a member's stable log.", "raft-log 1");
+        add(k, "raft-state", "Prints each member's role, term and leader.", "raft-state");
         add(k, "status ID", "Prints a leader's Progress of each peer.", "status 1");
         add(k, "log-level LEVEL", "Sets the level of the printed log lines; with none, directives print nothing.", "log-level warn");
         add(k, "_breakpoint", "Does nothing.", "_breakpoint");
@@ -110,12 +110,12 @@ final class CommandReference {
     private void addFaults() {
         CommandGroup k = CommandGroup.FAULTS;
         add(k, "partition PARTS",
-                "Splits the group into parts. Messages between parts are lost on arrival. Nodes that are not"
+                "Splits the group into parts. Messages between parts are lost on arrival. Members that are not"
                         + " listed form another part.",
                 "partition 1,2|3");
         add(k, "heal", "Ends the partition.", "heal");
-        add(k, "crash ID", "Stops a node. It loses everything that is not durable, and messages to it are lost.", "crash 1");
-        add(k, "restart ID", "Restarts a node from its durable state.", "restart 1");
+        add(k, "crash ID", "Stops a member. It loses everything that is not durable, and messages to it are lost.", "crash 1");
+        add(k, "restart ID", "Restarts a member from its durable state.", "restart 1");
         add(k, "read-index ID WORD",
                 "Requests a linearizable read. A later Ready contains a ReadState with WORD and the index to wait for.",
                 "read-index 1 r1");

@@ -20,7 +20,7 @@ record IndexColumns(List<Long> indexes, long firstElided, long lastElided, boole
     }
 
     String elision(String mark) {
-        return mark + " stands for " + firstElided + ".." + lastElided + (allShareIt ? ", identical on all nodes" : "");
+        return mark + " stands for " + firstElided + ".." + lastElided + (allShareIt ? ", identical on all members" : "");
     }
 
     /// @param shared   for each index, whether all nodes have the same entry

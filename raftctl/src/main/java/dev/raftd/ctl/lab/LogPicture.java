@@ -16,10 +16,11 @@ import java.util.stream.LongStream;
 
 /// Draws all logs side by side, with one row per node and one column per index, followed by the leaders' Progress of their peers.
 ///
-///     node          term | 2    3    4    5
+///     member        term | 2    3    4    5
 ///        1 leader      3 |<1>  [1]  (3)   3+      <snapshot>  [applied]  (committed)   3 neither   + not stored
 final class LogPicture {
     private static final String ROW = "%4s %-12s %4s %s";
+    private static final String HEADER = "%-17s %4s %s";
     private static final int CELLS_FROM = 24;
     /// Maximum number of indexes to draw. Older ones are omitted.
     private static final long INDEXES_MAX = 10_000;
@@ -38,7 +39,7 @@ final class LogPicture {
 
     String draw() {
         if (nodes.isEmpty()) {
-            return "there are no nodes yet; start with: add-nodes 3 voters=(1,2,3) index=2\n";
+            return "there are no members yet; start with: add-nodes 3 voters=(1,2,3) index=2\n";
         }
         StringBuilder text = new StringBuilder();
         IndexColumns columns = columns();
@@ -103,7 +104,7 @@ final class LogPicture {
         for (long index : columns.indexes()) {
             cells.append(padded(index == IndexColumns.GAP ? " " + style.pick("..", "…") : " " + index));
         }
-        return String.format(Locale.ROOT, ROW, "node", "", "term", style.pick("|", "│")) + cells;
+        return String.format(Locale.ROOT, HEADER, "member", "term", style.pick("|", "│")) + cells;
     }
 
     private String row(NodeState node, IndexColumns columns) {

@@ -40,7 +40,7 @@ class LabCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '!', value = {"campaign 9 ! usage: unknown node 9; see 'help campaign'",
+    @CsvSource(delimiter = '!', value = {"campaign 9 ! usage: unknown member 9; see 'help campaign'",
             "tick-election 1 3 ! usage: unexpected argument '3'; the command is: tick-election ID; see 'help tick-election'",
             "nonsense ! usage: unknown command nonsense; see 'help'", "help nonsense ! usage: unknown command nonsense; see 'help'",
             "undo x ! usage: the command is: undo N; see 'help undo'", "switch x ! usage: branch x does not exist; see 'branches'",
@@ -104,7 +104,8 @@ class LabCommandTest {
         Path quorum = Files.writeString(dir.resolve("q.txt"), "vote cfg=(1) votes=(y)\n----\nVoteWon\n");
         assertThat(lab("", quorum.toString())).isEqualTo(new Run(2, "",
                 "raftctl: no_scenario: " + quorum
-                        + ": not a scenario of nodes and messages; use a file of etcd-io/raft's interaction tests, or one saved by 'lab'\n"));
+                        + ": not a scenario of members and messages; "
+                        + "use a file of etcd-io/raft's interaction tests, or one saved by 'lab'\n"));
         Path other = Files.writeString(dir.resolve("o.txt"), "add-nodes 1\n----\nnothing\n");
         assertThat(lab("", other.toString()).err()).isEqualTo("raftctl: different: " + other
                 + ":1: add-nodes printed something other than the file expects; the lab continues from the actual result\n");

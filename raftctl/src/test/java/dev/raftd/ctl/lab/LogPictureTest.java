@@ -26,7 +26,7 @@ class LogPictureTest {
 
     @Test
     void emptyGroupShowsHowToAddNodes() {
-        assertThat(drawn()).isEqualTo("there are no nodes yet; start with: add-nodes 3 voters=(1,2,3) index=2\n");
+        assertThat(drawn()).isEqualTo("there are no members yet; start with: add-nodes 3 voters=(1,2,3) index=2\n");
     }
 
     @Test
@@ -34,7 +34,7 @@ class LogPictureTest {
         run("add-nodes 3 voters=(1,2,3) index=2", "campaign 1", "stabilize", "propose 1 a", "process-ready 1", "deliver-msgs 2",
                 "process-ready 2", "deliver-msgs 1", "propose 1 b", "partition 1,2|3", "campaign 3");
         assertThat(drawn()).isEqualTo("""
-                node              term | 2   3   4   5
+                member            term | 2   3   4   5
                    1 leader          1 |<1> [1] (1)  1 +
                    2 follower        1 |<1> [1]  1
                    3 candidate       2 |<1> [1]
@@ -54,7 +54,7 @@ class LogPictureTest {
         run("add-nodes 3 voters=(1,2,3) index=2", "campaign 1", "stabilize", "partition 3", "propose 1 a", "stabilize", "propose 1 b",
                 "stabilize", "compact 1 4", "crash 2");
         assertThat(drawn()).startsWith("""
-                node              term | 2   3   4   5
+                member            term | 2   3   4   5
                    1 leader          1 |        <1> [1]
                    2 down            1 |<1> (1) (1) (1)
                    3 follower        1 |<1> [1]
@@ -66,7 +66,7 @@ class LogPictureTest {
         run("add-nodes 1 voters=(1) index=2 async-storage-writes=true", "campaign 1", "stabilize", "propose 1 a", "process-ready 1",
                 "propose 1 b");
         assertThat(drawn()).startsWith("""
-                node              term | 2   3   4   5
+                member            term | 2   3   4   5
                    1 leader          1 |<1> [1]  1 ~ 1 +
                 """).endsWith("to do: process-ready 1; process-append-thread 1\n");
     }
@@ -89,11 +89,11 @@ class LogPictureTest {
         run("stabilize", "partition 1|2,3", "propose 1 y", "process-ready 1", "campaign 2", "stabilize 2 3");
         String picture = drawn();
         assertThat(picture).startsWith("""
-                node              term | 2   ..  23  24  25  26  27  28  29  30  31  32  33  34
+                member            term | 2   ..  23  24  25  26  27  28  29  30  31  32  33  34
                    1 leader          1 |<1>  .. [1] [1] [1] [1] [1] [1] [1] [1] [1] [1] [1]  1
                    2 leader          2 |<1>  .. [1] [1] [1] [1] [1] [1] [1] [1] [1] [1] [1] [2]
                    3 follower        2 |<1>  .. [1] [1] [1] [1] [1] [1] [1] [1] [1] [1] [1] [2]
-                .. stands for 3..22, identical on all nodes
+                .. stands for 3..22, identical on all members
                 """);
         assertThat(picture.lines()).allMatch(line -> line.length() <= PictureStyle.COLUMNS);
     }
@@ -128,6 +128,6 @@ class LogPictureTest {
     void usesColourAndUnicodeIfTheTerminalSupportsThem() {
         run("add-nodes 1 voters=(1) index=2");
         assertThat(drawn(new PictureStyle(true, true, 80)))
-                .startsWith("node              term │ 2\n   1 follower        0 │\u001b[32m<1>\u001b[0m\n");
+                .startsWith("member            term │ 2\n   1 follower        0 │\u001b[32m<1>\u001b[0m\n");
     }
 }

@@ -79,7 +79,7 @@ final class World {
     SimNode node(long id) {
         SimNode node = nodes.get(id);
         if (node == null) {
-            throw new IllegalArgumentException("unknown node " + id);
+            throw new IllegalArgumentException("unknown member " + id);
         }
         return node;
     }
