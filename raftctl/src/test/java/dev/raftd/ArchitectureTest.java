@@ -27,7 +27,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import com.tngtech.archunit.core.domain.JavaConstructor;
-import com.tngtech.archunit.core.domain.JavaConstructorCall;
 
 /// Defines which packages may use which. A new dependency is a design decision: describe it in ARCHITECTURE.md, with the reason.
 @AnalyzeClasses(packages = "dev.raftd", importOptions = DoNotIncludeTests.class)
@@ -35,6 +34,10 @@ final class ArchitectureTest {
     private static final String CORE = "dev.raftd.raft";
     private static final String SERVER = "dev.raftd.server";
     private static final String CTL = "dev.raftd.ctl";
+    /// These have the same fields as etcd's structs. Callers use their builders.
+    private static final List<String> ETCD_RECORDS = List.of("Config", "Message");
+    /// These are neither settings nor contexts: each is a copy of one member's state.
+    private static final List<String> STATE_RECORDS = List.of("Diagnostics", "MemberFound", "NodeImage", "NodeState");
 
     @ArchTest
     static final ArchRule noCycles = slices().matching("dev.raftd.(**)").should().beFreeOfCycles()
@@ -217,25 +220,25 @@ final class ArchitectureTest {
         assertThat(bySimpleName.values()).hasSizeGreaterThan(1_000).allSatisfy(names -> assertThat(names).hasSize(1));
     }
 
-    /// The compiler does not notice swapped arguments of the same type. Only the class, its nested classes and decoders may call such a
-    /// constructor.
+    /// The compiler does not notice swapped arguments of the same type.
     @ArchTest
-    static void constructorsTakeFewParametersOfOneType(JavaClasses classes) {
-        List<String> calls = classes.stream().filter(ArchitectureTest::isNamedHere).flatMap(c -> c.getConstructors().stream())
-                .filter(ArchitectureTest::hasManyParametersOfOneType).flatMap(c -> c.getCallsOfSelf().stream())
-                .filter(call -> !outermost(call.getOriginOwner()).equals(outermost(call.getTargetOwner())))
-                .map(JavaConstructorCall::getDescription)
-                .filter(call -> !call.contains("dev.raftd.raftpb.Decoder.")).toList();
-        assertThat(calls).isEmpty();
+    static void constructorsTakeAtMostFiveParametersOfOneType(JavaClasses classes) {
+        assertThat(classes.stream().filter(ArchitectureTest::isNamedHere)
+                .filter(c -> c.getConstructors().stream().anyMatch(ArchitectureTest::hasManyParametersOfOneType))
+                .map(JavaClass::getSimpleName)).containsExactlyInAnyOrderElementsOf(ETCD_RECORDS);
+    }
+
+    /// The records of the API are exempt, because they follow its JSON.
+    @ArchTest
+    static void recordsHaveAtMostEightComponents(JavaClasses classes) {
+        assertThat(classes.stream().filter(c -> c.isRecord() && !c.getPackageName().equals("dev.raftd.api"))
+                .filter(c -> c.reflect().getRecordComponents().length > 8).map(JavaClass::getSimpleName))
+                .containsExactlyInAnyOrderElementsOf(Stream.concat(ETCD_RECORDS.stream(), STATE_RECORDS.stream()).toList());
     }
 
     private static boolean hasManyParametersOfOneType(JavaConstructor constructor) {
         return constructor.getRawParameterTypes().stream().collect(Collectors.groupingBy(JavaClass::getName, Collectors.counting()))
                 .values().stream().anyMatch(count -> count > 5);
-    }
-
-    private static String outermost(JavaClass type) {
-        return type.getName().replaceFirst("\\$.*", "");
     }
 
     /// Excludes anonymous and generated classes and `package-info`.

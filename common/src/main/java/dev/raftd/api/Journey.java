@@ -1,5 +1,7 @@
 package dev.raftd.api;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.raftd.api.JourneyPart.JourneyStage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -73,19 +75,17 @@ public record Journey(long index, long term, String type, @Nullable String text,
     }
 
     /// A step of the critical path between two stages, on one member or across members.
-    ///
-    /// @param fromPeer the peer of `fromStage`, see [JourneyStage]
-    public record JourneyStep(long fromMember, String fromStage, long fromPeer, long fromNanos, long toMember, String toStage, long toPeer,
-            long toNanos) {
-        /// One end of a step.
-        public record StepEnd(long member, String stage, long peer, long nanos) {}
-
-        public static JourneyStep between(StepEnd from, StepEnd to) {
-            return new JourneyStep(from.member, from.stage, from.peer, from.nanos, to.member, to.stage, to.peer, to.nanos);
-        }
-
+    public record JourneyStep(@JsonUnwrapped StepStart from, @JsonUnwrapped StepEnd to) {
         public long nanos() {
-            return toNanos - fromNanos;
+            return to.nanos - from.nanos;
         }
     }
+
+    /// The stage at which a step starts; see [JourneyStage].
+    public record StepStart(@JsonProperty("fromMember") long member, @JsonProperty("fromStage") String stage,
+            @JsonProperty("fromPeer") long peer, @JsonProperty("fromNanos") long nanos) {}
+
+    /// The stage at which a step ends.
+    public record StepEnd(@JsonProperty("toMember") long member, @JsonProperty("toStage") String stage, @JsonProperty("toPeer") long peer,
+            @JsonProperty("toNanos") long nanos) {}
 }

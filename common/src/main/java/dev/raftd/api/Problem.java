@@ -1,20 +1,24 @@
 package dev.raftd.api;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import org.jspecify.annotations.Nullable;
 
 /// The body of a failed request: `application/problem+json` (RFC 9457).
 ///
-/// @param type      a URI reference derived from the code
-/// @param title     the code as words
 /// @param status    the HTTP status
 /// @param code      an [ErrorCode] in lower case; a newer server may send codes unknown to the client
 /// @param detail    one sentence about this occurrence
 /// @param outcome   whether a write was applied; null for requests that change nothing
 /// @param next      the next safe step
 /// @param requestId identifies the request in the member's log
-public record Problem(String type, String title, int status, String code, String detail, @Nullable Outcome outcome, String next,
+public record Problem(@JsonUnwrapped ProblemType kind, int status, String code, String detail, @Nullable Outcome outcome, String next,
         String requestId) {
     public static final String MEDIA_TYPE = "application/problem+json";
+
+    /// @param uri   a URI reference derived from the code
+    /// @param title the code as words
+    public record ProblemType(@JsonProperty("type") String uri, String title) {}
 
     public static Problem of(ErrorCode code, String detail, @Nullable Outcome outcome, String requestId) {
         return of(code.httpStatus(), code.toString(), detail, outcome, code.next()).withRequestId(requestId);
@@ -22,7 +26,7 @@ public record Problem(String type, String title, int status, String code, String
 
     /// A problem whose code is not an [ErrorCode].
     public static Problem of(int status, String code, String detail, @Nullable Outcome outcome, String next) {
-        return new Problem("urn:raftd:" + code, code.replace('_', ' '), status, code, detail, outcome, next, "");
+        return new Problem(new ProblemType("urn:raftd:" + code, code.replace('_', ' ')), status, code, detail, outcome, next, "");
     }
 
     /// Whether the request changed something, or may have.
@@ -31,6 +35,6 @@ public record Problem(String type, String title, int status, String code, String
     }
 
     private Problem withRequestId(String id) {
-        return new Problem(type, title, status, code, detail, outcome, next, id);
+        return new Problem(kind, status, code, detail, outcome, next, id);
     }
 }

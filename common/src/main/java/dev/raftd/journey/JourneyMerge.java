@@ -207,13 +207,14 @@ public final class JourneyMerge {
         addResponse(receiver, path);
         List<JourneyStep> steps = new ArrayList<>();
         for (int i = 1; i < path.size(); i++) {
-            steps.add(JourneyStep.between(end(path.get(i - 1), origin), end(path.get(i), origin)));
+            steps.add(step(path.get(i - 1), path.get(i), origin));
         }
         return steps;
     }
 
-    private static JourneyStep.StepEnd end(StagePoint point, long origin) {
-        return new JourneyStep.StepEnd(point.member, point.stage.toString(), point.peer, point.nanos - origin);
+    private static JourneyStep step(StagePoint from, StagePoint to, long origin) {
+        return new JourneyStep(new Journey.StepStart(from.member, from.stage.toString(), from.peer, from.nanos - origin),
+                new Journey.StepEnd(to.member, to.stage.toString(), to.peer, to.nanos - origin));
     }
 
     /// The member that received the request; the leader if that member is unknown or missing.

@@ -16,9 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param entries number of entries
 /// @param key     hash of the content; messages with the same key are indistinguishable
-public record MessageSummary(MessageType type, long from, long to, long term, long logTerm, long index, int entries, long commit,
-        boolean reject,
-        long key) {
+public record MessageSummary(MessageType type, long from, long to, int entries, long key) {
     private static final MessageType[] TYPES = MessageType.values();
     private static final int RESPONSES_DEPTH_MAX = 2;
 
@@ -69,7 +67,7 @@ public record MessageSummary(MessageType type, long from, long to, long term, lo
         long vote = in.number();
         if (to != self && !LocalNodes.isStorageThread(to)) {
             long key = key(type, from, to, term, logTerm, index, list.hash, commit, snapshot, reject ? 1 : 0, rejectHint, context, vote);
-            sent.add(new MessageSummary(type, from, to, term, logTerm, index, list.count, commit, reject, key));
+            sent.add(new MessageSummary(type, from, to, list.count, key));
         }
         if (depth == 0 && in.remaining() > 0 && in.copy().count() > 0) {
             throw in.invalid("responses are nested too deeply");
@@ -84,7 +82,7 @@ public record MessageSummary(MessageType type, long from, long to, long term, lo
         EntriesDigest list = digest(m.entries());
         long key = key(m.type(), m.from(), m.to(), m.term(), m.logTerm(), m.index(), list.hash, m.commit(), snapshot, m.reject() ? 1 : 0,
                 m.rejectHint(), hash(m.context()), m.vote());
-        return new MessageSummary(m.type(), m.from(), m.to(), m.term(), m.logTerm(), m.index(), list.count, m.commit(), m.reject(), key);
+        return new MessageSummary(m.type(), m.from(), m.to(), list.count, key);
     }
 
     /// The message from another member that an event contains, or null.

@@ -90,19 +90,24 @@ public final class RecordingFormat {
     record Header(RecorderConfig.About about, RecordedConfig settings) {}
 
     /// The serializable part of a [Config].
-    record RecordedConfig(long id, int electionTick, int heartbeatTick, boolean async, RecordedSizes sizes, boolean checkQuorum,
-            boolean preVote,
-            ReadOnlyOption reads, boolean disableForwarding, boolean disableValidation, boolean stepDownOnRemoval) {
+    record RecordedConfig(long id, int electionTick, int heartbeatTick, boolean async, RecordedSizes sizes, RecordedElections elections,
+            ReadOnlyOption reads, RecordedProposals proposals) {
         Config config(Storage storage, ElectionTimeouts timeouts) {
             return Config.builder(id, storage, timeouts).electionTick(electionTick).heartbeatTick(heartbeatTick)
                     .asyncStorageWrites(async).maxSizePerMsg(sizes.message).maxCommittedSizePerReady(sizes.committed)
                     .maxUncommittedEntriesSize(sizes.uncommitted).maxInflightMsgs(sizes.inflights).maxInflightBytes(sizes.inflightBytes)
-                    .checkQuorum(checkQuorum).preVote(preVote).readOnlyOption(reads).disableProposalForwarding(disableForwarding)
-                    .disableConfChangeValidation(disableValidation).stepDownOnRemoval(stepDownOnRemoval).build();
+                    .checkQuorum(elections.checkQuorum).preVote(elections.preVote).readOnlyOption(reads)
+                    .disableProposalForwarding(proposals.disableForwarding).disableConfChangeValidation(proposals.disableValidation)
+                    .stepDownOnRemoval(proposals.stepDownOnRemoval).build();
         }
     }
 
     record RecordedSizes(long message, long committed, long uncommitted, int inflights, long inflightBytes) {}
+
+    record RecordedElections(boolean checkQuorum, boolean preVote) {}
+
+    /// How proposals and configuration changes are handled.
+    record RecordedProposals(boolean disableForwarding, boolean disableValidation, boolean stepDownOnRemoval) {}
 
     static Header header(ByteReader in) throws RecordingException {
         long version = in.number();
@@ -111,8 +116,9 @@ public final class RecordingFormat {
         }
         RecorderConfig.About about = new RecorderConfig.About(in.number(), in.text(), in.text());
         RecordedConfig settings = new RecordedConfig(in.number(), in.intNumber(), in.intNumber(), in.flag(),
-                new RecordedSizes(in.number(), in.number(), in.number(), in.intNumber(), in.number()), in.flag(), in.flag(),
-                in.constant(ReadOnlyOption.values()), in.flag(), in.flag(), in.flag());
+                new RecordedSizes(in.number(), in.number(), in.number(), in.intNumber(), in.number()),
+                new RecordedElections(in.flag(), in.flag()), in.constant(ReadOnlyOption.values()),
+                new RecordedProposals(in.flag(), in.flag(), in.flag()));
         try {
             settings.config(new ReplayStorage(), ticks -> ticks);
         } catch (IllegalArgumentException e) {

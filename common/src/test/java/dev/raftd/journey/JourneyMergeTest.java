@@ -91,8 +91,8 @@ class JourneyMergeTest {
 
     private static List<String> path(Journey journey) {
         List<String> path = new ArrayList<>();
-        path.add(journey.critical().getFirst().fromMember() + " " + journey.critical().getFirst().fromStage());
-        journey.critical().forEach(step -> path.add(step.toMember() + " " + step.toStage()));
+        path.add(journey.critical().getFirst().from().member() + " " + journey.critical().getFirst().from().stage());
+        journey.critical().forEach(step -> path.add(step.to().member() + " " + step.to().stage()));
         return path;
     }
 

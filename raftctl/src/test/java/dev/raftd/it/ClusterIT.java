@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.raftd.api.GetResponse;
 import dev.raftd.api.Journey.JourneyMember;
-import dev.raftd.api.Journey.JourneyStep;
 import dev.raftd.api.Journey;
 import dev.raftd.api.LogResponse.LogEntry;
 import dev.raftd.api.LogResponse;
@@ -161,9 +160,10 @@ final class ClusterIT {
         assertThat(journey.text()).isEqualTo("put \"journey\" \"v\"");
         assertThat(journey.missing()).isEmpty();
         assertThat(journey.quorum().acknowledged()).hasSizeGreaterThanOrEqualTo(2).contains(journey.quorum().closedBy());
-        assertThat(journey.critical()).extracting(JourneyStep::toStage).contains("forwarded", "proposal-received", "committed", "answered");
+        assertThat(journey.critical()).extracting(step -> step.to().stage())
+                .contains("forwarded", "proposal-received", "committed", "answered");
         assertThat(journey.critical()).allMatch(step -> step.nanos() >= 0);
-        assertThat(journey.critical().getFirst().fromMember()).isEqualTo(follower.id);
+        assertThat(journey.critical().getFirst().from().member()).isEqualTo(follower.id);
         assertThat(follower.get(Paths.JOURNEY_CLUSTER + "?key=journey", Journey.class).index()).isEqualTo(journey.index());
         for (JourneyMember member : journey.members()) {
             if (member.id() != leader.id) {

@@ -234,11 +234,11 @@ public final class Raftd {
     }
 
     private List<Address> clientAddresses() {
-        return Stream.concat(Stream.of(config.addresses().listenClient()), config.clients().etcd().furtherClients().stream()).toList();
+        return Stream.concat(Stream.of(config.addresses().listenClient()), config.clients().etcd().further().clients().stream()).toList();
     }
 
     private List<Address> peerAddresses() {
-        return Stream.concat(Stream.of(config.addresses().listenPeer()), config.clients().etcd().furtherPeers().stream()).toList();
+        return Stream.concat(Stream.of(config.addresses().listenPeer()), config.clients().etcd().further().peers().stream()).toList();
     }
 
     /// Logs once that this member can serve all requests. Programs that start members wait for this line.
@@ -464,9 +464,8 @@ public final class Raftd {
                 Math.toIntExact(config.timing().requestTimeout().toMillis() / config.timing().heartbeat().toMillis()));
         ReplicaConfig.ReplicaLimits limits = new ReplicaConfig.ReplicaLimits(timeoutTicks, d.waitingMax(),
                 new ReplicaConfig.Compaction(tuning.snapshotLogBytes(), tuning.retainEntries(), config.clients().etcd().snapshotEntries()),
-                d.promoteLagMax(), d.readysKept(),
-                d.readysKeptBytes(), d.inflightMessages(), d.messageBytes(),
-                Math.min(d.uncommittedBytes(), Runtime.getRuntime().maxMemory() / UNCOMMITTED_DIVISOR), d.stalledMillis());
+                d.promoteLagMax(), d.readys(), new ReplicaConfig.FlowControl(d.flow().inflightMessages(), d.flow().messageBytes(),
+                Math.min(d.flow().uncommittedBytes(), Runtime.getRuntime().maxMemory() / UNCOMMITTED_DIVISOR)), d.stalledMillis());
         StatusResponse.Self self = new StatusResponse.Self(config.id(), config.name(), clusterId(), BuildVersion.NUMBER,
                 new StatusResponse.Urls(config.addresses().listenPeer().url(), config.addresses().advertiseClient().url()),
                 config.storage().dataDir().toString());
@@ -476,7 +475,7 @@ public final class Raftd {
         return new ReplicaConfig(self, timing, limits, new SecureRandom().nextLong(), new CoreLogger(),
                 new ReplicaConfig.JourneyConfig(tuning.journeyEntries()),
                 storeLimits(),
-                Stream.concat(Stream.of(config.addresses().advertiseClient().url()), config.clients().etcd().furtherAdvertised().stream())
+                Stream.concat(Stream.of(config.addresses().advertiseClient().url()), config.clients().etcd().further().advertised().stream())
                         .collect(Collectors.joining(",")));
     }
 

@@ -67,19 +67,23 @@ public record RaftdConfig(long id, String name, ClusterOptions cluster, Addresse
     /// @param quotaBytes  maximum size of the store
     public record RetentionConfig(Duration time, long revisions, long oldBytesMax, long quotaBytes) {}
 
+    /// Addresses in addition to those of [Addresses].
+    ///
+    /// @param clients    addresses to listen on for clients
+    /// @param peers      addresses to listen on for other members
+    /// @param advertised client URLs to advertise
+    public record FurtherAddresses(List<Address> clients, List<Address> peers, List<String> advertised) {}
+
     /// Options that only `raftd etcd` can set.
     ///
-    /// @param furtherClients    further addresses to listen on for clients
-    /// @param furtherPeers      further addresses to listen on for other members
-    /// @param furtherAdvertised further client URLs to advertise
-    /// @param hosts             further host names that the Host header may contain; `*` for any
-    /// @param syncs             whether files are synced to disk
-    /// @param limits            limits of requests through etcd's API
-    /// @param snapshotEntries   see [dev.raftd.server.replica.ReplicaConfig.Compaction]
-    /// @param quotaBytes        size of the store above which a NOSPACE alarm blocks puts; 0 for [RetentionConfig#quotaBytes] and no alarm
-    public record EtcdOptions(List<Address> furtherClients, List<Address> furtherPeers, List<String> furtherAdvertised, Set<String> hosts,
-            boolean syncs, EtcdServices.Limits limits, long snapshotEntries, long quotaBytes, ProcessOptions process) {
-        public static final EtcdOptions DEFAULT = new EtcdOptions(List.of(), List.of(), List.of(), Set.of(), true,
+    /// @param hosts           further host names that the Host header may contain; `*` for any
+    /// @param syncs           whether files are synced to disk
+    /// @param limits          limits of requests through etcd's API
+    /// @param snapshotEntries see [dev.raftd.server.replica.ReplicaConfig.Compaction]
+    /// @param quotaBytes      size of the store above which a NOSPACE alarm blocks puts; 0 for [RetentionConfig#quotaBytes] and no alarm
+    public record EtcdOptions(FurtherAddresses further, Set<String> hosts, boolean syncs, EtcdServices.Limits limits,
+            long snapshotEntries, long quotaBytes, ProcessOptions process) {
+        public static final EtcdOptions DEFAULT = new EtcdOptions(new FurtherAddresses(List.of(), List.of(), List.of()), Set.of(), true,
                 new EtcdServices.Limits(3 << 19, 128, Integer.MAX_VALUE, Duration.ofMinutes(10)), 0, 0, ProcessOptions.DEFAULT);
     }
 

@@ -68,9 +68,8 @@ final class BenchRunCommand implements Callable<Integer> {
         if (grpc && endpoints.stream().anyMatch(Endpoint::isSecure)) {
             throw CommandException.usage("usage", "--grpc does not support TLS", "use http:// endpoints");
         }
-        LoadGenerator.LoadPlan plan = new LoadGenerator.LoadPlan(kind, grpc, clients, rate, sizeBytes, keys, warmup, duration, endpoints,
-                cluster.timeout(),
-                serializable);
+        LoadGenerator.LoadPlan plan = new LoadGenerator.LoadPlan(new LoadGenerator.LoadRequests(kind, sizeBytes, keys, serializable),
+                new LoadGenerator.LoadTarget(endpoints, grpc, cluster.timeout()), clients, rate, warmup, duration);
         try (LoadGenerator load = new LoadGenerator(plan); Registration _ = invocation.session().interrupts().on(load::stop)) {
             try {
                 if (kind == LoadGenerator.LoadKind.GET) {

@@ -253,7 +253,7 @@ final class ClusterSurvey {
         return switch (attempt) {
             case Attempt.NotSent<Evidence>(String reason) -> reason;
             case Attempt.Lost<Evidence>(String reason) -> reason;
-            case Attempt.RefusedRequest<Evidence>(var problem) -> problem.type().startsWith(PEER_PROBLEM)
+            case Attempt.RefusedRequest<Evidence>(var problem) -> problem.kind().uri().startsWith(PEER_PROBLEM)
                     ? "this is a member's peer URL; use its client URL"
                     : problem.code();
             case Attempt.Answered<Evidence>(Evidence evidence) -> MemberIds.member(evidence.id()) + " answers at this URL";

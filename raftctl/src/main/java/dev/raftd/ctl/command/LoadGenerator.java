@@ -59,24 +59,28 @@ final class LoadGenerator implements AutoCloseable {
         }
     }
 
-    /// @param rate    requests per second of all clients, 0 for no limit
+    /// @param sizeBytes size of a value
+    /// @param keys      number of distinct keys
+    record LoadRequests(LoadKind kind, int sizeBytes, int keys, boolean serializable) {}
+
     /// @param grpc    whether to use etcd's gRPC API instead of raftd's HTTP API
     /// @param timeout timeout of one request
-    record LoadPlan(LoadKind kind, boolean grpc, int clients, int rate, int sizeBytes, int keys, Duration warmup, Duration duration,
-            List<Endpoint> endpoints,
-            Duration timeout, boolean serializable) {}
+    record LoadTarget(List<Endpoint> endpoints, boolean grpc, Duration timeout) {}
+
+    /// @param rate requests per second of all clients, 0 for no limit
+    record LoadPlan(LoadRequests requests, LoadTarget target, int clients, int rate, Duration warmup, Duration duration) {}
 
     LoadGenerator(LoadPlan plan) {
         this.plan = plan;
-        written = new boolean[plan.keys];
-        int shared = plan.grpc ? Math.ceilDiv(plan.clients, CALLS_PER_CONNECTION) : 0;
+        written = new boolean[plan.requests.keys];
+        int shared = plan.target.grpc ? Math.ceilDiv(plan.clients, CALLS_PER_CONNECTION) : 0;
         connections = Stream.generate(GrpcCalls::new).limit(shared).toList();
     }
 
     private LoadClient open(int number) {
-        return plan.grpc
-                ? new LoadClient.Grpc(connections.get(number / CALLS_PER_CONNECTION), plan.timeout)
-                : new LoadClient.Http(plan.endpoints, plan.timeout);
+        return plan.target.grpc
+                ? new LoadClient.Grpc(connections.get(number / CALLS_PER_CONNECTION), plan.target.timeout)
+                : new LoadClient.Http(plan.target.endpoints, plan.target.timeout);
     }
 
     @Override
@@ -93,7 +97,7 @@ final class LoadGenerator implements AutoCloseable {
     void prepare() {
         Bytes value = value(new SplittableRandom(SEED));
         try (LoadClient client = open(0)) {
-            for (int i = 0; i < plan.keys && !stopped; i++) {
+            for (int i = 0; i < plan.requests.keys && !stopped; i++) {
                 Bytes key = key(i);
                 written[i] = true;
                 if (!onAnyEndpoint(endpoint -> client.put(endpoint, key, value))) {
@@ -104,7 +108,7 @@ final class LoadGenerator implements AutoCloseable {
     }
 
     private boolean onAnyEndpoint(Function<Endpoint, CallOutcome> request) {
-        return plan.endpoints.stream().anyMatch(endpoint -> request.apply(endpoint) == CallOutcome.ANSWERED);
+        return plan.target.endpoints.stream().anyMatch(endpoint -> request.apply(endpoint) == CallOutcome.ANSWERED);
     }
 
     /// @param startNanos start of the warm-up
@@ -139,7 +143,7 @@ final class LoadGenerator implements AutoCloseable {
 
     private void delete(int number, AtomicInteger left) {
         try (LoadClient client = open(number)) {
-            for (int i = number; i < plan.keys; i += plan.clients) {
+            for (int i = number; i < plan.requests.keys; i += plan.clients) {
                 Bytes key = key(i);
                 if (written[i]) {
                     if (!onAnyEndpoint(endpoint -> client.delete(endpoint, key))) {
@@ -198,8 +202,8 @@ final class LoadGenerator implements AutoCloseable {
                     return;
                 }
                 boolean isMeasured = System.nanoTime() >= period.fromNanos;
-                int key = random.nextInt(plan.keys);
-                CallOutcome result = send(client, plan.endpoints.get(endpoint % plan.endpoints.size()), key, value);
+                int key = random.nextInt(plan.requests.keys);
+                CallOutcome result = send(client, plan.target.endpoints.get(endpoint % plan.target.endpoints.size()), key, value);
                 if (isMeasured) {
                     counts.add(result, System.nanoTime() - start);
                     counted = true;
@@ -213,12 +217,12 @@ final class LoadGenerator implements AutoCloseable {
     }
 
     private CallOutcome send(LoadClient client, Endpoint endpoint, int key, Bytes value) {
-        return switch (plan.kind) {
+        return switch (plan.requests.kind) {
             case PUT -> {
                 written[key] = true;
                 yield client.put(endpoint, key(key), value);
             }
-            case GET -> client.get(endpoint, key(key), plan.serializable);
+            case GET -> client.get(endpoint, key(key), plan.requests.serializable);
         };
     }
 
@@ -229,7 +233,7 @@ final class LoadGenerator implements AutoCloseable {
 
     /// Letters only, so that the value does not grow when it is encoded as JSON.
     private Bytes value(SplittableRandom random) {
-        byte[] value = new byte[plan.sizeBytes];
+        byte[] value = new byte[plan.requests.sizeBytes];
         for (int i = 0; i < value.length; i++) {
             value[i] = (byte) random.nextInt('a', 'z' + 1);
         }

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.command;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.raftd.ctl.client.GrpcCalls;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.TextTable;
@@ -10,8 +11,10 @@ import org.HdrHistogram.AtomicHistogram;
 import org.HdrHistogram.Histogram;
 
 /// Results of a load test. Latencies cover answered operations only.
-record LoadReport(String operation, int clients, int sizeBytes, long durationMillis, long operations, double opsPerSecond, long p50Micros,
-        long p99Micros, long p999Micros, long maxMicros, Errors errors) {
+record LoadReport(String operation, int clients, int sizeBytes, long durationMillis, long operations, double opsPerSecond,
+        @JsonUnwrapped Latencies latencies, Errors errors) {
+    record Latencies(long p50Micros, long p99Micros, long p999Micros, long maxMicros) {}
+
     /// @param notApplied  refused by the cluster
     /// @param unknown     may have been applied
     /// @param unreachable not received by any member, or reads without a response
@@ -48,9 +51,10 @@ record LoadReport(String operation, int clients, int sizeBytes, long durationMil
         long elapsed = Math.max(1, elapsedNanos);
         double perSecond = Math.round(operations * 1e10 / elapsed) / 10.0;
         Errors errors = new Errors(counts.notApplied.sum(), counts.unknown.sum(), counts.unreachable.sum());
-        return new LoadReport(plan.kind().toString(), plan.clients(), plan.sizeBytes(), TimeUnit.NANOSECONDS.toMillis(elapsed), operations,
-                perSecond, micros.getValueAtPercentile(50), micros.getValueAtPercentile(99), micros.getValueAtPercentile(99.9),
-                micros.getMaxValue(), errors);
+        return new LoadReport(plan.requests().kind().toString(), plan.clients(), plan.requests().sizeBytes(),
+                TimeUnit.NANOSECONDS.toMillis(elapsed), operations, perSecond,
+                new Latencies(micros.getValueAtPercentile(50), micros.getValueAtPercentile(99), micros.getValueAtPercentile(99.9),
+                micros.getMaxValue()), errors);
     }
 
     /// Exit status of a run in which no operation succeeded.
@@ -65,7 +69,7 @@ record LoadReport(String operation, int clients, int sizeBytes, long durationMil
         out.line(
                 operation + "  " + clients + " clients  " + sizeBytes + " bytes  " + durationMillis + " ms  " + operations + " operations");
         out.table(new TextTable("OPS/S", "P50 µs", "P99 µs", "P99.9 µs", "MAX µs", "NOT-APPLIED", "UNKNOWN", "UNREACHABLE").row(
-                String.format(Locale.ROOT, "%.1f", opsPerSecond), p50Micros, p99Micros, p999Micros, maxMicros, errors.notApplied,
-                errors.unknown, errors.unreachable));
+                String.format(Locale.ROOT, "%.1f", opsPerSecond), latencies.p50Micros, latencies.p99Micros, latencies.p999Micros,
+                latencies.maxMicros, errors.notApplied, errors.unknown, errors.unreachable));
     }
 }

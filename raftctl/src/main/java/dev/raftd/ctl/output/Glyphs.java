@@ -6,26 +6,8 @@ import java.util.Map;
 
 /// Characters for drawing: block characters if the terminal can show them, otherwise ASCII.
 public enum Glyphs {
-    BLOCKS("█", "░", "│", "→", "±", "µs", "…"),
-    ASCII("#", "-", "|", "->", "+-", "us", "...");
-
-    private final String full;
-    private final String light;
-    private final String edge;
-    private final String arrow;
-    private final String plusMinus;
-    private final String micros;
-    private final String ellipsis;
-
-    Glyphs(String full, String light, String edge, String arrow, String plusMinus, String micros, String ellipsis) {
-        this.full = full;
-        this.light = light;
-        this.edge = edge;
-        this.arrow = arrow;
-        this.plusMinus = plusMinus;
-        this.micros = micros;
-        this.ellipsis = ellipsis;
-    }
+    BLOCKS,
+    ASCII;
 
     /// Chooses by the locale, in POSIX's order of variables, and by the terminal type.
     public static Glyphs of(Map<String, String> environment) {
@@ -36,31 +18,35 @@ public enum Glyphs {
     }
 
     public String full() {
-        return full;
+        return pick("█", "#");
     }
 
     public String light() {
-        return light;
+        return pick("░", "-");
     }
 
     public String edge() {
-        return edge;
+        return pick("│", "|");
     }
 
     public String arrow() {
-        return arrow;
+        return pick("→", "->");
     }
 
     public String plusMinus() {
-        return plusMinus;
+        return pick("±", "+-");
     }
 
     public String micros() {
-        return micros;
+        return pick("µs", "us");
     }
 
     public String ellipsis() {
-        return ellipsis;
+        return pick("…", "...");
+    }
+
+    private String pick(String blocks, String ascii) {
+        return this == BLOCKS ? blocks : ascii;
     }
 
     /// A duration with about three digits, such as `85 µs` and `2.41 ms`.
@@ -68,7 +54,7 @@ public enum Glyphs {
         long n = Math.abs(nanos);
         String sign = nanos < 0 ? "-" : "";
         if (n < 1_000_000) {
-            return sign + n / 1_000 + " " + micros;
+            return sign + n / 1_000 + " " + micros();
         }
         return sign + (n < 1_000_000_000 ? decimal(n, 1_000_000, "ms") : decimal(n, 1_000_000_000, "s"));
     }

@@ -46,8 +46,8 @@ final class MembersPanel {
                 Column.number("TERM", 6, 3, row -> known(row, s -> Long.toString(s.raft().term()))),
                 Column.number("LAG", 6, 4, row -> known(row, s -> Numbers.count(frame.lag(s)))),
                 Column.number("ENTRIES/S", 9, 2, row -> rate(row, Rates::applied)),
-                Column.number("BATCH", 5, 7, row -> rate(row, Rates::entriesPerBatch)),
-                Column.number("FSYNC", 7, 5, row -> row.rates() == null ? "-" : Numbers.millis(row.rates().syncMillis())),
+                Column.number("BATCH", 5, 7, row -> rate(row, rates -> rates.disk().entriesPerBatch())),
+                Column.number("FSYNC", 7, 5, row -> row.rates() == null ? "-" : Numbers.millis(row.rates().disk().syncMillis())),
                 Column.number("MAX10S", 7, 8, row -> known(row, s -> longestSync(s.activity()))),
                 Column.number("WAITING", 9, 6, row -> known(row, s -> waiting(s.activity()))),
                 Column.number("ELECT", 5, 9, row -> known(row, s -> Numbers.count(s.activity().totals().elections())))), width);

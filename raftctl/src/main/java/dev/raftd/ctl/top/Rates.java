@@ -6,15 +6,18 @@ import org.jspecify.annotations.Nullable;
 
 /// Activity of a member per second, between two of its answers.
 ///
-/// @param applied         entries applied to the store
-/// @param appended        entries appended to the log
-/// @param entriesPerBatch average number of entries per fsync, 0 without one
-/// @param syncMillis      average duration of an fsync, negative without one
-/// @param elections       number of leader changes, not per second
-record Rates(double applied, double appended, double writes, double reads, double sent, double received, double syncs, double syncMillis,
-        double entriesPerBatch, long elections) {
+/// @param applied   entries applied to the store
+/// @param appended  entries appended to the log
+/// @param elections number of leader changes, not per second
+record Rates(double applied, double appended, double writes, double reads, MessageRates messages, DiskRates disk, long elections) {
     private static final double SECOND_NANOS = 1e9;
     private static final double MILLI_NANOS = 1e6;
+
+    record MessageRates(double sent, double received) {}
+
+    /// @param syncMillis      average duration of an fsync, negative without one
+    /// @param entriesPerBatch average number of entries per fsync, 0 without one
+    record DiskRates(double syncs, double syncMillis, double entriesPerBatch) {}
 
     /// Returns null if the member restarted between the answers, because that resets its counters.
     static @Nullable Rates between(StatusResponse before, StatusResponse after, long nanos) {
@@ -29,10 +32,10 @@ record Rates(double applied, double appended, double writes, double reads, doubl
         return new Rates((b.totals().entriesApplied() - a.totals().entriesApplied()) / seconds,
                 (b.totals().entriesAppended() - a.totals().entriesAppended()) / seconds,
                 (b.totals().writes() - a.totals().writes()) / seconds, (b.totals().reads() - a.totals().reads()) / seconds,
-                (b.messages().messagesSent() - a.messages().messagesSent()) / seconds,
-                (b.messages().messagesReceived() - a.messages().messagesReceived()) / seconds, syncs / seconds,
-                syncs == 0 ? -1 : (b.disk().syncNanos() - a.disk().syncNanos()) / MILLI_NANOS / syncs,
-                batches == 0 ? 0 : (double) (b.totals().entriesAppended() - a.totals().entriesAppended()) / batches,
+                new MessageRates((b.messages().messagesSent() - a.messages().messagesSent()) / seconds,
+                (b.messages().messagesReceived() - a.messages().messagesReceived()) / seconds),
+                new DiskRates(syncs / seconds, syncs == 0 ? -1 : (b.disk().syncNanos() - a.disk().syncNanos()) / MILLI_NANOS / syncs,
+                batches == 0 ? 0 : (double) (b.totals().entriesAppended() - a.totals().entriesAppended()) / batches),
                 b.totals().elections() - a.totals().elections());
     }
 

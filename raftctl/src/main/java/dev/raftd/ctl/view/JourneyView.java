@@ -119,8 +119,8 @@ public final class JourneyView {
 
     private boolean isCritical(JourneyMember member, JourneyStage stage) {
         for (JourneyStep step : journey.critical()) {
-            boolean to = step.toMember() == member.id() && step.toStage().equals(stage.stage()) && step.toPeer() == stage.peer();
-            boolean from = step.fromMember() == member.id() && step.fromStage().equals(stage.stage()) && step.fromPeer() == stage.peer();
+            boolean to = step.to().member() == member.id() && step.to().stage().equals(stage.stage()) && step.to().peer() == stage.peer();
+            boolean from = step.from().member() == member.id() && step.from().stage().equals(stage.stage()) && step.from().peer() == stage.peer();
             if (to || from) {
                 return true;
             }
@@ -149,8 +149,8 @@ public final class JourneyView {
     }
 
     private String step(JourneyStep step) {
-        String to = step.fromMember() == step.toMember() ? step.toStage() : MemberIds.member(step.toMember()) + " " + step.toStage();
-        return MemberIds.member(step.fromMember()) + " " + step.fromStage() + " " + glyphs.arrow() + " " + to;
+        String to = step.from().member() == step.to().member() ? step.to().stage() : MemberIds.member(step.to().member()) + " " + step.to().stage();
+        return MemberIds.member(step.from().member()) + " " + step.from().stage() + " " + glyphs.arrow() + " " + to;
     }
 
     private static String pad(String text, int width) {

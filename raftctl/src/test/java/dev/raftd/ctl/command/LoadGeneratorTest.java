@@ -2,6 +2,7 @@ package dev.raftd.ctl.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.ApiJson;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Outcome;
@@ -18,10 +19,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class LoadGeneratorTest {
-    private static final LoadGenerator.LoadPlan PLAN = new LoadGenerator.LoadPlan(LoadGenerator.LoadKind.PUT, false, 4, 0, 256, 10,
-            Duration.ofMillis(1),
-            Duration.ofSeconds(1),
-            List.of(Endpoint.DEFAULT), Duration.ofSeconds(5), false);
+    private static final LoadGenerator.LoadPlan PLAN = new LoadGenerator.LoadPlan(new LoadGenerator.LoadRequests(LoadGenerator.LoadKind.PUT,
+            256, 10, false), new LoadGenerator.LoadTarget(List.of(Endpoint.DEFAULT), false, Duration.ofSeconds(5)), 4, 0,
+            Duration.ofMillis(1), Duration.ofSeconds(1));
 
     private final FakeMember member = new FakeMember();
 
@@ -40,7 +40,9 @@ class LoadGeneratorTest {
         counts.unknown.add(2);
         counts.unreachable.add(3);
         LoadReport report = LoadReport.of(PLAN, counts, TimeUnit.MILLISECONDS.toNanos(2500));
-        assertThat(report).isEqualTo(new LoadReport("put", 4, 256, 2500, 1000, 400.0, 500, 990, 999, 1000, new LoadReport.Errors(1, 2, 3)));
+        assertThat(report).isEqualTo(new LoadReport("put", 4, 256, 2500, 1000, 400.0, new LoadReport.Latencies(500, 990, 999, 1000),
+                new LoadReport.Errors(1, 2, 3)));
+        assertThat(ApiJson.strict().valueToTree(report).toString()).contains("\"opsPerSecond\":400.0,\"p50Micros\":500,");
     }
 
     @Test
@@ -101,20 +103,22 @@ class LoadGeneratorTest {
     /// The second request is due 10 ms after the first, but its client is busy for at least 100 ms.
     @Test
     void latencyIncludesALateStart() {
-        LoadGenerator.LoadPlan plan = new LoadGenerator.LoadPlan(LoadGenerator.LoadKind.PUT, false, 1, 100, 1, 1, Duration.ZERO,
-                Duration.ofSeconds(1), List.of(member.endpoint()), Duration.ofSeconds(60), false);
+        LoadGenerator.LoadPlan plan = new LoadGenerator.LoadPlan(new LoadGenerator.LoadRequests(LoadGenerator.LoadKind.PUT, 1, 1, false),
+                new LoadGenerator.LoadTarget(List.of(member.endpoint()), false, Duration.ofSeconds(60)), 1, 100, Duration.ZERO,
+                Duration.ofSeconds(1));
         member.on("PUT /v1/kv/bench%2F00000000",
                 new MockResponse.Builder().code(200).headersDelay(100, TimeUnit.MILLISECONDS).body("{}").build());
         try (LoadGenerator load = new LoadGenerator(plan)) {
-            assertThat(load.run().maxMicros()).isGreaterThanOrEqualTo(190_000);
+            assertThat(load.run().latencies().maxMicros()).isGreaterThanOrEqualTo(190_000);
         }
     }
 
     /// The second client waits for its request, which is due after one second.
     @Test
     void stopEndsClientsThatWaitForTheirNextRequest() {
-        LoadGenerator.LoadPlan plan = new LoadGenerator.LoadPlan(LoadGenerator.LoadKind.PUT, false, 2, 1, 1, 1, Duration.ZERO,
-                Duration.ofHours(1), List.of(member.endpoint()), Duration.ofSeconds(60), false);
+        LoadGenerator.LoadPlan plan = new LoadGenerator.LoadPlan(new LoadGenerator.LoadRequests(LoadGenerator.LoadKind.PUT, 1, 1, false),
+                new LoadGenerator.LoadTarget(List.of(member.endpoint()), false, Duration.ofSeconds(60)), 2, 1, Duration.ZERO,
+                Duration.ofHours(1));
         member.on("PUT /v1/kv/bench%2F00000000", Samples.WRITTEN);
         try (LoadGenerator load = new LoadGenerator(plan)) {
             member.when("/v1/kv/bench%2F00000000", load::stop);

@@ -126,8 +126,8 @@ class PainterTest {
 
     @Test
     void columnsStayInPlaceWhenNumbersGrow() {
-        Rates few = new Rates(0, 0, 0, 0, 0, 0, 0, -1, 0, 0);
-        Rates many = new Rates(1e9, 1e9, 1e9, 1e9, 1e9, 1e9, 1e9, 59_999, 1e9, 0);
+        Rates few = new Rates(0, 0, 0, 0, new Rates.MessageRates(0, 0), new Rates.DiskRates(0, -1, 0), 0);
+        Rates many = new Rates(1e9, 1e9, 1e9, 1e9, new Rates.MessageRates(1e9, 1e9), new Rates.DiskRates(1e9, 59_999, 1e9), 0);
         String before = text(paint(new Frame(List.of(MemberRow.of(SampleFrames.leader(), few))), ViewState.START, 80, 24, PLAIN)).lines()
                 .toList()
                 .get(2);

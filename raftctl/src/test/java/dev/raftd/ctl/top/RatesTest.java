@@ -28,9 +28,9 @@ class RatesTest {
         Rates rates = Objects.requireNonNull(Rates.between(before, after, TWO_SECONDS));
         assertThat(rates.applied()).isEqualTo(500, EXACT);
         assertThat(rates.writes()).isEqualTo(250, EXACT);
-        assertThat(rates.syncs()).isEqualTo(25, EXACT);
-        assertThat(rates.syncMillis()).isEqualTo(4, EXACT);
-        assertThat(rates.entriesPerBatch()).isEqualTo(40, EXACT);
+        assertThat(rates.disk().syncs()).isEqualTo(25, EXACT);
+        assertThat(rates.disk().syncMillis()).isEqualTo(4, EXACT);
+        assertThat(rates.disk().entriesPerBatch()).isEqualTo(40, EXACT);
         assertThat(rates.elections()).isEqualTo(1);
     }
 
@@ -38,8 +38,8 @@ class RatesTest {
     void syncTimeIsMissingWithoutSyncs() {
         StatusResponse idle = status(1000, SampleFrames.activity(1000, 100, 500_000_000L, 50, 2));
         Rates rates = Objects.requireNonNull(Rates.between(idle, idle, TWO_SECONDS));
-        assertThat(rates.syncMillis()).isNegative();
-        assertThat(rates.entriesPerBatch()).isZero();
+        assertThat(rates.disk().syncMillis()).isNegative();
+        assertThat(rates.disk().entriesPerBatch()).isZero();
         assertThat(rates.applied()).isZero();
     }
 

@@ -68,7 +68,8 @@ final class SampleFrames {
                 List.of());
     }
 
-    static final Rates RATES = new Rates(4_321, 4_400, 4_319, 120, 9_000, 8_900, 310, 1.234, 13.94, 0);
+    static final Rates RATES = new Rates(4_321, 4_400, 4_319, 120, new Rates.MessageRates(9_000, 8_900),
+            new Rates.DiskRates(310, 1.234, 13.94), 0);
 
     /// A leader, a follower that keeps up, an unreachable one and a learner.
     static Frame usual() {

@@ -40,7 +40,8 @@ class JourneyViewTest {
     }
 
     private static JourneyStep step(long from, String stage, long peer, long at, long to, String toStage, long toPeer, long toAt) {
-        return new JourneyStep(from, stage, peer, at * 1_000, to, toStage, toPeer, toAt * 1_000);
+        return new JourneyStep(new Journey.StepStart(from, stage, peer, at * 1_000),
+                new Journey.StepEnd(to, toStage, toPeer, toAt * 1_000));
     }
 
     private interface Printing {

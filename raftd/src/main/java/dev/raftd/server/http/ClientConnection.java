@@ -524,7 +524,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     // timeouts and shutdown
 
     private void tick() {
-        HttpConfig.Times times = server.config().limits().times();
+        HttpConfig.ClientTimeouts times = server.config().limits().times().client();
         long now = System.nanoTime();
         if (out().isStuck(now, times.responseMillis())) {
             close();

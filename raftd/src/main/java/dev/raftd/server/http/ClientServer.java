@@ -73,7 +73,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         LiveFeed feed = new LiveFeed(requests, loop.next());
         Router router = new Router(new KvEndpoint(requests, limits), new MembersEndpoint(requests, proxy),
                 new InspectEndpoint(requests, proxy, limits, metrics), new JourneyEndpoint(config.id(), requests, others),
-                new LiveEndpoint(feed, limits.counts().streamsMax(), metrics), new PageEndpoint(origins),
+                new LiveEndpoint(feed, limits.counts().streams().max(), metrics), new PageEndpoint(origins),
                 new SnapshotEndpoint(requests, limits.counts().snapshotsMax(), files), new HealthEndpoint(config.id(), requests, registry),
                 new TxnEndpoint(requests, limits.sizes()), new LeaseEndpoint(requests, proxy),
                 new WatchEndpoint(services.watches(), requests, limits.connections().max(), limits.times().progressMillis()),

@@ -183,7 +183,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     }
 
     private void tick() {
-        HttpConfig.Times times = server.config().limits().times();
+        HttpConfig.ClientTimeouts times = server.config().limits().times().client();
         if (unreadResponses.isBlockingOthers(TimeUnit.MILLISECONDS.toNanos(times.responseMillis()))) {
             context().channel().close();
             return;

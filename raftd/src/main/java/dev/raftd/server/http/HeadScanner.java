@@ -97,9 +97,9 @@ final class HeadScanner {
         if (spaces == 0 && column >= METHOD_BYTES_MAX) {
             throw BadRequestException.invalid("the method is longer than " + METHOD_BYTES_MAX + " characters");
         }
-        if (column >= limits.sizes().requestLineBytesMax()) {
+        if (column >= limits.sizes().head().requestLineBytesMax()) {
             throw new BadRequestException(ErrorCode.URI_TOO_LONG,
-                    "the request line is longer than " + limits.sizes().requestLineBytesMax() + " bytes");
+                    "the request line is longer than " + limits.sizes().head().requestLineBytesMax() + " bytes");
         }
     }
 
@@ -110,11 +110,11 @@ final class HeadScanner {
         if (b >= 0 && b < ' ' && b != '\t' || b == 0x7f) {
             throw BadRequestException.invalid("a header contains a control character");
         }
-        if (++headersBytes > limits.sizes().headersBytesMax()) {
-            throw tooLarge("the headers are longer than " + limits.sizes().headersBytesMax() + " bytes");
+        if (++headersBytes > limits.sizes().head().headersBytesMax()) {
+            throw tooLarge("the headers are longer than " + limits.sizes().head().headersBytesMax() + " bytes");
         }
-        if (column >= limits.sizes().headerBytesMax()) {
-            throw tooLarge("a header is longer than " + limits.sizes().headerBytesMax() + " bytes");
+        if (column >= limits.sizes().head().headerBytesMax()) {
+            throw tooLarge("a header is longer than " + limits.sizes().head().headerBytesMax() + " bytes");
         }
     }
 

@@ -59,91 +59,114 @@ public record HttpConfig(long id, String listenHost, int listenPort, Set<String>
         }
     }
 
-    /// Maximum sizes of requests and their parts.
+    /// Maximum sizes of a request's head.
     ///
     /// @param requestLineBytesMax method, path and version; also limits the keys in a path
     /// @param headersBytesMax     all headers
     /// @param headerBytesMax      a single header
-    /// @param bodyBytesMax        a request's body
-    /// @param valueBytesMax       a decoded value
-    /// @param rangeBytesMax       the keys and values of one page; a page always has at least one key
-    /// @param bufferedBytesMax    large responses that clients have not read yet, over all connections; a single one is always allowed;
-    ///                            also the limit for incomplete request bodies
-    public record RequestSizes(int requestLineBytesMax, int headersBytesMax, int headerBytesMax, int bodyBytesMax,
-            int valueBytesMax, int rangeBytesMax, int bufferedBytesMax) {
-        public static final RequestSizes DEFAULT = new RequestSizes(16 << 10, 32 << 10, 8 << 10, 3 << 19, 1 << 20, 4 << 20,
-                64 << 20);
-
-        public RequestSizes withBodyBytes(int max) {
-            return new RequestSizes(requestLineBytesMax, headersBytesMax, headerBytesMax, max, valueBytesMax, rangeBytesMax,
-                    bufferedBytesMax);
-        }
-
-        public RequestSizes {
-            positive(requestLineBytesMax, headersBytesMax, headerBytesMax, bodyBytesMax, valueBytesMax, rangeBytesMax,
-                    bufferedBytesMax);
+    public record HeadSizes(int requestLineBytesMax, int headersBytesMax, int headerBytesMax) {
+        public HeadSizes {
+            positive(requestLineBytesMax, headersBytesMax, headerBytesMax);
         }
     }
 
-    /// Timeouts in milliseconds.
+    /// Maximum sizes of requests and their parts.
+    ///
+    /// @param bodyBytesMax     a request's body
+    /// @param valueBytesMax    a decoded value
+    /// @param rangeBytesMax    the keys and values of one page; a page always has at least one key
+    /// @param bufferedBytesMax large responses that clients have not read yet, over all connections; a single one is always allowed;
+    ///                         also the limit for incomplete request bodies
+    public record RequestSizes(HeadSizes head, int bodyBytesMax, int valueBytesMax, int rangeBytesMax, int bufferedBytesMax) {
+        public static final RequestSizes DEFAULT = new RequestSizes(new HeadSizes(16 << 10, 32 << 10, 8 << 10), 3 << 19, 1 << 20, 4 << 20,
+                64 << 20);
+
+        public RequestSizes withBodyBytes(int max) {
+            return new RequestSizes(head, max, valueBytesMax, rangeBytesMax, bufferedBytesMax);
+        }
+
+        public RequestSizes {
+            positive(bodyBytesMax, valueBytesMax, rangeBytesMax, bufferedBytesMax);
+        }
+    }
+
+    /// How long the server waits for a client, in milliseconds.
     ///
     /// @param headMillis     from a request's first byte to the end of its headers
     /// @param bodyMillis     from there to the end of its body
     /// @param responseMillis for the client to read a response, or more of a stream
     /// @param idleMillis     between requests
-    /// @param proxyMillis    for the leader to answer a forwarded request
-    /// @param journeyMillis  for another member to return its part of a journey
-    /// @param drainMillis    for running requests when the server is closed
-    /// @param slowMicros     above which a request for keys through etcd's API is logged; 0 to log none
-    public record Times(int headMillis, int bodyMillis, int responseMillis, int idleMillis, int proxyMillis, int journeyMillis,
-            int drainMillis, int slowMicros) {
-        public static final Times DEFAULT = new Times(5_000, 30_000, 30_000, 75_000, 10_000, 1_000, 5_000, 0);
+    public record ClientTimeouts(int headMillis, int bodyMillis, int responseMillis, int idleMillis) {
+        public ClientTimeouts {
+            positive(headMillis, bodyMillis, responseMillis, idleMillis);
+        }
+    }
+
+    /// Timeouts in milliseconds.
+    ///
+    /// @param proxyMillis   for the leader to answer a forwarded request
+    /// @param journeyMillis for another member to return its part of a journey
+    /// @param drainMillis   for running requests when the server is closed
+    /// @param slowMicros    above which a request for keys through etcd's API is logged; 0 to log none
+    public record Times(ClientTimeouts client, int proxyMillis, int journeyMillis, int drainMillis, int slowMicros) {
+        public static final Times DEFAULT = new Times(new ClientTimeouts(5_000, 30_000, 30_000, 75_000), 10_000, 1_000, 5_000, 0);
 
         public Times {
-            positive(headMillis, bodyMillis, responseMillis, idleMillis, proxyMillis, journeyMillis, drainMillis);
+            positive( proxyMillis, journeyMillis, drainMillis);
         }
 
         /// Without a log of slow requests.
-        public Times(int headMillis, int bodyMillis, int responseMillis, int idleMillis, int proxyMillis, int journeyMillis,
-                int drainMillis) {
-            this(headMillis, bodyMillis, responseMillis, idleMillis, proxyMillis, journeyMillis, drainMillis, 0);
+        public Times(ClientTimeouts client, int proxyMillis, int journeyMillis, int drainMillis) {
+            this(client, proxyMillis, journeyMillis, drainMillis, 0);
         }
 
         public Times withSlowRequest(Duration slow) {
-            return new Times(headMillis, bodyMillis, responseMillis, idleMillis, proxyMillis, journeyMillis, drainMillis,
+            return new Times(client, proxyMillis, journeyMillis, drainMillis,
                     (int) Math.min(slow.toNanos() / 1_000, Integer.MAX_VALUE));
         }
 
         /// Interval at which an idle stream sends something, much shorter than the timeouts of client and server.
         int progressMillis() {
-            return Math.max(1, responseMillis / 3);
+            return Math.max(1, client.responseMillis / 3);
         }
 
         /// Interval at which a connection checks its timeouts.
         int tickMillis() {
-            int shortest = Math.min(Math.min(headMillis, bodyMillis), Math.min(responseMillis, idleMillis));
+            int shortest = Math.min(Math.min(client.headMillis, client.bodyMillis), Math.min(client.responseMillis, client.idleMillis));
             return Math.clamp(shortest / 4, 1, 1_000);
+        }
+    }
+
+    /// Maximum numbers of items in one response.
+    public record ItemCounts(int rangeKeysMax, int logEntriesMax, int readysMax) {
+        public ItemCounts {
+            positive(rangeKeysMax, logEntriesMax, readysMax);
+        }
+    }
+
+    /// Limits of streams.
+    ///
+    /// @param max      concurrent streams of Readys, and separately of live views
+    /// @param queueMax queued Readys per slow stream; further ones are skipped
+    public record StreamCounts(int max, int queueMax) {
+        public StreamCounts {
+            positive(max, queueMax);
         }
     }
 
     /// Maximum numbers of items, streams and concurrent requests.
     ///
     /// @param headersMax       headers per request
-    /// @param rangeKeysMax     keys per page
-    /// @param logEntriesMax    log entries per response
-    /// @param readysMax        Readys per response
-    /// @param streamsMax       concurrent streams of Readys, and separately of live views
-    /// @param streamQueueMax   queued Readys per slow stream; further ones are skipped
     /// @param snapshotsMax     concurrent downloads of snapshots and recordings
     /// @param proxiedMax       concurrent requests forwarded to the leader, and separately requests for parts of journeys
     /// @param eventLoopThreads threads that serve the connections
-    public record RequestCounts(int headersMax, int rangeKeysMax, int logEntriesMax,
-            int readysMax, int streamsMax, int streamQueueMax, int snapshotsMax, int proxiedMax, int eventLoopThreads) {
-        public static final RequestCounts DEFAULT = new RequestCounts(64, RangeResponse.KEYS_MAX, 1_000, 1_000, 16, 1_024, 2, 16, 1);
+    public record RequestCounts(int headersMax, ItemCounts items, StreamCounts streams, int snapshotsMax, int proxiedMax,
+            int eventLoopThreads) {
+        public static final RequestCounts DEFAULT = new RequestCounts(64, new ItemCounts(RangeResponse.KEYS_MAX, 1_000, 1_000),
+                new StreamCounts(16, 1_024), 2, 16, 1);
 
         public RequestCounts {
-            positive(headersMax, rangeKeysMax, logEntriesMax, readysMax, streamsMax,
-                    streamQueueMax, snapshotsMax, proxiedMax, eventLoopThreads);
+            positive(headersMax, snapshotsMax, proxiedMax, eventLoopThreads);
         }
     }
 

@@ -41,7 +41,7 @@ final class InspectEndpoint {
         counts = limits.counts();
         progressMillis = limits.times().progressMillis();
         this.metrics = metrics;
-        streams = new Semaphore(counts.streamsMax());
+        streams = new Semaphore(counts.streams().max());
     }
 
     void status(ClientRequest request, Exchange exchange) throws BadRequestException {
@@ -72,7 +72,7 @@ final class InspectEndpoint {
         if (to > 0 && from > to) {
             throw BadRequestException.invalid("from is " + from + " and to is " + to + "; from must not be larger than to");
         }
-        int limit = query.limit("limit", counts.logEntriesMax(), counts.logEntriesMax());
+        int limit = query.limit("limit", counts.items().logEntriesMax(), counts.items().logEntriesMax());
         if (!logReads.tryAcquire()) {
             exchange.problem(ErrorCode.OVERLOADED, LOG_READS_MAX + " requests are already reading this member's log, which is the limit");
             return;
@@ -85,7 +85,7 @@ final class InspectEndpoint {
     }
 
     void readys(ClientRequest request, Exchange exchange) throws BadRequestException {
-        int count = request.query("last").limit("last", READYS_DEFAULT, counts.readysMax());
+        int count = request.query("last").limit("last", READYS_DEFAULT, counts.items().readysMax());
         exchange.encode(JsonBodies.MEDIA_TYPE, count * READY_BYTES,
                 () -> JsonBodies.bytes(readyLists, new ReadyResponse(requests.inspection().lastReadys(count))));
     }
@@ -94,10 +94,10 @@ final class InspectEndpoint {
         request.query();
         if (!streams.tryAcquire()) {
             exchange.problem(ErrorCode.OVERLOADED,
-                    counts.streamsMax() + " clients already follow this member's Readys, which is the limit");
+                    counts.streams().max() + " clients already follow this member's Readys, which is the limit");
             return;
         }
-        ReadyStream stream = new ReadyStream(exchange.stream(), counts.streamQueueMax(), progressMillis, metrics, streams::release);
+        ReadyStream stream = new ReadyStream(exchange.stream(), counts.streams().queueMax(), progressMillis, metrics, streams::release);
         stream.start(requests);
     }
 }

@@ -129,7 +129,7 @@ final class KvEndpoint {
         Bytes requested = query.bytes("prefix");
         Bytes prefix = requested == null ? Bytes.EMPTY : requested;
         PageToken after = PageToken.parse(prefix, query.text("page"));
-        int limit = query.limit("limit", limits.counts().rangeKeysMax(), limits.counts().rangeKeysMax());
+        int limit = query.limit("limit", limits.counts().items().rangeKeysMax(), limits.counts().items().rangeKeysMax());
         long revision = query.number(REVISION, 0, 1);
         RangeQuery withValues = RangeQuery.of(KeyRange.prefix(prefix)).at(after == null ? revision : after.revision(revision));
         boolean counts = query.flag("count");

@@ -28,8 +28,8 @@ final class RequestDecoder extends HttpRequestDecoder {
 
     RequestDecoder(HttpConfig.HttpLimits limits) {
         // the scanner enforces the limits; the decoder's must not be lower
-        super(new HttpDecoderConfig().setMaxInitialLineLength(limits.sizes().requestLineBytesMax() + 2)
-                .setMaxHeaderSize(limits.sizes().headersBytesMax() + 4 * limits.counts().headersMax())
+        super(new HttpDecoderConfig().setMaxInitialLineLength(limits.sizes().head().requestLineBytesMax() + 2)
+                .setMaxHeaderSize(limits.sizes().head().headersBytesMax() + 4 * limits.counts().headersMax())
                 .setMaxChunkSize(CHUNK_BYTES_MAX)
                 .setStrictLineParsing(true)
                 .setUseRfc9112TransferEncoding(true));

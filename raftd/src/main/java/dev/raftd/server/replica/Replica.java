@@ -186,8 +186,8 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
                 () -> WakeUpBatch.atEnd(() -> LockSupport.unpark(loop)));
         inspector = new Inspector(
                 new Inspector.MemberSettings(config.self(), config.timing().tickMillis(), config.timing().electionTicks(),
-                        config.limits().uncommittedBytes(),
-                        config.limits().inflightMessages()),
+                        config.limits().flow().uncommittedBytes(),
+                        config.limits().flow().inflightMessages()),
                 this, instruments, log, background, nanoTime, config.timing().clock());
         // the transport may call this replica from now on
         processor.updatePeers();
@@ -197,7 +197,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         ReplicaConfig.ReplicaLimits limits = config.limits();
         return new Instruments(new Counters(), new Alarms(), new Traffic(),
                 new LoopMonitor(config.timing().tickNanos(), config.timing().electionNanos(), nanoTime), new ProcessStalls(),
-                new ReadyRing(self, limits.readysKept(), limits.readysKeptBytes(), CommandText::of),
+                new ReadyRing(self, limits.readys().count(), limits.readys().bytes(), CommandText::of),
                 new JourneyRecorder(self, config.recording().journeyEntries(), log.initialState().hardState().commit(), nanoTime),
                 recorder(recording));
     }
@@ -223,8 +223,8 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         Config core = Config.builder(self, storage, timeouts).logger(config.logger()).electionTick(config.timing().electionTicks())
                 .heartbeatTick(1)
                 .applied(applied).asyncStorageWrites(true).checkQuorum(true).preVote(true).stepDownOnRemoval(true)
-                .maxSizePerMsg(limits.messageBytes()).maxUncommittedEntriesSize(limits.uncommittedBytes())
-                .maxInflightMsgs(limits.inflightMessages()).build();
+                .maxSizePerMsg(limits.flow().messageBytes()).maxUncommittedEntriesSize(limits.flow().uncommittedBytes())
+                .maxInflightMsgs(limits.flow().inflightMessages()).build();
         RawNode node = new RawNode(core);
         if (first && !bootstrap.isEmpty()) {
             node.bootstrap(bootstrap);

@@ -110,27 +110,44 @@ public record ReplicaConfig(StatusResponse.Self self, ReplicaTiming timing, Repl
         }
     }
 
+    /// The recent Readys that are kept for inspection.
+    ///
+    /// @param bytes approximate limit of their size
+    public record KeptReadys(int count, long bytes) {
+        public KeptReadys {
+            if (count <= 0 || bytes < 0) {
+                throw new IllegalArgumentException("count must be positive, and bytes not negative: " + count + ", " + bytes);
+            }
+        }
+    }
+
+    /// Limits of replication.
+    ///
+    /// @param inflightMessages maximum number of unacknowledged MsgApps per member
+    /// @param messageBytes     maximum size of the entries in one MsgApp, and of those applied at a time
+    /// @param uncommittedBytes maximum size of uncommitted entries, above which a leader rejects writes
+    public record FlowControl(int inflightMessages, long messageBytes, long uncommittedBytes) {
+        public FlowControl {
+            if (inflightMessages <= 0 || messageBytes <= 0 || uncommittedBytes <= 0) {
+                throw new IllegalArgumentException("limits must be greater than 0: " + inflightMessages + ", " + messageBytes + ", "
+                        + uncommittedBytes);
+            }
+        }
+    }
+
     /// Limits of a replica.
     ///
     /// @param requestTimeoutTicks timeout of a request
     /// @param waitingMax          maximum number of pending requests of each kind
     /// @param promoteLagMax       maximum number of missing entries for promoting a learner
-    /// @param readysKept          number of recent Readys to keep for inspection
-    /// @param readysKeptBytes     approximate limit of their size
-    /// @param inflightMessages    maximum number of unacknowledged MsgApps per member
-    /// @param messageBytes        maximum size of the entries in one MsgApp, and of those applied at a time
-    /// @param uncommittedBytes    maximum size of uncommitted entries, above which a leader rejects writes
     /// @param stalledMillis       duration of a single write after which the disk counts as failed
-    public record ReplicaLimits(int requestTimeoutTicks, int waitingMax, Compaction compaction, long promoteLagMax, int readysKept,
-            long readysKeptBytes, int inflightMessages, long messageBytes, long uncommittedBytes,
-            long stalledMillis) {
-        public static final ReplicaLimits DEFAULT = new ReplicaLimits(50, 10_000, Compaction.DEFAULT, 1_000, 1_000, 16L << 20, 256, 1 << 20,
-                256L << 20, 20_000);
+    public record ReplicaLimits(int requestTimeoutTicks, int waitingMax, Compaction compaction, long promoteLagMax, KeptReadys readys,
+            FlowControl flow, long stalledMillis) {
+        public static final ReplicaLimits DEFAULT = new ReplicaLimits(50, 10_000, Compaction.DEFAULT, 1_000,
+                new KeptReadys(1_000, 16L << 20), new FlowControl(256, 1 << 20, 256L << 20), 20_000);
 
         public ReplicaLimits {
-            if (requestTimeoutTicks <= 0 || waitingMax <= 0 || promoteLagMax < 0 || readysKept <= 0 || readysKeptBytes < 0
-                    || inflightMessages <= 0 || messageBytes <= 0
-                    || uncommittedBytes <= 0 || stalledMillis <= 0) {
+            if (requestTimeoutTicks <= 0 || waitingMax <= 0 || promoteLagMax < 0 || stalledMillis <= 0) {
                 throw new IllegalArgumentException("limits must be greater than 0: " + this);
             }
         }

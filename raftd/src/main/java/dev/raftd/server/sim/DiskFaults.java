@@ -39,7 +39,7 @@ final class DiskFaults {
     private record Sector(SimFile file, int offset) {}
 
     private void damage(SimNode node, SeededRandom random) {
-        boolean allowed = !world.parameters.sparesMajority()
+        boolean allowed = !world.parameters.faults().sparesMajority()
                 || node.id() > world.parameters.members() - (world.parameters.members() - 1) / 2;
         List<Sector> sectors = allowed ? sectors(node.disk()) : List.of();
         if (sectors.isEmpty() || node.id() > world.parameters.members()) {

@@ -51,7 +51,7 @@ final class FinalChecks {
         Recovery.Recovered found;
         try {
             DataDir dir = DataDir.open(copy, new Identity(process.id(), SimProcess.CLUSTER));
-            found = Recovery.open(dir, world.parameters.log());
+            found = Recovery.open(dir, world.parameters.disk().log());
         } catch (RuntimeException e) {
             world.check(process.node().isDamaged(), Rule.CONVERGENCE, "member %d could not start again: %s", process.id(),
                     ErrorText.withStackTrace(e));

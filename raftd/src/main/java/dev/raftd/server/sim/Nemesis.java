@@ -96,7 +96,7 @@ final class Nemesis {
     private void killInRecovery(SimNode node, PlannedFault fault, SeededRandom random) {
         node.cutPower(random);
         node.startAfter(MILLIS);
-        world.faultAfter(MILLIS + random.exponential(3 * world.parameters.syncNanos()), () -> {
+        world.faultAfter(MILLIS + random.exponential(3 * world.parameters.disk().syncNanos()), () -> {
             countFault(fault, node);
             if (random.percent(50)) {
                 node.kill();
@@ -127,7 +127,7 @@ final class Nemesis {
             long election = world.parameters.electionNanos();
             long pauseNanos = random.percent(50) ? nanos : random.between(election, 5 * election / 2);
             reader.read(process);
-            world.faultAfter(random.between(0, 2 * (world.parameters.delayNanos() + world.parameters.jitterNanos())),
+            world.faultAfter(random.between(0, 2 * (world.parameters.network().delayNanos() + world.parameters.network().jitterNanos())),
                     () -> node.pause(pauseNanos));
         } else if (process != null) {
             node.pause(nanos);

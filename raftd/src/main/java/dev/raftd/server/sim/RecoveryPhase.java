@@ -53,7 +53,7 @@ final class RecoveryPhase {
         nemesis.endFaults();
         List<SimNode> nodes = nemesis.activeNodes();
         ConfState conf = world.rules.stores.configuration();
-        if (!world.parameters.sparesMajority() && !Quorums.isQuorum(conf, id -> isHealthy(world.node(id)))) {
+        if (!world.parameters.faults().sparesMajority() && !Quorums.isQuorum(conf, id -> isHealthy(world.node(id)))) {
             return false;
         }
         world.net.heal();

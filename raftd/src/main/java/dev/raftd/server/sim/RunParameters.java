@@ -10,26 +10,31 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The parameters of a run, drawn from its seed: size of the cluster, limits, enabled faults and their frequency.
-///
-/// @param drawn          the kinds of faults that the seed selects
-/// @param on             those of them that are not disabled by options
-/// @param delayNanos     minimum delay of a message
-/// @param jitterNanos    average additional delay
-/// @param noisePpm       probability of continuous faults, in parts per million
-/// @param syncNanos      approximate duration of a sync
-/// @param queueMessages  maximum number of queued messages per peer
-/// @param sparesMajority whether only a minority is damaged, so that the cluster must survive
-record RunParameters(int members, int clients, int keys, long thinkNanos, long tickMillis, int electionTicks,
-        ReplicaConfig.ReplicaLimits limits,
-        LogConfig log, Set<FaultKind> drawn, Set<FaultKind> on, long delayNanos, long jitterNanos, int noisePpm, long syncNanos,
-        int queueMessages,
-        int chunkBytes, boolean sparesMajority) {
+record RunParameters(int members, long tickMillis, int electionTicks, ReplicaConfig.ReplicaLimits limits, SimWorkload workload,
+        DiskParameters disk, NetworkParameters network, FaultSelection faults) {
     static final long MILLIS = 1_000_000;
     /// Faults are planned for this fixed duration, so that the plan does not depend on the duration of the run.
     private static final int ELECTIONS_MAX = 100;
     /// Size of a small entry in the log if it is written on its own.
     private static final int ENTRY_BYTES = 512;
 
+    record SimWorkload(int clients, int keys, long thinkNanos) {}
+
+    /// @param syncNanos approximate duration of a sync
+    record DiskParameters(LogConfig log, long syncNanos) {}
+
+    /// @param delayNanos    minimum delay of a message
+    /// @param jitterNanos   average additional delay
+    /// @param noisePpm      probability of continuous faults, in parts per million
+    /// @param queueMessages maximum number of queued messages per peer
+    record NetworkParameters(long delayNanos, long jitterNanos, int noisePpm, int queueMessages, int chunkBytes) {}
+
+    /// @param drawn          the kinds of faults that the seed selects
+    /// @param on             those of them that are not disabled by options
+    /// @param sparesMajority whether only a minority is damaged, so that the cluster must survive
+    record FaultSelection(Set<FaultKind> drawn, Set<FaultKind> on, boolean sparesMajority) {}
+
+    /// Changing the order of the draws changes the run of every seed.
     static RunParameters draw(SeededRandom seed, SimOptions options) {
         SeededRandom random = seed.fork("swarm");
         Set<FaultKind> drawn = kinds(seed.fork("kinds"), options);
@@ -43,17 +48,22 @@ record RunParameters(int members, int clients, int keys, long thinkNanos, long t
         long retain = random.percent(50) ? 0 : random.scaled(1, entries + 50);
         ReplicaConfig.Compaction compaction = new ReplicaConfig.Compaction(entries * ENTRY_BYTES, retain);
         ReplicaConfig.ReplicaLimits limits = new ReplicaConfig.ReplicaLimits((int) random.between(2L * electionTicks, 8L * electionTicks),
-                (int) random.scaled(10, 1000), compaction, random.scaled(10, 1000), 1, 0,
-                (int) random.scaled(1, 256), random.scaled(200, 1 << 20), random.scaled(4_000, 1 << 20), 20_000);
+                (int) random.scaled(10, 1000), compaction, random.scaled(10, 1000), new ReplicaConfig.KeptReadys(1, 0),
+                new ReplicaConfig.FlowControl((int) random.scaled(1, 256), random.scaled(200, 1 << 20), random.scaled(4_000, 1 << 20)),
+                20_000);
         LogConfig log = new LogConfig((int) random.scaled(2, 64) << 10, random.percent(30) ? random.between(0, 4_000) : 16 << 20,
                 (int) random.between(0, 2), random.percent(50) ? 0 : random.scaled(4, 64) << 10,
                 random.percent(50) ? 0 : random.scaled(1, 1 << 20));
-        return new RunParameters(members, (int) random.between(1, options.clientsMax()), (int) random.scaled(1, 16),
-                random.scaled(election / 32, election), tick, electionTicks, limits, log, drawn, on,
-                Math.min(random.scaled(20_000, 20 * MILLIS), election / 16),
-                Math.min(random.scaled(10_000, 10 * MILLIS), election / 32), (int) random.scaled(1_000, 200_000),
-                random.scaled(20_000, 5 * MILLIS),
-                (int) random.scaled(4, 4096), (int) random.scaled(64, 64 << 10), random.percent(85));
+        SimWorkload workload = new SimWorkload((int) random.between(1, options.clientsMax()), (int) random.scaled(1, 16),
+                random.scaled(election / 32, election));
+        long delayNanos = Math.min(random.scaled(20_000, 20 * MILLIS), election / 16);
+        long jitterNanos = Math.min(random.scaled(10_000, 10 * MILLIS), election / 32);
+        int noisePpm = (int) random.scaled(1_000, 200_000);
+        DiskParameters disk = new DiskParameters(log, random.scaled(20_000, 5 * MILLIS));
+        NetworkParameters network = new NetworkParameters(delayNanos, jitterNanos, noisePpm, (int) random.scaled(4, 4096),
+                (int) random.scaled(64, 64 << 10));
+        return new RunParameters(members, tick, electionTicks, limits, workload, disk, network,
+                new FaultSelection(drawn, on, random.percent(85)));
     }
 
     private static Set<FaultKind> kinds(SeededRandom random, SimOptions options) {
@@ -73,7 +83,7 @@ record RunParameters(int members, int clients, int keys, long thinkNanos, long t
     }
 
     boolean has(FaultKind kind) {
-        return on.contains(kind);
+        return faults.on.contains(kind);
     }
 
     long electionNanos() {
@@ -88,7 +98,7 @@ record RunParameters(int members, int clients, int keys, long thinkNanos, long t
     /// The planned faults, sorted by time. A fault keeps its number if others are omitted.
     List<PlannedFault> plan(SeededRandom seed, SimOptions options) {
         List<PlannedFault> all = new ArrayList<>();
-        for (FaultKind kind : drawn) {
+        for (FaultKind kind : faults.drawn) {
             if (kind.isEvent()) {
                 addFaults(all, kind, options.focus().isEmpty() ? 8 : 1, seed.fork("plan", kind.ordinal()));
             }

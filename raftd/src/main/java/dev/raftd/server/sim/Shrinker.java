@@ -64,7 +64,7 @@ public final class Shrinker {
                 break;
             }
         }
-        for (int clients = 1; clients < parameters.clients(); clients *= 2) {
+        for (int clients = 1; clients < parameters.workload().clients(); clients *= 2) {
             if (tryOut(best.withSizes(best.membersMax(), clients))) {
                 break;
             }

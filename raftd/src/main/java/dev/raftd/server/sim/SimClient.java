@@ -66,7 +66,7 @@ final class SimClient {
     }
 
     void begin() {
-        world.events.after(random.exponential(world.parameters.thinkNanos()), this::next);
+        world.events.after(random.exponential(world.parameters.workload().thinkNanos()), this::next);
     }
 
     /// Stops sending requests.
@@ -100,12 +100,12 @@ final class SimClient {
     }
 
     private Bytes key() {
-        return Bytes.utf8("k" + random.below(world.parameters.keys()));
+        return Bytes.utf8("k" + random.below(world.parameters.workload().keys()));
     }
 
     private List<Bytes> allKeys() {
         List<Bytes> keys = new ArrayList<>();
-        for (int i = 0; i < world.parameters.keys(); i++) {
+        for (int i = 0; i < world.parameters.workload().keys(); i++) {
             keys.add(Bytes.utf8("k" + i));
         }
         return keys;

@@ -31,7 +31,7 @@ final class SimExpiries {
     SimExpiries(World world, SimProcess leader) {
         this.world = world;
         this.leader = leader;
-        isReplaced = world.parameters.limits().uncommittedBytes() > FILL_BYTES_MAX || world.random.fork("expiries").percent(50);
+        isReplaced = world.parameters.limits().flow().uncommittedBytes() > FILL_BYTES_MAX || world.random.fork("expiries").percent(50);
     }
 
     void begin() {
@@ -67,7 +67,7 @@ final class SimExpiries {
             write(new Command.GrantLease(LEASE, LONG_SECONDS));
         } else {
             world.coverage.hit("lease expires while the leader rejects writes");
-            Operation put = new Operation.Put(FILLER, Bytes.of(new byte[(int) world.parameters.limits().uncommittedBytes()]));
+            Operation put = new Operation.Put(FILLER, Bytes.of(new byte[(int) world.parameters.limits().flow().uncommittedBytes()]));
             // the second operation distinguishes this from the clients' writes, whose history is checked
             write(new Write(List.of(), List.of(put, RangeQuery.of(KeyRange.of(FILLER)).countOnly()), List.of()));
         }

@@ -69,7 +69,7 @@ final class SimLeases {
     }
 
     void begin() {
-        world.events.after(1 + random.exponential(Math.min(world.parameters.thinkNanos(), SECOND_NANOS / 4)), this::act);
+        world.events.after(1 + random.exponential(Math.min(world.parameters.workload().thinkNanos(), SECOND_NANOS / 4)), this::act);
     }
 
     private void act() {

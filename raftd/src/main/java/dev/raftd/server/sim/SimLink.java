@@ -56,7 +56,7 @@ final class SimLink {
     }
 
     void send(Message m) {
-        if (state == SimLinkState.DOWN || queue.size() >= world.parameters.queueMessages()) {
+        if (state == SimLinkState.DOWN || queue.size() >= world.parameters.network().queueMessages()) {
             world.coverage.hit("message dropped by its sender");
             from.transport().unreachable(peer);
             return;

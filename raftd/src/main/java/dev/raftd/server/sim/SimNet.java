@@ -55,7 +55,7 @@ final class SimNet {
 
         long delayNanos() {
             long slow = slowUntilNanos > world.events.nowNanos() ? 20_000_000 : 0;
-            return slow + world.parameters.delayNanos() + random.exponential(world.parameters.jitterNanos());
+            return slow + world.parameters.network().delayNanos() + random.exponential(world.parameters.network().jitterNanos());
         }
 
         /// Runs an action at the other end after the delay, or later if a fault blocks this direction.
@@ -73,7 +73,7 @@ final class SimNet {
 
         /// Whether a continuous fault affects the current frame.
         boolean isHit(FaultKind noise) {
-            return !calm && world.parameters.has(noise) && random.perMillion(world.parameters.noisePpm());
+            return !calm && world.parameters.has(noise) && random.perMillion(world.parameters.network().noisePpm());
         }
 
         Path back() {

@@ -125,7 +125,7 @@ final class SimProcess {
     /// Starts like the daemon: directory, log, replica.
     void open(SimDisk disk) {
         DataDir dir = DataDir.open(disk, new Identity(id(), CLUSTER));
-        Recovery.Recovered recovered = Recovery.open(dir, world.parameters.log());
+        Recovery.Recovered recovered = Recovery.open(dir, world.parameters.disk().log());
         recovery = recovered;
         SeededRandom names = random.fork("names");
         StartRecord start = dir.start(names.nextLong(), names.nextLong());

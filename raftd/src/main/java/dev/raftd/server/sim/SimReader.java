@@ -46,7 +46,7 @@ final class SimReader {
     }
 
     private Bytes key() {
-        return Bytes.utf8("k" + random.below(world.parameters.keys()));
+        return Bytes.utf8("k" + random.below(world.parameters.workload().keys()));
     }
 
     /// @param acknowledged called when the write is acknowledged

@@ -46,7 +46,7 @@ final class SimTransactions {
     }
 
     void begin() {
-        world.events.after(1 + random.exponential(world.parameters.thinkNanos()), this::next);
+        world.events.after(1 + random.exponential(world.parameters.workload().thinkNanos()), this::next);
     }
 
     private void next() {

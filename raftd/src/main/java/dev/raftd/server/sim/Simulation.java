@@ -53,7 +53,7 @@ public final class Simulation {
             world.nodes.put(id, node);
             node.startAfter(id * 1_000);
         }
-        for (int i = 1; i <= world.parameters.clients(); i++) {
+        for (int i = 1; i <= world.parameters.workload().clients(); i++) {
             SimClient client = new SimClient(world, i);
             clients.add(client);
             client.begin();

@@ -63,7 +63,7 @@ final class SnapshotTransfer {
             return;
         }
         long bytes = Objects.requireNonNull(source).sizeBytes();
-        chunkBytes = (int) Math.max(world.parameters.chunkBytes(), bytes / CHUNKS_MAX);
+        chunkBytes = (int) Math.max(world.parameters.network().chunkBytes(), bytes / CHUNKS_MAX);
         receiver.run(() -> receiver.transport().open(hello, bytes, () -> end(false), opening -> opened(opening, receiver)));
     }
 

@@ -1,6 +1,7 @@
 package dev.raftd.server.http;
 
 import dev.raftd.server.etcd.EtcdApi.KeyValue;
+import dev.raftd.server.http.HttpConfig.ClientTimeouts;
 import dev.raftd.server.http.HttpConfig.Connections;
 import dev.raftd.server.http.HttpConfig.HttpLimits;
 import dev.raftd.server.http.HttpConfig.RequestCounts;
@@ -67,8 +68,7 @@ final class Http2BadInputTest {
                 LARGE, GrpcMethod.unary(KeyValue.parser(), (request, call) -> call
                         .respond(KeyValue.newBuilder().setValue(ByteString.copyFrom(new byte[LARGE_BYTES])).build())));
         RequestSizes d = RequestSizes.DEFAULT;
-        RequestSizes sizes = new RequestSizes(d.requestLineBytesMax(), d.headersBytesMax(), d.headerBytesMax(), d.bodyBytesMax(),
-                d.valueBytesMax(), d.rangeBytesMax(), BUFFERED_BYTES_MAX);
+        RequestSizes sizes = new RequestSizes(d.head(), d.bodyBytesMax(), d.valueBytesMax(), d.rangeBytesMax(), BUFFERED_BYTES_MAX);
         server = new ClientServer(
                 new HttpConfig(1, "127.0.0.1", 0, Set.of(), new HttpLimits(Connections.DEFAULT, sizes, times, RequestCounts.DEFAULT)),
                 requests, new PrometheusRegistry(), new ClientServer.Services(requests.services().watches(), methods, Map.of()));
@@ -334,7 +334,8 @@ final class Http2BadInputTest {
     void anIncompleteMessageTimesOut() throws IOException {
         server.close();
         Times p = ServerTest.LONG_TIMEOUTS;
-        start(new Times(p.headMillis(), 40, p.responseMillis(), p.idleMillis(), p.proxyMillis(), p.journeyMillis(), p.drainMillis()));
+        start(new Times(new ClientTimeouts(p.client().headMillis(), 40, p.client().responseMillis(), p.client().idleMillis()),
+                p.proxyMillis(), p.journeyMillis(), p.drainMillis()));
         try (RawHttp2Client client = new RawHttp2Client(port)) {
             client.send(join(frame(HEADERS, END_HEADERS, 1, call(SILENT)), frame(DATA, 0, 1, message(0, 9, new byte[1]))));
             assertStatus(client, 1, 4);
@@ -366,7 +367,8 @@ final class Http2BadInputTest {
     void aClientThatDoesNotReadIsClosedWhenMemoryIsNeeded() throws IOException {
         server.close();
         Times p = ServerTest.LONG_TIMEOUTS;
-        start(new Times(p.headMillis(), p.bodyMillis(), 40, p.idleMillis(), p.proxyMillis(), p.journeyMillis(), p.drainMillis()));
+        start(new Times(new ClientTimeouts(p.client().headMillis(), p.client().bodyMillis(), 40, p.client().idleMillis()), p.proxyMillis(),
+                p.journeyMillis(), p.drainMillis()));
         try (RawHttp2Client client = new RawHttp2Client(port)) {
             for (int i = 0; i < BUFFERED_BYTES_MAX / LARGE_BYTES; i++) {
                 client.send(join(frame(HEADERS, END_HEADERS, 2 * i + 1, call(LARGE)), frame(DATA, END_STREAM, 2 * i + 1, message(0, 0))));

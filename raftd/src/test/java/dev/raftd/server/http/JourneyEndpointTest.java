@@ -12,6 +12,7 @@ import dev.raftd.api.JourneyPart.JourneyStage;
 import dev.raftd.api.JourneyPart;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
+import dev.raftd.server.http.HttpConfig.ClientTimeouts;
 import dev.raftd.server.http.HttpConfig.Times;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.transport.TestPeer;
@@ -102,7 +103,7 @@ class JourneyEndpointTest extends ServerTest {
     @Test
     void membersThatDoNotRespondAreListed() throws Exception {
         int wait = RawClient.WAIT_MILLIS;
-        serve(new Times(wait, wait, wait, wait, wait, 100, wait));
+        serve(new Times(new ClientTimeouts(wait, wait, wait, wait), wait, 100, wait));
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             members("http://127.0.0.1:1", "http://127.0.0.1:" + silent.getLocalPort(), "");
             List<JourneyMissing> missing = journey("index=7").missing();

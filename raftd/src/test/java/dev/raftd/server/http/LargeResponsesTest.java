@@ -16,8 +16,7 @@ class LargeResponsesTest extends ServerTest {
     private static final RequestSizes D = RequestSizes.DEFAULT;
 
     LargeResponsesTest() {
-        super(new RequestSizes(D.requestLineBytesMax(), D.headersBytesMax(), D.headerBytesMax(), 8 << 20,
-                D.valueBytesMax(), D.rangeBytesMax(), 5 << 20), RequestCounts.DEFAULT);
+        super(new RequestSizes(D.head(), 8 << 20, D.valueBytesMax(), D.rangeBytesMax(), 5 << 20), RequestCounts.DEFAULT);
     }
 
     @Test

@@ -3,9 +3,12 @@ package dev.raftd.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.ReadyResponse.ReadyTrace;
+import dev.raftd.server.http.HttpConfig.ClientTimeouts;
 import dev.raftd.server.http.HttpConfig.Connections;
+import dev.raftd.server.http.HttpConfig.ItemCounts;
 import dev.raftd.server.http.HttpConfig.RequestCounts;
 import dev.raftd.server.http.HttpConfig.RequestSizes;
+import dev.raftd.server.http.HttpConfig.StreamCounts;
 import dev.raftd.server.http.HttpConfig.Times;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -20,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 class LimitsTest extends ServerTest {
     private static final int WAIT = RawClient.WAIT_MILLIS;
     private static final int SHORT = 200;
-    private static final RequestCounts FEW = new RequestCounts(64, 1_000, 1_000, 1_000, 2, 10, 2, 16, 1);
+    private static final RequestCounts FEW = new RequestCounts(64, new ItemCounts(1_000, 1_000, 1_000), new StreamCounts(2, 10), 2, 16, 1);
 
     private final List<Runnable> answers = new ArrayList<>();
 
@@ -29,11 +32,11 @@ class LimitsTest extends ServerTest {
     }
 
     private static Times headMillis(int millis) {
-        return new Times(millis, WAIT, WAIT, WAIT, WAIT, WAIT, WAIT);
+        return new Times(new ClientTimeouts(millis, WAIT, WAIT, WAIT), WAIT, WAIT, WAIT);
     }
 
     private static Times responseMillis(int millis) {
-        return new Times(WAIT, WAIT, millis, WAIT, WAIT, WAIT, WAIT);
+        return new Times(new ClientTimeouts(WAIT, WAIT, millis, WAIT), WAIT, WAIT, WAIT);
     }
 
     private interface Step {
@@ -86,7 +89,7 @@ class LimitsTest extends ServerTest {
 
     @Test
     void aMissingBodyTimesOut() throws Exception {
-        serve(new Times(WAIT, SHORT, WAIT, WAIT, WAIT, WAIT, WAIT));
+        serve(new Times(new ClientTimeouts(WAIT, SHORT, WAIT, WAIT), WAIT, WAIT, WAIT));
         String head = "PUT /v1/kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: 5\r\n";
         try (RawClient client = new RawClient(port)) {
             assertThat(client.send(head + "\r\n{").response().status()).isEqualTo(408);
@@ -100,7 +103,7 @@ class LimitsTest extends ServerTest {
 
     @Test
     void onlyIdleConnectionsAreClosed() throws Exception {
-        serve(new Times(WAIT, WAIT, WAIT, SHORT, WAIT, WAIT, WAIT));
+        serve(new Times(new ClientTimeouts(WAIT, WAIT, WAIT, SHORT), WAIT, WAIT, WAIT));
         List<RawClient> clients = new ArrayList<>();
         whilePortIsBlocked(() -> {
             clients.add(new RawClient(port));
@@ -133,7 +136,7 @@ class LimitsTest extends ServerTest {
     @Timeout(60)
     void connectionsBeyondTheLimitAreRejectedWithTheReason() throws Exception {
         // long enough for a request to arrive from a slow machine
-        serve(new Times(5_000, WAIT, WAIT, WAIT, WAIT, WAIT, 1));
+        serve(new Times(new ClientTimeouts(5_000, WAIT, WAIT, WAIT), WAIT, WAIT, 1));
         List<RawClient> clients = reachTheLimit();
         try {
             RawClient.Response rejected = ask("PUT /v1/kv/a", "{\"value\":\"1\"}");
@@ -273,7 +276,7 @@ class LimitsTest extends ServerTest {
             Consumer<ReadyTrace> follower = requests.followers.getFirst();
             ReadyTrace large = new ReadyTrace(1, 1, "t", "x".repeat(100_000));
             whilePortIsBlocked(() -> {
-                for (int i = 0; i <= FEW.streamQueueMax(); i++) {
+                for (int i = 0; i <= FEW.streams().queueMax(); i++) {
                     follower.accept(large);
                 }
             });
@@ -287,7 +290,7 @@ class LimitsTest extends ServerTest {
 
     @Test
     void aClosingServerCompletesRunningRequestsAndEndsStreams() throws Exception {
-        serve(new Times(WAIT, WAIT, WAIT, WAIT, WAIT, WAIT, WAIT));
+        serve(new Times(new ClientTimeouts(WAIT, WAIT, WAIT, WAIT), WAIT, WAIT, WAIT));
         requests.delaysResponses = true;
         try (RawClient busy = new RawClient(port); RawClient stream = new RawClient(port); RawClient idle = new RawClient(port)) {
             busy.send(RawClient.request("GET /v1/status", ""));

@@ -7,6 +7,7 @@ import dev.raftd.api.ApiJson;
 import dev.raftd.api.LiveFrame;
 import dev.raftd.server.http.HttpConfig.RequestCounts;
 import dev.raftd.server.http.HttpConfig.RequestSizes;
+import dev.raftd.server.http.HttpConfig.StreamCounts;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -20,9 +21,8 @@ final class LiveEndpointTest extends ServerTest {
 
     LiveEndpointTest() {
         super(RequestSizes.DEFAULT,
-                new RequestCounts(DEFAULT.headersMax(), DEFAULT.rangeKeysMax(),
-                        DEFAULT.logEntriesMax(), DEFAULT.readysMax(), 2, DEFAULT.streamQueueMax(), DEFAULT.snapshotsMax(),
-                        DEFAULT.proxiedMax(), DEFAULT.eventLoopThreads()));
+                new RequestCounts(DEFAULT.headersMax(), DEFAULT.items(), new StreamCounts(2, DEFAULT.streams().queueMax()),
+                DEFAULT.snapshotsMax(), DEFAULT.proxiedMax(), DEFAULT.eventLoopThreads()));
     }
 
     private String nextCall() throws InterruptedException {

@@ -1,5 +1,6 @@
 package dev.raftd.server.http;
 
+import dev.raftd.server.http.HttpConfig.ClientTimeouts;
 import dev.raftd.server.http.HttpConfig.Connections;
 import dev.raftd.server.http.HttpConfig.HttpLimits;
 import dev.raftd.server.http.HttpConfig.RequestCounts;
@@ -14,8 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 /// A client port in front of [FakeRequests], without effective timeouts. Tests can set shorter ones with [#serve]. Closing the server does
 /// not wait for running requests.
 abstract class ServerTest {
-    static final Times LONG_TIMEOUTS = new Times(RawClient.WAIT_MILLIS, RawClient.WAIT_MILLIS, RawClient.WAIT_MILLIS, RawClient.WAIT_MILLIS,
-            RawClient.WAIT_MILLIS, RawClient.WAIT_MILLIS, 1);
+    static final Times LONG_TIMEOUTS = new Times(new ClientTimeouts(RawClient.WAIT_MILLIS, RawClient.WAIT_MILLIS, RawClient.WAIT_MILLIS,
+            RawClient.WAIT_MILLIS), RawClient.WAIT_MILLIS, RawClient.WAIT_MILLIS, 1);
     final FakeRequests requests = new FakeRequests();
     private final Connections connections;
     private final RequestSizes sizes;

@@ -2,6 +2,7 @@ package dev.raftd.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.server.http.HttpConfig.ClientTimeouts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -102,8 +103,8 @@ final class StoreApiTest extends ServerTest {
 
     @Test
     void anIdleWatchReportsItsProgress() throws IOException {
-        serve(new HttpConfig.Times(RawClient.WAIT_MILLIS, RawClient.WAIT_MILLIS, 600, RawClient.WAIT_MILLIS, RawClient.WAIT_MILLIS,
-                RawClient.WAIT_MILLIS, 1));
+        serve(new HttpConfig.Times(new ClientTimeouts(RawClient.WAIT_MILLIS, RawClient.WAIT_MILLIS, 600, RawClient.WAIT_MILLIS),
+                RawClient.WAIT_MILLIS, RawClient.WAIT_MILLIS, 1));
         try (RawClient client = new RawClient(port)) {
             client.send(RawClient.request("GET /v1/watch?key=a", ""));
             client.until("\r\n\r\n");
@@ -119,8 +120,8 @@ final class StoreApiTest extends ServerTest {
 
     @Test
     void watchesEndWhenTheMemberHasNoLeader() throws IOException {
-        serve(new HttpConfig.Times(RawClient.WAIT_MILLIS, RawClient.WAIT_MILLIS, 600, RawClient.WAIT_MILLIS, RawClient.WAIT_MILLIS,
-                RawClient.WAIT_MILLIS, 1));
+        serve(new HttpConfig.Times(new ClientTimeouts(RawClient.WAIT_MILLIS, RawClient.WAIT_MILLIS, 600, RawClient.WAIT_MILLIS),
+                RawClient.WAIT_MILLIS, RawClient.WAIT_MILLIS, 1));
         try (RawClient client = new RawClient(port)) {
             client.send(RawClient.request("GET /v1/watch?key=a", ""));
             client.until("\r\n\r\n");

@@ -21,9 +21,8 @@ class ChaosTest {
     private static final int SEEDS = 200;
     private static final int STEPS = 150;
     private static final ReplicaConfig.ReplicaLimits SMALL = new ReplicaConfig.ReplicaLimits(20, 1_000,
-            new ReplicaConfig.Compaction(7_000, 5), 1_000, 50,
-            1 << 20, 8, 2_000,
-            1 << 20, 20_000);
+            new ReplicaConfig.Compaction(7_000, 5), 1_000, new ReplicaConfig.KeptReadys(50, 1 << 20),
+            new ReplicaConfig.FlowControl(8, 2_000, 1 << 20), 20_000);
 
     private record Write(String key, PendingReply<WriteResponse> asked) {}
 

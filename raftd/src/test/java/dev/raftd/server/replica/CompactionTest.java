@@ -22,9 +22,8 @@ import org.junit.jupiter.api.Test;
 
 class CompactionTest {
     private static final ReplicaConfig.ReplicaLimits FREQUENT_SNAPSHOTS = new ReplicaConfig.ReplicaLimits(50, 10_000,
-            new ReplicaConfig.Compaction(40_000, 5), 1_000,
-            100, 1 << 20, 256,
-            1 << 20, 256L << 20, 20_000);
+            new ReplicaConfig.Compaction(40_000, 5), 1_000, new ReplicaConfig.KeptReadys(100, 1 << 20),
+            new ReplicaConfig.FlowControl(256, 1 << 20, 256L << 20), 20_000);
 
     private final TestCluster cluster = TestCluster.of(3, 4, FREQUENT_SNAPSHOTS);
 

@@ -76,8 +76,8 @@ class JourneyTest {
         assertThat(stages(journey, asked)).containsExactlyInAnyOrder("received", "proposed", "forwarded", "append-received", "appended",
                 "write-begun", "synced", "ack-sent", "committed", "applied", "answered");
         assertThat(stages(journey, cluster.leader())).contains("proposal-received").doesNotContain("received", "answered");
-        assertThat(journey.critical().getFirst().fromMember()).isEqualTo(asked);
-        assertThat(journey.critical().getLast().toStage()).isEqualTo("answered");
+        assertThat(journey.critical().getFirst().from().member()).isEqualTo(asked);
+        assertThat(journey.critical().getLast().to().stage()).isEqualTo("answered");
     }
 
     @Test

@@ -19,9 +19,8 @@ class RecordedReplicaTest {
     private static final int SEEDS = 6;
     private static final int STEPS = 120;
     private static final ReplicaConfig.ReplicaLimits SMALL = new ReplicaConfig.ReplicaLimits(20, 1_000,
-            new ReplicaConfig.Compaction(7_000, 5), 1_000, 50,
-            1 << 20, 8, 2_000,
-            1 << 20, 20_000);
+            new ReplicaConfig.Compaction(7_000, 5), 1_000, new ReplicaConfig.KeptReadys(50, 1 << 20),
+            new ReplicaConfig.FlowControl(8, 2_000, 1 << 20), 20_000);
 
     @Test
     void recordingsUnderFaultsReplayByteForByte() throws RecordingException {

@@ -67,9 +67,8 @@ class ReplicaThreadsTest {
     /// Requests must not time out before the test does.
     private static ReplicaConfig.ReplicaLimits limits(long stalledMillis) {
         ReplicaConfig.ReplicaLimits d = ReplicaConfig.ReplicaLimits.DEFAULT;
-        return new ReplicaConfig.ReplicaLimits(WAIT_SECONDS * 1_000 / TICK_MILLIS, d.waitingMax(), d.compaction(),
-                d.promoteLagMax(), d.readysKept(), d.readysKeptBytes(), d.inflightMessages(), d.messageBytes(),
-                d.uncommittedBytes(), stalledMillis);
+        return new ReplicaConfig.ReplicaLimits(WAIT_SECONDS * 1_000 / TICK_MILLIS, d.waitingMax(), d.compaction(), d.promoteLagMax(),
+                d.readys(), d.flow(), stalledMillis);
     }
 
     private long nanoTime() {

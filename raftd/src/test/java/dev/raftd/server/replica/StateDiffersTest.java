@@ -33,9 +33,8 @@ import org.junit.jupiter.api.Test;
 /// One member's log contains a different entry with a valid checksum, which neither the disk checks nor Raft can detect.
 class StateDiffersTest {
     private static final ReplicaConfig.ReplicaLimits SMALL = new ReplicaConfig.ReplicaLimits(20, 1_000,
-            new ReplicaConfig.Compaction(7_000, 5), 1_000, 50,
-            1 << 20, 8, 2_000,
-            1 << 20, 20_000);
+            new ReplicaConfig.Compaction(7_000, 5), 1_000, new ReplicaConfig.KeptReadys(50, 1 << 20),
+            new ReplicaConfig.FlowControl(8, 2_000, 1 << 20), 20_000);
 
     /// Kills the member, changes the value in its entry at the index, and starts it again.
     private static void tamper(TestCluster cluster, long id, long index) {

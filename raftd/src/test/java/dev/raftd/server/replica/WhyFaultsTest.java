@@ -144,7 +144,8 @@ class WhyFaultsTest {
     private static ReplicaConfig.ReplicaLimits limits(long logBytes, long retain, int inflight, long uncommittedBytes) {
         ReplicaConfig.ReplicaLimits d = ReplicaConfig.ReplicaLimits.DEFAULT;
         return new ReplicaConfig.ReplicaLimits(d.requestTimeoutTicks(), d.waitingMax(), new ReplicaConfig.Compaction(logBytes, retain),
-                d.promoteLagMax(), d.readysKept(), d.readysKeptBytes(), inflight, d.messageBytes(), uncommittedBytes, d.stalledMillis());
+                d.promoteLagMax(), d.readys(), new ReplicaConfig.FlowControl(inflight, d.flow().messageBytes(), uncommittedBytes),
+                d.stalledMillis());
     }
 
     private static TestCluster of(int count) {

@@ -60,9 +60,8 @@ final class RealMembers implements AutoCloseable {
     private static ReplicaConfig.ReplicaLimits limits() {
         ReplicaConfig.ReplicaLimits d = ReplicaConfig.ReplicaLimits.DEFAULT;
         int ticks = (int) (WAIT_SECONDS * 1_000 / TICK_MILLIS);
-        return new ReplicaConfig.ReplicaLimits(ticks, d.waitingMax(), d.compaction(),
-                d.promoteLagMax(),
-                d.readysKept(), d.readysKeptBytes(), d.inflightMessages(), d.messageBytes(), d.uncommittedBytes(), d.stalledMillis());
+        return new ReplicaConfig.ReplicaLimits(ticks, d.waitingMax(), d.compaction(), d.promoteLagMax(), d.readys(), d.flow(),
+                d.stalledMillis());
     }
 
     /// One of the three members.
