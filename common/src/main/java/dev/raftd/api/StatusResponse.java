@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param peers    replication progress of each member; empty unless it leads
 /// @param alarms   conditions that need an operator
 /// @param readySeq number of the last Ready
-public record StatusResponse(@JsonUnwrapped Self self, @JsonUnwrapped RaftState raft, RaftLogStatus log, ConfigStatus config,
+public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped RaftState raft, RaftLogStatus log, ConfigStatus config,
         List<PeerStatus> peers, StoreStatus store, DiskStatus disk, List<Alarm> alarms, long readySeq, long uptimeMillis,
         ActivityStatus activity) {
 
@@ -17,7 +17,7 @@ public record StatusResponse(@JsonUnwrapped Self self, @JsonUnwrapped RaftState 
     ///
     /// @param clusterId 16 hex digits
     /// @param name      the name that etcd's clients show
-    public record Self(long id, String name, String clusterId, String version, @JsonUnwrapped Urls urls, String dataDir) {
+    public record MemberIdentity(long id, String name, String clusterId, String version, @JsonUnwrapped Urls urls, String dataDir) {
         public String peerUrl() {
             return urls.peerUrl;
         }

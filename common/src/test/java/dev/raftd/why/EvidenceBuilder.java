@@ -20,6 +20,7 @@ import dev.raftd.api.StatusResponse.ActivityStatus;
 import dev.raftd.api.StatusResponse.ConfigStatus;
 import dev.raftd.api.StatusResponse.DiskStatus;
 import dev.raftd.api.StatusResponse.DiskTotals;
+import dev.raftd.api.StatusResponse.MemberIdentity;
 import dev.raftd.api.StatusResponse.MessageTotals;
 import dev.raftd.api.StatusResponse.PeerStatus;
 import dev.raftd.api.StatusResponse.Queues;
@@ -27,7 +28,6 @@ import dev.raftd.api.StatusResponse.RaftLogStatus;
 import dev.raftd.api.StatusResponse.RaftState;
 import dev.raftd.api.StatusResponse.ScrubPass;
 import dev.raftd.api.StatusResponse.ScrubStatus;
-import dev.raftd.api.StatusResponse.Self;
 import dev.raftd.api.StatusResponse.SnapshotPosition;
 import dev.raftd.api.StatusResponse.StablePart;
 import dev.raftd.api.StatusResponse.StoreSize;
@@ -143,7 +143,7 @@ final class EvidenceBuilder {
                         .toList()
                 : List.of();
         return new StatusResponse(
-                new Self(id, "member-" + id, clusterId, "test", new StatusResponse.Urls("http://peer" + id, "http://client" + id), "data"),
+                new MemberIdentity(id, "member-" + id, clusterId, "test", new StatusResponse.Urls("http://peer" + id, "http://client" + id), "data"),
                 new RaftState(role, term, lead, lead, 0), log,
                 new ConfigStatus(List.of(1L, 2L, 3L), votersOutgoing, learners, List.of(), false), peers,
                 new StoreStatus(1, 1, applied, "00", 0, 1, new StoreSize(3 << 20, 100 << 20, 5, 3),

@@ -3,7 +3,7 @@ package dev.raftd.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.ctl.command.CommandTree;
-import dev.raftd.ctl.command.Completion;
+import dev.raftd.ctl.command.CompletionCommand.Completion;
 import dev.raftd.ctl.command.Session;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.server.command.Main;

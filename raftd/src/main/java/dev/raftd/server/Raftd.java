@@ -466,7 +466,7 @@ public final class Raftd {
                 new ReplicaConfig.Compaction(tuning.snapshotLogBytes(), tuning.retainEntries(), config.clients().etcd().snapshotEntries()),
                 d.promoteLagMax(), d.readys(), new ReplicaConfig.FlowControl(d.flow().inflightMessages(), d.flow().messageBytes(),
                 Math.min(d.flow().uncommittedBytes(), Runtime.getRuntime().maxMemory() / UNCOMMITTED_DIVISOR)), d.stalledMillis());
-        StatusResponse.Self self = new StatusResponse.Self(config.id(), config.name(), clusterId(), BuildVersion.NUMBER,
+        StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(config.id(), config.name(), clusterId(), BuildVersion.NUMBER,
                 new StatusResponse.Urls(config.addresses().listenPeer().url(), config.addresses().advertiseClient().url()),
                 config.storage().dataDir().toString());
         ReplicaConfig.ReplicaTiming timing = new ReplicaConfig.ReplicaTiming(config.timing().heartbeat().toMillis(),

@@ -1,12 +1,17 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.output.Format;
 import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.TypeConversionException;
 
 /// The program itself, with the options that all commands have.
 @Command(name = "raftctl", description = {"Reads, writes and inspects a raftd cluster.",
@@ -59,5 +64,31 @@ final class RootCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandException {
         return version ? new VersionCommand(invocation).call() : new ShellCommand(invocation).call();
+    }
+
+    /// Parses comma-separated endpoints.
+    static final class EndpointsConverter implements ITypeConverter<EndpointsConverter.Endpoints> {
+        record Endpoints(List<Endpoint> list) {}
+
+        @Override
+        public Endpoints convert(String text) {
+            try {
+                return new Endpoints(Endpoint.list(text));
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage());
+            }
+        }
+    }
+
+    /// Parses `table` and `json`.
+    static final class FormatConverter implements ITypeConverter<Format> {
+        @Override
+        public Format convert(String text) {
+            return switch (text.toLowerCase(Locale.ROOT)) {
+                case "table" -> Format.TABLE;
+                case "json" -> Format.JSON;
+                default -> throw new TypeConversionException("'" + text + "' is not an output format; use table or json");
+            };
+        }
     }
 }

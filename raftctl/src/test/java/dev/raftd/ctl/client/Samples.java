@@ -21,6 +21,7 @@ import dev.raftd.api.StatusResponse.ConfigStatus;
 import dev.raftd.api.StatusResponse.DiskStatus;
 import dev.raftd.api.StatusResponse.DiskTotals;
 import dev.raftd.api.StatusResponse.LastCommit;
+import dev.raftd.api.StatusResponse.MemberIdentity;
 import dev.raftd.api.StatusResponse.MessageTotals;
 import dev.raftd.api.StatusResponse.PeerStatus;
 import dev.raftd.api.StatusResponse.Queues;
@@ -28,7 +29,6 @@ import dev.raftd.api.StatusResponse.RaftLogStatus;
 import dev.raftd.api.StatusResponse.RaftState;
 import dev.raftd.api.StatusResponse.ScrubPass;
 import dev.raftd.api.StatusResponse.ScrubStatus;
-import dev.raftd.api.StatusResponse.Self;
 import dev.raftd.api.StatusResponse.SnapshotPosition;
 import dev.raftd.api.StatusResponse.StablePart;
 import dev.raftd.api.StatusResponse.StoreSize;
@@ -89,7 +89,7 @@ public final class Samples {
                         new PeerStatus(2, "StateReplicate", 100, 123, 256, true, 9000, 0, true, true, false),
                         new PeerStatus(3, "StateSnapshot", 0, 1, 0, false, 0, 90, false, true, true));
         return new StatusResponse(
-                new Self(id, "member-" + id, "c1", "0.1.0",
+                new MemberIdentity(id, "member-" + id, "c1", "0.1.0",
                         new StatusResponse.Urls("http://127.0.0.1:" + (2380 + id), "http://127.0.0.1:" + (2379 + id)), "/data"),
                 new RaftState(id == lead ? "StateLeader" : "StateFollower", 3, lead, lead, 0), log,
                 new ConfigStatus(List.of(1L, 2L), List.of(), List.of(3L), List.of(), false), peers,

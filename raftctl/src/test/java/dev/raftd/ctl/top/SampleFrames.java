@@ -5,6 +5,7 @@ import dev.raftd.api.StatusResponse.ActivityStatus;
 import dev.raftd.api.StatusResponse.ConfigStatus;
 import dev.raftd.api.StatusResponse.DiskStatus;
 import dev.raftd.api.StatusResponse.DiskTotals;
+import dev.raftd.api.StatusResponse.MemberIdentity;
 import dev.raftd.api.StatusResponse.MessageTotals;
 import dev.raftd.api.StatusResponse.PeerStatus;
 import dev.raftd.api.StatusResponse.Queues;
@@ -12,7 +13,6 @@ import dev.raftd.api.StatusResponse.RaftLogStatus;
 import dev.raftd.api.StatusResponse.RaftState;
 import dev.raftd.api.StatusResponse.ScrubPass;
 import dev.raftd.api.StatusResponse.ScrubStatus;
-import dev.raftd.api.StatusResponse.Self;
 import dev.raftd.api.StatusResponse.SnapshotPosition;
 import dev.raftd.api.StatusResponse.StablePart;
 import dev.raftd.api.StatusResponse.StoreSize;
@@ -41,7 +41,7 @@ final class SampleFrames {
     static StatusResponse status(long id, String role, RaftLogStatus log, ActivityStatus activity, List<PeerStatus> peers,
             Alarm... alarms) {
         return new StatusResponse(
-                new Self(id, "member-" + id, "c1", "0.1.0",
+                new MemberIdentity(id, "member-" + id, "c1", "0.1.0",
                         new StatusResponse.Urls("http://127.0.0.1:" + (2380 + id), "http://127.0.0.1:" + (2379 + id)),
                         "/data/" + id),
                 new RaftState(role, 5, 1, role.equals("StatePreCandidate") ? 0 : 1, 0), log,

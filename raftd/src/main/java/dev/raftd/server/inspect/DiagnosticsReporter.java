@@ -98,7 +98,7 @@ final class DiagnosticsReporter {
     }
 
     private Evidence evidence(Observation seen, LoopEvidence core) {
-        StatusResponse.Self self = settings.self();
+        StatusResponse.MemberIdentity self = settings.self();
         return new Evidence(self.id(), self.clusterId(), tickMillis, settings.electionTicks(),
                 seen.notServingReason() == null ? null : seen.notServingReason().toString(), seen.view().state().toString(),
                 seen.view().term(), seen.view().leader(), leaderChanges.count(), seen.view().members(), core.status, core.election,

@@ -39,10 +39,10 @@ public final class Inspector implements Inspection {
     /// @param electionTicks       ticks without a leader after which it campaigns
     /// @param uncommittedBytesMax limit of uncommitted entries, above which a leader rejects writes
     /// @param inflightsMax        maximum number of unacknowledged appends per member
-    public record MemberSettings(StatusResponse.Self self, long tickMillis, int electionTicks, long uncommittedBytesMax,
+    public record MemberSettings(StatusResponse.MemberIdentity self, long tickMillis, int electionTicks, long uncommittedBytesMax,
             int inflightsMax) {}
 
-    private final StatusResponse.Self self;
+    private final StatusResponse.MemberIdentity self;
     private final ObservedMember member;
     private final Instruments instruments;
     private final LogReader log;

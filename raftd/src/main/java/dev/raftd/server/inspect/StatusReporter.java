@@ -26,13 +26,13 @@ import java.util.function.LongSupplier;
 
 /// Creates a member's status from its published state and the state of its core.
 final class StatusReporter {
-    private final StatusResponse.Self self;
+    private final StatusResponse.MemberIdentity self;
     private final Instruments instruments;
     private final LogReader log;
     private final LongSupplier nanoTime;
     private final long startNanos;
 
-    StatusReporter(StatusResponse.Self self, Instruments instruments, LogReader log, LongSupplier nanoTime) {
+    StatusReporter(StatusResponse.MemberIdentity self, Instruments instruments, LogReader log, LongSupplier nanoTime) {
         this.self = self;
         this.instruments = instruments;
         this.log = log;

@@ -9,17 +9,17 @@ import java.time.InstantSource;
 ///
 /// @param incarnation random id of this run, which distinguishes its proposals from those of previous runs
 /// @param clientUrls  all client URLs to announce, separated by commas
-public record ReplicaConfig(StatusResponse.Self self, ReplicaTiming timing, ReplicaLimits limits, long incarnation, Logger logger,
+public record ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming timing, ReplicaLimits limits, long incarnation, Logger logger,
         JourneyConfig recording, StoreLimits history, String clientUrls) {
 
     /// A configuration that announces one client URL.
-    public ReplicaConfig(StatusResponse.Self self, ReplicaTiming timing, ReplicaLimits limits, long incarnation, Logger logger,
+    public ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming timing, ReplicaLimits limits, long incarnation, Logger logger,
             JourneyConfig recording, StoreLimits history) {
         this(self, timing, limits, incarnation, logger, recording, history, self.clientUrl());
     }
 
     /// A configuration with minimal recording and without automatic compaction.
-    public ReplicaConfig(StatusResponse.Self self, ReplicaTiming timing, ReplicaLimits limits, long incarnation, Logger logger) {
+    public ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming timing, ReplicaLimits limits, long incarnation, Logger logger) {
         this(self, timing, limits, incarnation, logger, JourneyConfig.MINIMAL, StoreLimits.ALL);
     }
 

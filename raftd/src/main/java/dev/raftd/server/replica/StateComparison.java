@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 /// The replica's part in the comparison of the stores, and its results. Thread-safe.
 final class StateComparison implements LocalState {
-    private final StatusResponse.Self self;
+    private final StatusResponse.MemberIdentity self;
     private final Supplier<MemberView> view;
     private final HashRing hashes;
     private final Alarms alarms;
@@ -22,7 +22,7 @@ final class StateComparison implements LocalState {
     private volatile long agreedIndex;
 
     /// @param onWrong receives the members with the majority's store if this member's store is wrong; may be called repeatedly
-    StateComparison(StatusResponse.Self self, Supplier<MemberView> view, HashRing hashes, Alarms alarms,
+    StateComparison(StatusResponse.MemberIdentity self, Supplier<MemberView> view, HashRing hashes, Alarms alarms,
             Consumer<SortedSet<Long>> onWrong) {
         this.self = self;
         this.view = view;

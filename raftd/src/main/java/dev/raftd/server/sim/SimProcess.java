@@ -135,7 +135,7 @@ final class SimProcess {
         knownPeers = new KnownPeers(history, peerFile.content(), peerFile::replace);
         world.rules.recovered(this);
         String url = url(id());
-        StatusResponse.Self self = new StatusResponse.Self(id(), "member-" + id(), Identity.hex(CLUSTER), "sim",
+        StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(id(), "member-" + id(), Identity.hex(CLUSTER), "sim",
                 new StatusResponse.Urls(url, "http://client" + id()), "memory");
         SeededRandom timeouts = random.fork("timeouts");
         ReplicaConfig config = new ReplicaConfig(self,

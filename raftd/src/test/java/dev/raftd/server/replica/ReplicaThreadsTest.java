@@ -94,7 +94,7 @@ class ReplicaThreadsTest {
     private void run(ReplicaAction use, AfterStop stopped) throws Exception {
         try (DataDir dir = DataDir.open(disk, new Identity(1, 7))) {
             Recovery.Recovered stored = Recovery.open(dir, new LogConfig(64 << 10, 1 << 20, 1));
-            StatusResponse.Self self = new StatusResponse.Self(1, "member-1", Identity.hex(7), "test",
+            StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(1, "member-1", Identity.hex(7), "test",
                     new StatusResponse.Urls("http://peer", "http://client"),
                     "memory");
             ReplicaConfig config = new ReplicaConfig(self, new ReplicaConfig.ReplicaTiming(TICK_MILLIS, 10, ticks -> ticks), limits, 1,

@@ -198,7 +198,7 @@ final class TestCluster {
         TestNode node = nodes.computeIfAbsent(id, TestNode::new);
         DataDir dir = DataDir.open(node.disk, new Identity(id, 42));
         Recovery.Recovered recovered = Recovery.open(dir, new LogConfig(64 << 10, 1 << 20, 1, 96 << 10, 16 << 10));
-        StatusResponse.Self self = new StatusResponse.Self(id, "member-" + id, Identity.hex(42), "test",
+        StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(id, "member-" + id, Identity.hex(42), "test",
                 new StatusResponse.Urls(peerUrl(id), clientUrl(id)),
                 "memory");
         runs++;

@@ -98,7 +98,7 @@ final class RealMembers implements AutoCloseable {
                     new IncarnationHistory(new Incarnation(start.directoryId(), start.startCount(), start.startId()), start.previous()),
                     peerFile.content(),
                     peerFile::replace);
-            StatusResponse.Self self = new StatusResponse.Self(id, "member-" + id, Identity.hex(CLUSTER), "test",
+            StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(id, "member-" + id, Identity.hex(CLUSTER), "test",
                     new StatusResponse.Urls(urls.get(id), "http://client" + id),
                     "memory");
             ReplicaConfig config = new ReplicaConfig(self,
