@@ -44,7 +44,9 @@ final class FullStoreIT {
                 member.start();
                 awaitReady(member);
                 assertThat(member.get(Paths.KV + "/" + (number - 1) + "-0").statusCode()).isEqualTo(200);
-                assertThat(put(member, number, 1, 530_000).body()).contains("store_full");
+                HttpResponse<String> rejected = put(member, number, 1, 530_000);
+                assertThat(rejected.statusCode()).isEqualTo(507);
+                assertThat(rejected.body()).contains("store_full");
             }
             assertThat(member.delete(Paths.KV + "/" + SMALL + "-0").statusCode()).isEqualTo(200);
         }

@@ -66,8 +66,7 @@ final class Host implements AutoCloseable {
         command.addAll(options);
         Map<String, String> variables = preload == null ? new HashMap<>() : preload.environment(data);
         variables.put(Workspace.OWNER_VARIABLE, environment.workspace().owner());
-        // German error messages, if installed, because members must not depend on their text
-        variables.putAll(Map.of("LC_ALL", "C.UTF-8", "LANGUAGE", "de"));
+        variables.putAll(GermanLocale.VARIABLES);
         member = new Member(id, location.clientUrl(), log, command, variables);
     }
 
