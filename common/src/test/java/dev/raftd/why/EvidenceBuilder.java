@@ -143,7 +143,8 @@ final class EvidenceBuilder {
                         .toList()
                 : List.of();
         return new StatusResponse(
-                new MemberIdentity(id, "member-" + id, clusterId, "test", new StatusResponse.Urls("http://peer" + id, "http://client" + id), "data"),
+                new MemberIdentity(id, "member-" + id, clusterId, "test", new StatusResponse.Urls("http://peer" + id, "http://client" + id),
+                        "data"),
                 new RaftState(role, term, lead, lead, 0), log,
                 new ConfigStatus(List.of(1L, 2L, 3L), votersOutgoing, learners, List.of(), false), peers,
                 new StoreStatus(1, 1, applied, "00", 0, 1, new StoreSize(3 << 20, 100 << 20, 5, 3),

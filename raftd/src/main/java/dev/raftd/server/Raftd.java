@@ -465,7 +465,8 @@ public final class Raftd {
         ReplicaConfig.ReplicaLimits limits = new ReplicaConfig.ReplicaLimits(timeoutTicks, d.waitingMax(),
                 new ReplicaConfig.Compaction(tuning.snapshotLogBytes(), tuning.retainEntries(), config.clients().etcd().snapshotEntries()),
                 d.promoteLagMax(), d.readys(), new ReplicaConfig.FlowControl(d.flow().inflightMessages(), d.flow().messageBytes(),
-                Math.min(d.flow().uncommittedBytes(), Runtime.getRuntime().maxMemory() / UNCOMMITTED_DIVISOR)), d.stalledMillis());
+                        Math.min(d.flow().uncommittedBytes(), Runtime.getRuntime().maxMemory() / UNCOMMITTED_DIVISOR)),
+                d.stalledMillis());
         StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(config.id(), config.name(), clusterId(), BuildVersion.NUMBER,
                 new StatusResponse.Urls(config.addresses().listenPeer().url(), config.addresses().advertiseClient().url()),
                 config.storage().dataDir().toString());
@@ -475,7 +476,8 @@ public final class Raftd {
         return new ReplicaConfig(self, timing, limits, new SecureRandom().nextLong(), new CoreLogger(),
                 new ReplicaConfig.JourneyConfig(tuning.journeyEntries()),
                 storeLimits(),
-                Stream.concat(Stream.of(config.addresses().advertiseClient().url()), config.clients().etcd().further().advertised().stream())
+                Stream.concat(Stream.of(config.addresses().advertiseClient().url()),
+                        config.clients().etcd().further().advertised().stream())
                         .collect(Collectors.joining(",")));
     }
 

@@ -54,7 +54,8 @@ record LoadReport(String operation, int clients, int sizeBytes, long durationMil
         return new LoadReport(plan.requests().kind().toString(), plan.clients(), plan.requests().sizeBytes(),
                 TimeUnit.NANOSECONDS.toMillis(elapsed), operations, perSecond,
                 new Latencies(micros.getValueAtPercentile(50), micros.getValueAtPercentile(99), micros.getValueAtPercentile(99.9),
-                micros.getMaxValue()), errors);
+                        micros.getMaxValue()),
+                errors);
     }
 
     /// Exit status of a run in which no operation succeeded.

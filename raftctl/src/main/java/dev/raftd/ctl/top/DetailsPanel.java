@@ -101,7 +101,8 @@ final class DetailsPanel {
         if (rates != null) {
             line("rates/s", Numbers.count(rates.applied()) + " entries applied, " + Numbers.count(rates.appended()) + " appended, "
                     + Numbers.count(rates.writes()) + " writes, " + Numbers.count(rates.reads()) + " reads");
-            line("", Numbers.count(rates.messages().sent()) + " messages sent, " + Numbers.count(rates.messages().received()) + " received, "
+            line("", Numbers.count(rates.messages().sent()) + " messages sent, " + Numbers.count(rates.messages().received())
+                    + " received, "
                     + Numbers.count(rates.disk().syncs()) + " fsyncs"
                     + (rates.disk().syncMillis() < 0 ? "" : " of " + Numbers.millis(rates.disk().syncMillis()))
                     + ", " + Numbers.count(rates.disk().entriesPerBatch()) + " entries per batch");

@@ -33,9 +33,9 @@ record Rates(double applied, double appended, double writes, double reads, Messa
                 (b.totals().entriesAppended() - a.totals().entriesAppended()) / seconds,
                 (b.totals().writes() - a.totals().writes()) / seconds, (b.totals().reads() - a.totals().reads()) / seconds,
                 new MessageRates((b.messages().messagesSent() - a.messages().messagesSent()) / seconds,
-                (b.messages().messagesReceived() - a.messages().messagesReceived()) / seconds),
+                        (b.messages().messagesReceived() - a.messages().messagesReceived()) / seconds),
                 new DiskRates(syncs / seconds, syncs == 0 ? -1 : (b.disk().syncNanos() - a.disk().syncNanos()) / MILLI_NANOS / syncs,
-                batches == 0 ? 0 : (double) (b.totals().entriesAppended() - a.totals().entriesAppended()) / batches),
+                        batches == 0 ? 0 : (double) (b.totals().entriesAppended() - a.totals().entriesAppended()) / batches),
                 b.totals().elections() - a.totals().elections());
     }
 

@@ -120,7 +120,8 @@ public final class JourneyView {
     private boolean isCritical(JourneyMember member, JourneyStage stage) {
         for (JourneyStep step : journey.critical()) {
             boolean to = step.to().member() == member.id() && step.to().stage().equals(stage.stage()) && step.to().peer() == stage.peer();
-            boolean from = step.from().member() == member.id() && step.from().stage().equals(stage.stage()) && step.from().peer() == stage.peer();
+            boolean from = step.from().member() == member.id() && step.from().stage().equals(stage.stage())
+                    && step.from().peer() == stage.peer();
             if (to || from) {
                 return true;
             }
@@ -149,7 +150,9 @@ public final class JourneyView {
     }
 
     private String step(JourneyStep step) {
-        String to = step.from().member() == step.to().member() ? step.to().stage() : MemberIds.member(step.to().member()) + " " + step.to().stage();
+        String to = step.from().member() == step.to().member()
+                ? step.to().stage()
+                : MemberIds.member(step.to().member()) + " " + step.to().stage();
         return MemberIds.member(step.from().member()) + " " + step.from().stage() + " " + glyphs.arrow() + " " + to;
     }
 

@@ -284,8 +284,8 @@ final class EtcdCommand implements Callable<Integer> {
         RaftdConfig.Addresses addresses = new RaftdConfig.Addresses(clients.getFirst(), advertised.getFirst(), peers.getFirst());
         return start(id, data, initial, addresses).config().forEtcd(name, addresses,
                 new RaftdConfig.EtcdOptions(new RaftdConfig.FurtherAddresses(clients.subList(1, clients.size()),
-                peers.subList(1, peers.size()), advertised.stream().skip(1).map(Address::url).toList()), hosts(clients), !unsynced,
-                limits(), snapshotEntries(), quota(), process()));
+                        peers.subList(1, peers.size()), advertised.stream().skip(1).map(Address::url).toList()), hosts(clients), !unsynced,
+                        limits(), snapshotEntries(), quota(), process()));
     }
 
     private EtcdServices.Limits limits() throws UsageException {

@@ -112,7 +112,7 @@ public record HttpConfig(long id, String listenHost, int listenPort, Set<String>
         public static final Times DEFAULT = new Times(new ClientTimeouts(5_000, 30_000, 30_000, 75_000), 10_000, 1_000, 5_000, 0);
 
         public Times {
-            positive( proxyMillis, journeyMillis, drainMillis);
+            positive(proxyMillis, journeyMillis, drainMillis);
         }
 
         /// Without a log of slow requests.

@@ -106,7 +106,9 @@ final class NodeDisk implements SimDisk.Device {
         long now = world.events.nowNanos();
         long usual = random.exponential(world.parameters.disk().syncNanos());
         // after the end of all faults, a sync must not be so slow that a leader transfers its leadership
-        long nanos = world.haveFaultsEnded() ? Math.min(usual, 4 * world.parameters.disk().syncNanos()) : random.percent(1) ? usual * 20 : usual;
+        long nanos = world.haveFaultsEnded()
+                ? Math.min(usual, 4 * world.parameters.disk().syncNanos())
+                : random.percent(1) ? usual * 20 : usual;
         return Math.max(now < slowUntilNanos ? nanos * 50 : nanos, stalledUntilNanos - now);
     }
 }

@@ -182,7 +182,8 @@ public final class FakeRequests implements Requests, Inspection {
     private StatusResponse status() {
         ConfigStatus config = new ConfigStatus(List.of(1L), List.of(), List.of(), List.of(), false);
         return new StatusResponse(
-                new MemberIdentity(1, "member-1", "c-1", "0.1.0", new StatusResponse.Urls("http://127.0.0.1:2380", "http://127.0.0.1:2379"), dataDir),
+                new MemberIdentity(1, "member-1", "c-1", "0.1.0", new StatusResponse.Urls("http://127.0.0.1:2380", "http://127.0.0.1:2379"),
+                        dataDir),
                 new RaftState("StateLeader", 3, 1, 1, 0), LOG, config, List.of(),
                 new StoreStatus(1, 1, 2, "00000000000000ff", 0, 1, new StoreSize(3 << 20, 100 << 20, 5, 3),
                         new WatchStatus(2, 0, 0, "", 0)),

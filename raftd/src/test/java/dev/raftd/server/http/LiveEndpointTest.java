@@ -22,7 +22,7 @@ final class LiveEndpointTest extends ServerTest {
     LiveEndpointTest() {
         super(RequestSizes.DEFAULT,
                 new RequestCounts(DEFAULT.headersMax(), DEFAULT.items(), new StreamCounts(2, DEFAULT.streams().queueMax()),
-                DEFAULT.snapshotsMax(), DEFAULT.proxiedMax(), DEFAULT.eventLoopThreads()));
+                        DEFAULT.snapshotsMax(), DEFAULT.proxiedMax(), DEFAULT.eventLoopThreads()));
     }
 
     private String nextCall() throws InterruptedException {

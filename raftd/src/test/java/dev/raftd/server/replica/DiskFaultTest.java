@@ -218,7 +218,7 @@ class DiskFaultTest {
         ReplicaConfig.ReplicaLimits d = ReplicaConfig.ReplicaLimits.DEFAULT;
         TestCluster one = TestCluster.of(1, 20,
                 new ReplicaConfig.ReplicaLimits(d.requestTimeoutTicks(), d.waitingMax(), new ReplicaConfig.Compaction(420_000, 5_000),
-                d.promoteLagMax(), d.readys(), d.flow(), d.stalledMillis()));
+                        d.promoteLagMax(), d.readys(), d.flow(), d.stalledMillis()));
         one.tick(30);
         for (int i = 0; i < 20; i++) {
             one.put(1, "k" + i, LARGE);
