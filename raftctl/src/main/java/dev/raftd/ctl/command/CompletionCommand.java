@@ -48,7 +48,7 @@ public final class CompletionCommand implements Callable<Integer> {
         }
 
         /// The bash script, adapted to zsh's bash emulation. The emulation lacks `compopt`, and zsh does not expand aliases in autoloaded
-        /// functions, so the script defines `compopt` as a function. zsh loads the script at the first completion, and expects the script to
+        /// functions, so the script defines `compopt` as a function. zsh loads the script at the first completion, and expects it to
         /// complete that first word itself.
         public String zsh() {
             String name = program.name();

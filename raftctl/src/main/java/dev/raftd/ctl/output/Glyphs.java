@@ -9,7 +9,7 @@ public enum Glyphs {
     BLOCKS,
     ASCII;
 
-    /// Chooses by the locale, in POSIX's order of variables, and by the terminal type.
+    /// Returns [#BLOCKS] if the locale is UTF-8 and the terminal type is not `dumb`.
     public static Glyphs of(Map<String, String> environment) {
         String locale = List.of("LC_ALL", "LC_CTYPE", "LANG").stream().map(name -> environment.getOrDefault(name, ""))
                 .filter(value -> !value.isEmpty()).findFirst().orElse("").toLowerCase(Locale.ROOT);
@@ -37,12 +37,8 @@ public enum Glyphs {
         return pick("±", "+-");
     }
 
-    public String micros() {
+    private String micros() {
         return pick("µs", "us");
-    }
-
-    public String ellipsis() {
-        return pick("…", "...");
     }
 
     private String pick(String blocks, String ascii) {

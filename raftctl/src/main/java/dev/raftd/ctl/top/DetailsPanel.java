@@ -121,7 +121,7 @@ final class DetailsPanel {
 
     private void disk(DiskStatus disk) {
         line("disk",
-                (disk.full() ? "FULL, " : "") + Numbers.bytes(disk.freeBytes()) + " free, reserve " + Numbers.bytes(disk.reserveBytes())
+                (disk.full() ? "FULL, " : "") + (disk.freeBytes() < 0 ? "?" : Numbers.bytes(disk.freeBytes())) + " free, reserve " + Numbers.bytes(disk.reserveBytes())
                         + ", scrubbed " + disk.scrub().passes() + " times");
     }
 
@@ -133,7 +133,7 @@ final class DetailsPanel {
         String rest = Printable.line(text);
         String heading = " " + label;
         do {
-            String part = rest.substring(0, end(rest, Math.max(1, width - LABEL_COLUMNS)));
+            String part = rest.substring(0, lineBreak(rest, Math.max(1, width - LABEL_COLUMNS)));
             lines.add(style.line().put(Tone.HEADING, heading).to(LABEL_COLUMNS).put(tone, part).end());
             rest = rest.substring(part.length()).stripLeading();
             heading = "";
@@ -141,7 +141,7 @@ final class DetailsPanel {
     }
 
     /// Finds the line break for the available width: at a space if there is one.
-    private static int end(String text, int columnsMax) {
+    private static int lineBreak(String text, int columnsMax) {
         if (text.length() <= columnsMax) {
             return text.length();
         }

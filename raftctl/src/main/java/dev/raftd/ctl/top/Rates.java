@@ -6,24 +6,23 @@ import org.jspecify.annotations.Nullable;
 
 /// Activity of a member per second, between two of its answers.
 ///
-/// @param applied   entries applied to the store
-/// @param appended  entries appended to the log
-/// @param elections number of leader changes, not per second
-record Rates(double applied, double appended, double writes, double reads, MessageRates messages, DiskRates disk, long elections) {
+/// @param applied  entries applied to the store
+/// @param appended entries appended to the log
+record Rates(double applied, double appended, double writes, double reads, MessageRates messages, DiskRates disk) {
     private static final double SECOND_NANOS = 1e9;
     private static final double MILLI_NANOS = 1e6;
 
     record MessageRates(double sent, double received) {}
 
-    /// @param syncMillis      average duration of an fsync, negative without one
-    /// @param entriesPerBatch average number of entries per fsync, 0 without one
+    /// @param syncMillis      average duration of an fsync, negative if there was no fsync
+    /// @param entriesPerBatch average number of entries per fsync, 0 if there was no fsync
     record DiskRates(double syncs, double syncMillis, double entriesPerBatch) {}
 
     /// Returns null if the member restarted between the answers, because that resets its counters.
     static @Nullable Rates between(StatusResponse before, StatusResponse after, long nanos) {
         ActivityStatus a = before.activity();
         ActivityStatus b = after.activity();
-        if (nanos <= 0 || after.uptimeMillis() < before.uptimeMillis() || isLess(b, a)) {
+        if (nanos <= 0 || after.uptimeMillis() < before.uptimeMillis() || anyCounterDecreased(b, a)) {
             return null;
         }
         double seconds = nanos / SECOND_NANOS;
@@ -35,12 +34,11 @@ record Rates(double applied, double appended, double writes, double reads, Messa
                 new MessageRates((b.messages().messagesSent() - a.messages().messagesSent()) / seconds,
                         (b.messages().messagesReceived() - a.messages().messagesReceived()) / seconds),
                 new DiskRates(syncs / seconds, syncs == 0 ? -1 : (b.disk().syncNanos() - a.disk().syncNanos()) / MILLI_NANOS / syncs,
-                        batches == 0 ? 0 : (double) (b.totals().entriesAppended() - a.totals().entriesAppended()) / batches),
-                b.totals().elections() - a.totals().elections());
+                        batches == 0 ? 0 : (double) (b.totals().entriesAppended() - a.totals().entriesAppended()) / batches));
     }
 
-    /// Detects a restart even if the uptime has grown in the meantime: the counters that always grow are then smaller.
-    private static boolean isLess(ActivityStatus b, ActivityStatus a) {
+    /// Counters only grow, so a smaller one reveals a restart even if the new uptime already exceeds the old one.
+    private static boolean anyCounterDecreased(ActivityStatus b, ActivityStatus a) {
         return b.totals().entriesAppended() < a.totals().entriesAppended() || b.totals().entriesApplied() < a.totals().entriesApplied()
                 || b.totals().writes() < a.totals().writes()
                 || b.totals().reads() < a.totals().reads() || b.disk().syncs() < a.disk().syncs()

@@ -31,7 +31,6 @@ class RatesTest {
         assertThat(rates.disk().syncs()).isEqualTo(25, EXACT);
         assertThat(rates.disk().syncMillis()).isEqualTo(4, EXACT);
         assertThat(rates.disk().entriesPerBatch()).isEqualTo(40, EXACT);
-        assertThat(rates.elections()).isEqualTo(1);
     }
 
     @Test

@@ -30,7 +30,7 @@ record RunParameters(int members, long tickMillis, int electionTicks, ReplicaCon
     record NetworkParameters(long delayNanos, long jitterNanos, int noisePpm, int queueMessages, int chunkBytes) {}
 
     /// @param drawn          the kinds of faults that the seed selects
-    /// @param on             those of them that are not disabled by options
+    /// @param on             the drawn kinds that the options do not disable
     /// @param sparesMajority whether only a minority is damaged, so that the cluster must survive
     record FaultSelection(Set<FaultKind> drawn, Set<FaultKind> on, boolean sparesMajority) {}
 
@@ -74,7 +74,7 @@ record RunParameters(int members, long tickMillis, int electionTicks, ReplicaCon
                 on.add(kind);
             }
         }
-        // the members that may be damaged are chosen among the initial ones
+        // these faults pick a minority of the initial members, which is only valid if the membership stays the same
         if (on.contains(FaultKind.MEMBERS)) {
             on.remove(FaultKind.DAMAGE);
             on.remove(FaultKind.DATA_LOST);
@@ -114,7 +114,7 @@ record RunParameters(int members, long tickMillis, int electionTicks, ReplicaCon
         return plan;
     }
 
-    /// @param electionsMax maximum for the average interval between two faults of this kind, in election timeouts
+    /// @param electionsMax upper bound for the average interval between two faults of this kind, in election timeouts
     private void addFaults(List<PlannedFault> all, FaultKind kind, int electionsMax, SeededRandom random) {
         long meanNanos = random.scaled(electionNanos() / 2, electionNanos() * electionsMax);
         long endNanos = electionNanos() * ELECTIONS_MAX;

@@ -38,12 +38,17 @@ final class StableLog {
         segments.add(first);
     }
 
+    /// Empties the cache.
+    synchronized void dropCache() {
+        cache.drop(terms.last());
+    }
+
     /// Adds the next segment.
     synchronized void roll(Segment next) {
         segments.add(next);
     }
 
-    /// Applies records in order, which are in the newest segment at `offsets`.
+    /// Applies records in order. `offsets` holds their positions in the newest segment.
     ///
     /// @throws BadBytesException if a record is inconsistent with the previous ones
     synchronized void apply(List<LogRecord> records, int[] offsets) throws BadBytesException {
