@@ -16,6 +16,8 @@ final class Mailbox {
     private static final class MailboxQueue {
         private List<Event> events = new ArrayList<>();
         private long bytes;
+        /// Whether an event did not fit since the queue was last drained.
+        private boolean hasRejected;
 
         void add(Event event, long size) {
             events.add(event);
@@ -29,6 +31,7 @@ final class Mailbox {
             List<Event> drained = events;
             events = new ArrayList<>();
             bytes = 0;
+            hasRejected = false;
             return drained;
         }
     }
@@ -43,9 +46,9 @@ final class Mailbox {
     private final MailboxQueue peers = new MailboxQueue();
     private final MailboxQueue requests = new MailboxQueue();
 
-    /// @param eventsMax limit of each bounded queue
-    /// @param bytesMax  limit of each bounded queue; a larger event is accepted if the queue is empty
-    /// @param wake      called when an event arrives in an empty queue, so that a delayed wake-up for one queue does not delay the others
+    /// @param eventsMax maximum number of events in each bounded queue
+    /// @param bytesMax  maximum size of each bounded queue; a larger event is accepted if the queue is empty
+    /// @param wake      called whenever an event arrives in an empty queue, even if the other queues are not empty
     Mailbox(int eventsMax, long bytesMax, Runnable wake) {
         this.eventsMax = eventsMax;
         this.bytesMax = bytesMax;
@@ -59,6 +62,7 @@ final class Mailbox {
         synchronized (this) {
             int count = queue.events.size();
             if (count >= eventsMax || count > 0 && queue.bytes + size > bytesMax) {
+                queue.hasRejected = true;
                 return false;
             }
             wasEmpty = count == 0;
@@ -96,7 +100,7 @@ final class Mailbox {
     }
 
     private boolean isFull(MailboxQueue queue) {
-        return queue.events.size() >= eventsMax || queue.bytes >= bytesMax;
+        return queue.events.size() >= eventsMax || queue.bytes >= bytesMax || queue.hasRejected;
     }
 
     synchronized int size() {
