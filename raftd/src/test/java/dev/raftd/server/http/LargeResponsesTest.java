@@ -108,7 +108,7 @@ class LargeResponsesTest extends ServerTest {
         String read = "{\"then\":[{\"put\":\"a\",\"value\":\"1\"},{\"get\":\"%s\",\"prefix\":true}]}";
         RawClient.Response refused = ask("POST /v1/txn", read.replace("%s", ""));
         assertThat(refused.status()).isEqualTo(400);
-        assertThat(refused.body()).contains("more than 5242880 bytes; read them in pages", "not-applied");
+        assertThat(refused.body()).contains("exceed 5242880 bytes; read them in pages", "not-applied");
         assertThat(ask("GET /v1/kv/a").status()).isEqualTo(404);
         assertThat(ask("POST /v1/txn", read.replace("%s", "5")).body()).contains("\"succeeded\":true").hasSizeGreaterThan(1 << 20);
     }
