@@ -6,24 +6,8 @@ import java.util.Map;
 
 /// Characters for drawing: block characters if the terminal can show them, otherwise ASCII.
 public enum Glyphs {
-    BLOCKS("█", "░", "│", "→", "±", "µs"),
-    ASCII("#", "-", "|", "->", "+-", "us");
-
-    private final String full;
-    private final String light;
-    private final String edge;
-    private final String arrow;
-    private final String plusMinus;
-    private final String micros;
-
-    Glyphs(String full, String light, String edge, String arrow, String plusMinus, String micros) {
-        this.full = full;
-        this.light = light;
-        this.edge = edge;
-        this.arrow = arrow;
-        this.plusMinus = plusMinus;
-        this.micros = micros;
-    }
+    BLOCKS,
+    ASCII;
 
     /// Returns [#BLOCKS] if the locale is UTF-8 and the terminal type is not `dumb`.
     public static Glyphs of(Map<String, String> environment) {
@@ -34,23 +18,31 @@ public enum Glyphs {
     }
 
     public String full() {
-        return full;
+        return pick("█", "#");
     }
 
     public String light() {
-        return light;
+        return pick("░", "-");
     }
 
     public String edge() {
-        return edge;
+        return pick("│", "|");
     }
 
     public String arrow() {
-        return arrow;
+        return pick("→", "->");
     }
 
     public String plusMinus() {
-        return plusMinus;
+        return pick("±", "+-");
+    }
+
+    private String micros() {
+        return pick("µs", "us");
+    }
+
+    private String pick(String blocks, String ascii) {
+        return this == BLOCKS ? blocks : ascii;
     }
 
     /// A duration with about three digits, such as `85 µs` and `2.41 ms`.
@@ -58,7 +50,7 @@ public enum Glyphs {
         long n = Math.abs(nanos);
         String sign = nanos < 0 ? "-" : "";
         if (n < 1_000_000) {
-            return sign + n / 1_000 + " " + micros;
+            return sign + n / 1_000 + " " + micros();
         }
         return sign + (n < 1_000_000_000 ? decimal(n, 1_000_000, "ms") : decimal(n, 1_000_000_000, "s"));
     }

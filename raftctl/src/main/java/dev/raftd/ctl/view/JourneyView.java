@@ -1,5 +1,6 @@
 package dev.raftd.ctl.view;
 
+import dev.raftd.MemberIds;
 import dev.raftd.api.Journey.JourneyClock;
 import dev.raftd.api.Journey.JourneyMember;
 import dev.raftd.api.Journey.JourneyMissing;
@@ -12,8 +13,6 @@ import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.Style;
 import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Collectors;
 
 /// Draws a journey (the times at which an entry passed each stage on each member) as bars on a common time axis.
 ///
@@ -58,7 +57,7 @@ public final class JourneyView {
         }
         printLongestSteps();
         for (JourneyMissing missing : journey.missing()) {
-            out.line(Style.BAD, "member " + id(missing.member()) + ": " + Printable.line(missing.reason()));
+            out.line(Style.BAD, MemberIds.member(missing.member()) + ": " + Printable.line(missing.reason()));
         }
         journey.notes().forEach(note -> out.line(Style.FAINT, "note: " + Printable.line(note)));
     }
@@ -69,14 +68,6 @@ public final class JourneyView {
             return journey.type() + ", compacted";
         }
         return text.isEmpty() ? "empty, first entry of a new leader" : Printable.cut(Printable.line(text), TEXT_CHARACTERS_MAX);
-    }
-
-    static String id(long member) {
-        return Long.toUnsignedString(member);
-    }
-
-    private static String ids(List<Long> members) {
-        return members.stream().map(Long::toUnsignedString).collect(Collectors.joining(",", "{", "}"));
     }
 
     private String commitSummary() {
@@ -90,12 +81,14 @@ public final class JourneyView {
                             ? "committed: part of every founding member's initial log"
                             : "committed; the acknowledgements are not recorded";
         }
-        String voters = ids(quorum.voters()) + (quorum.votersOutgoing().isEmpty() ? "" : " and " + ids(quorum.votersOutgoing()));
+        String voters = MemberIds.set(quorum.voters())
+                + (quorum.votersOutgoing().isEmpty() ? "" : " and " + MemberIds.set(quorum.votersOutgoing()));
         String by = quorum.closedBy() == 0
                 ? "completed by a configuration change"
-                : "completed by member " + id(quorum.closedBy())
+                : "completed by " + MemberIds.member(quorum.closedBy())
                         + (quorum.closedBy() == journey.leader() ? "'s own disk" : "'s acknowledgement");
-        return "committed at " + glyphs.nanos(quorum.nanos()) + " with " + ids(quorum.acknowledged()) + " of " + voters + ", " + by;
+        return "committed at " + glyphs.nanos(quorum.nanos()) + " with " + MemberIds.set(quorum.acknowledged()) + " of " + voters
+                + ", " + by;
     }
 
     private void printAxis() {
@@ -105,7 +98,7 @@ public final class JourneyView {
     }
 
     private String member(JourneyMember member) {
-        String name = "member " + id(member.id()) + ", " + member.role();
+        String name = MemberIds.member(member.id()) + ", " + member.role();
         JourneyClock clock = member.clock();
         if (clock == null) {
             return name;
@@ -117,7 +110,7 @@ public final class JourneyView {
     private void row(JourneyMember member, JourneyStage stage) {
         boolean critical = isCritical(member, stage);
         long startNanos = StageWait.begin(journey, member, stage);
-        String name = stage.stage() + (stage.peer() == 0 || stage.stage().equals("committed") ? "" : " " + id(stage.peer()));
+        String name = stage.stage() + (stage.peer() == 0 || stage.stage().equals("committed") ? "" : " " + MemberIds.text(stage.peer()));
         String took = startNanos < 0 ? "" : "+" + glyphs.nanos(stage.nanos() - startNanos);
         String text = (critical ? "* " : "  ") + padRight(name, 20) + padLeft(glyphs.nanos(stage.nanos()), 9) + padLeft(took, 10) + " "
                 + glyphs.edge() + bar(startNanos < 0 ? stage.nanos() : startNanos, stage.nanos(), critical) + glyphs.edge();
@@ -126,8 +119,9 @@ public final class JourneyView {
 
     private boolean isCritical(JourneyMember member, JourneyStage stage) {
         for (JourneyStep step : journey.critical()) {
-            boolean to = step.toMember() == member.id() && step.toStage().equals(stage.stage()) && step.toPeer() == stage.peer();
-            boolean from = step.fromMember() == member.id() && step.fromStage().equals(stage.stage()) && step.fromPeer() == stage.peer();
+            boolean to = step.to().member() == member.id() && step.to().stage().equals(stage.stage()) && step.to().peer() == stage.peer();
+            boolean from = step.from().member() == member.id() && step.from().stage().equals(stage.stage())
+                    && step.from().peer() == stage.peer();
             if (to || from) {
                 return true;
             }
@@ -156,8 +150,10 @@ public final class JourneyView {
     }
 
     private String step(JourneyStep step) {
-        String to = step.fromMember() == step.toMember() ? step.toStage() : "member " + id(step.toMember()) + " " + step.toStage();
-        return "member " + id(step.fromMember()) + " " + step.fromStage() + " " + glyphs.arrow() + " " + to;
+        String to = step.from().member() == step.to().member()
+                ? step.to().stage()
+                : MemberIds.member(step.to().member()) + " " + step.to().stage();
+        return MemberIds.member(step.from().member()) + " " + step.from().stage() + " " + glyphs.arrow() + " " + to;
     }
 
     private static String padRight(String text, int width) {

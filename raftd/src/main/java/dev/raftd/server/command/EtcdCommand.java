@@ -284,9 +284,9 @@ final class EtcdCommand implements Callable<Integer> {
 
         RaftdConfig.Addresses addresses = new RaftdConfig.Addresses(clients.getFirst(), advertised.getFirst(), peers.getFirst());
         return startCommand(id, data, initial, addresses).config().forEtcd(name, addresses,
-                new RaftdConfig.EtcdOptions(clients.subList(1, clients.size()), peers.subList(1, peers.size()),
-                        advertised.stream().skip(1).map(Address::url).toList(), hosts(clients), !noFsync, limits(), snapshotEntries(),
-                        quota(), processOptions()));
+                new RaftdConfig.EtcdOptions(new RaftdConfig.FurtherAddresses(clients.subList(1, clients.size()),
+                        peers.subList(1, peers.size()), advertised.stream().skip(1).map(Address::url).toList()), hosts(clients), !noFsync,
+                        limits(), snapshotEntries(), quota(), processOptions()));
     }
 
     private EtcdServices.Limits limits() throws UsageException {

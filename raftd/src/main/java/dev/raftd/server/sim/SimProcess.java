@@ -121,7 +121,7 @@ final class SimProcess {
     /// Starts like the daemon: directory, log, replica.
     void open(SimDisk disk) {
         DataDir dir = DataDir.open(disk, new Identity(id(), CLUSTER));
-        Recovery.Recovered recovered = Recovery.open(dir, world.parameters.log());
+        Recovery.Recovered recovered = Recovery.open(dir, world.parameters.disk().log());
         recovery = recovered;
         SeededRandom names = random.fork("names");
         StartRecord start = dir.start(names.nextLong(), names.nextLong());
@@ -131,7 +131,7 @@ final class SimProcess {
         knownPeers = new KnownPeers(history, peerFile.content(), peerFile::replace);
         world.rules.recovered(this);
         String url = url(id());
-        StatusResponse.Self self = new StatusResponse.Self(id(), "member-" + id(), Identity.hex(CLUSTER), "sim",
+        StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(id(), "member-" + id(), Identity.hex(CLUSTER), "sim",
                 new StatusResponse.Urls(url, "http://client" + id()), "memory");
         SeededRandom timeouts = random.fork("timeouts");
         ReplicaConfig config = new ReplicaConfig(self,

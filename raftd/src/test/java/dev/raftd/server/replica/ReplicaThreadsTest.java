@@ -67,9 +67,8 @@ class ReplicaThreadsTest {
     /// Requests must not time out before the test does.
     private static ReplicaConfig.ReplicaLimits limits(long stalledMillis) {
         ReplicaConfig.ReplicaLimits d = ReplicaConfig.ReplicaLimits.DEFAULT;
-        return new ReplicaConfig.ReplicaLimits(WAIT_SECONDS * 1_000 / TICK_MILLIS, d.waitingMax(), d.compaction(),
-                d.promoteLagMax(), d.readysKept(), d.readysKeptBytes(), d.inflightMessages(), d.messageBytes(),
-                d.uncommittedBytes(), stalledMillis);
+        return new ReplicaConfig.ReplicaLimits(WAIT_SECONDS * 1_000 / TICK_MILLIS, d.waitingMax(), d.compaction(), d.promoteLagMax(),
+                d.readys(), d.flow(), stalledMillis);
     }
 
     private long nanoTime() {
@@ -95,7 +94,7 @@ class ReplicaThreadsTest {
     private void run(ReplicaAction use, AfterStop stopped) throws Exception {
         try (DataDir dir = DataDir.open(disk, new Identity(1, 7))) {
             Recovery.Recovered stored = Recovery.open(dir, new LogConfig(64 << 10, 1 << 20, 1));
-            StatusResponse.Self self = new StatusResponse.Self(1, "member-1", Identity.hex(7), "test",
+            StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(1, "member-1", Identity.hex(7), "test",
                     new StatusResponse.Urls("http://peer", "http://client"),
                     "memory");
             ReplicaConfig config = new ReplicaConfig(self, new ReplicaConfig.ReplicaTiming(TICK_MILLIS, 10, ticks -> ticks), limits, 1,
