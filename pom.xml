@@ -242,7 +242,7 @@
                  Spotless' own step fails on unnamed variables when Maven runs on an older JDK. -->
             <replaceRegex>
               <name>unused imports</name>
-              <searchRegex>(?m)^import (?:static )?[\w.]+\.(\w+);\n(?=[\s\S]*\b(?:class|interface|enum|record)\b)(?![\s\S]*\b\1\b)()</searchRegex>
+              <searchRegex>(?m)^import (?:static )?[\w.]+\.(\w+);\n(?=[\s\S]*?\b(?:class|interface|enum|record)\b)(?![\s\S]*?\b\1\b)()</searchRegex>
               <replacement>$2</replacement>
             </replaceRegex>
             <trimTrailingWhitespace/>
@@ -272,6 +272,12 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- A build without tests also skips the checks of the sources, which would double its time. -->
+      <id>no-checks</id>
+      <activation><property><name>skipTests</name></property></activation>
+      <properties><spotless.check.skip>true</spotless.check.skip><checkstyle.skip>true</checkstyle.skip></properties>
+    </profile>
     <profile>
       <!-- ten minutes of random faults, and all faults of DiagnosisIT -->
       <id>campaign</id>
