@@ -28,7 +28,8 @@ final class ProcessTrouble {
     /// The most basic problem of a member. Lack of memory or processor time is checked first, because it also makes the raft loop and the
     /// disk look slow.
     static Optional<Cause> of(Evidence e) {
-        return notServing(e).or(() -> fullDisk(e)).or(() -> repeatedPauses(e)).or(() -> starved(e)).or(() -> loop(e)).or(() -> stalledDisk(e));
+        return notServing(e).or(() -> fullDisk(e)).or(() -> repeatedPauses(e)).or(() -> starved(e)).or(() -> loop(e))
+                .or(() -> stalledDisk(e));
     }
 
     private static Optional<Cause> notServing(Evidence e) {

@@ -121,7 +121,8 @@ final class DetailsPanel {
 
     private void disk(DiskStatus disk) {
         line("disk",
-                (disk.full() ? "FULL, " : "") + (disk.freeBytes() < 0 ? "?" : Numbers.bytes(disk.freeBytes())) + " free, reserve " + Numbers.bytes(disk.reserveBytes())
+                (disk.full() ? "FULL, " : "") + (disk.freeBytes() < 0 ? "?" : Numbers.bytes(disk.freeBytes())) + " free, reserve "
+                        + Numbers.bytes(disk.reserveBytes())
                         + ", scrubbed " + disk.scrub().passes() + " times");
     }
 

@@ -30,7 +30,8 @@ final class DiagnosisSite implements AutoCloseable {
     private static final int CONSECUTIVE_HEALTHY = 10;
 
     /// For up to a minute, `raftctl why` also reports the failures that earlier faults caused in the same cluster.
-    private static final Set<CauseCode> OF_EARLIER_FAULTS = Set.of(CauseCode.LEADER_UNSTABLE, CauseCode.LINK_UNSTABLE, CauseCode.CRASH_LOOP);
+    private static final Set<CauseCode> OF_EARLIER_FAULTS = Set.of(CauseCode.LEADER_UNSTABLE, CauseCode.LINK_UNSTABLE,
+            CauseCode.CRASH_LOOP);
 
     /// The first diagnosis of a fault.
     ///
