@@ -99,7 +99,7 @@ final class InteractionSuite implements Suite {
     private static int nodeCount(Directive d) throws TestFailureException {
         long number = firstArgument(d).uint64Key();
         if (number < 0 || number > NODES_MAX) {
-            throw new TestFailureException("cannot add " + firstArgument(d).key() + " nodes; the maximum is " + NODES_MAX);
+            throw new TestFailureException("cannot add " + firstArgument(d).key() + " members; the maximum is " + NODES_MAX);
         }
         return (int) number;
     }

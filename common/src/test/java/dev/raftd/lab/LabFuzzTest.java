@@ -47,7 +47,7 @@ class LabFuzzTest {
             lab.run(line, words.get(random.nextInt(words.size())));
             assertThat(lab.nodes()).isNotEmpty();
         }
-        assertThat(lab.run("add-nodes 1001", "")).isEqualTo(new LineResult(false, "cannot add 1001 nodes; the maximum is 1000"));
+        assertThat(lab.run("add-nodes 1001", "")).isEqualTo(new LineResult(false, "cannot add 1001 members; the maximum is 1000"));
     }
 
     private static void runRandomSequence(Random random) {

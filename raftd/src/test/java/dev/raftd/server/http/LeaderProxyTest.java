@@ -182,7 +182,7 @@ class LeaderProxyTest extends ServerTest {
     @Test
     void theOutcomeIsUnknownIfTheLeaderDoesNotRespondInTime() throws Exception {
         Times t = LONG_TIMEOUTS;
-        serve(new Times(t.headMillis(), t.bodyMillis(), t.responseMillis(), t.idleMillis(), 100, t.journeyMillis(), t.drainMillis()));
+        serve(new Times(t.client(), 100, t.journeyMillis(), t.drainMillis()));
         try (ServerSocket silent = new ServerSocket(0)) {
             requests.leaderUrl = "http://127.0.0.1:" + silent.getLocalPort();
             RawClient.Response response = ask("DELETE /v1/members/4");
