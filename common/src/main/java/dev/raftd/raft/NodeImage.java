@@ -50,10 +50,10 @@ public record NodeImage(long term, long vote, long lead, int electionElapsed, in
     /// Output for the next Ready.
     public record Outgoing(List<Message> messages, List<Message> messagesAfterAppend, List<ReadState> readStates) {}
 
-    /// Values of previous Readys, and what [RawNode#advance] will report.
+    /// The soft and hard state last returned in a Ready, and the work that [RawNode#advance] will report to the node as done.
     ///
-    /// @param appended         whether a write will be reported; the next three values describe it
+    /// @param appended         whether `advance` will report entries or a snapshot as stable; the next three components describe that write
     /// @param committedEntries entries being applied
-    public record LastReady(SoftState softState, HardState hardState, List<Message> ownMessages, boolean appended, long appendedInTerm,
+    public record LastReady(SoftState softState, HardState hardState, List<Message> ownMessages, boolean appended, long nodeTermAtReady,
             EntryId appendedLast, @Nullable Snapshot appendedSnapshot, List<Entry> committedEntries) {}
 }

@@ -42,11 +42,11 @@ public final class RawNode {
 
     /// The node's own votes and acknowledgements, which count once the state they depend on is stable.
     private List<Message> ownMessages = List.of();
-    /// Whether `advance` must report stable entries; the next fields hold the term and the last entry.
+    /// Whether `advance` must report stable entries; the next three fields are the content of that report.
     private boolean appended;
-    private long appendedInTerm;
-    private long appendedTerm;
-    private long appendedIndex;
+    private long nodeTermAtReady;
+    private long lastEntryTerm;
+    private long lastEntryIndex;
     private @Nullable Snapshot appendedSnapshot;
     private List<Entry> committedEntries = List.of();
 
@@ -68,9 +68,9 @@ public final class RawNode {
         prevHardState = last.hardState();
         ownMessages = last.ownMessages();
         appended = last.appended();
-        appendedInTerm = last.appendedInTerm();
-        appendedTerm = last.appendedLast().term();
-        appendedIndex = last.appendedLast().index();
+        nodeTermAtReady = last.nodeTermAtReady();
+        lastEntryTerm = last.appendedLast().term();
+        lastEntryIndex = last.appendedLast().index();
         appendedSnapshot = last.appendedSnapshot();
         committedEntries = last.committedEntries();
     }
@@ -81,8 +81,8 @@ public final class RawNode {
     }
 
     public NodeImage image() {
-        return raft.image(new NodeImage.LastReady(prevSoftState, prevHardState, List.copyOf(ownMessages), appended, appendedInTerm,
-                new EntryId(appendedTerm, appendedIndex), appendedSnapshot, committedEntries));
+        return raft.image(new NodeImage.LastReady(prevSoftState, prevHardState, List.copyOf(ownMessages), appended, nodeTermAtReady,
+                new EntryId(lastEntryTerm, lastEntryIndex), appendedSnapshot, committedEntries));
     }
 
     /// Sets the observer of all further inputs. Call [#bootstrap] first.
@@ -153,7 +153,7 @@ public final class RawNode {
         return result;
     }
 
-    /// Repeats a recorded request.
+    /// Replays a recorded local message, such as that of [#campaign] or [#readIndex].
     public StepResult replayRequest(Message recorded) {
         return request(recorded.toBuilder());
     }
@@ -322,7 +322,7 @@ public final class RawNode {
             raft.step(own.get(i));
         }
         if (append) {
-            raft.storageAppended(appendedInTerm, appendedTerm, appendedIndex, appendedSnapshot);
+            raft.storageAppended(nodeTermAtReady, lastEntryTerm, lastEntryIndex, appendedSnapshot);
         }
         raft.storageApplied(committed);
     }
@@ -333,9 +333,9 @@ public final class RawNode {
         Invariant.check(ownMessages.isEmpty() && !appended && committedEntries.isEmpty(),
                 "two accepted Ready structs without call to Advance");
         appended = mustReportAppend(snapshot);
-        appendedInTerm = raft.term;
-        appendedIndex = raftLog.unstable.length() > 0 ? raftLog.lastIndex() : 0;
-        appendedTerm = raftLog.unstable.length() > 0 ? raftLog.lastTerm() : 0;
+        nodeTermAtReady = raft.term;
+        lastEntryIndex = raftLog.unstable.length() > 0 ? raftLog.lastIndex() : 0;
+        lastEntryTerm = raftLog.unstable.length() > 0 ? raftLog.lastTerm() : 0;
         appendedSnapshot = snapshot;
         committedEntries = committed;
         return withHeldBack(raft.out.takeMessages(), raft.out.takeMessagesAfterAppend());
@@ -417,7 +417,8 @@ public final class RawNode {
         return new Status(raft.basicStatus(), raftLog.state(), raft.tracker.config(), progress);
     }
 
-    /// A leader's estimate of its unapplied payload, which [Config#maxUncommittedEntriesSize] limits; 0 on other nodes.
+    /// A leader's estimate of the payload that counts against [Config#maxUncommittedEntriesSize]; 0 on other nodes. As in etcd, an entry
+    /// counts until it is applied.
     public long uncommittedBytes() {
         return raft.uncommittedBytes();
     }

@@ -3,7 +3,8 @@ package dev.raftd.recording;
 import dev.raftd.raftpb.Entry;
 import java.util.List;
 
-/// The range `from .. to` of stable entries that are known from the Readys since a checkpoint. The recorder and the replay both track it.
+/// The index range `from .. to` of the stable entries that a replay can derive from the last checkpoint and the Readys produced since.
+/// The recorder and the replay both track this range.
 ///
 /// Reads of these entries need not be recorded. The core reads from storage only below the unstable part, where no write is in progress, so
 /// storage returns exactly what the Readys contained.

@@ -156,7 +156,7 @@ final class ImageCodec {
         hardState(h.hardState(), out);
         messages(h.ownMessages(), out);
         out.flag(h.appended());
-        out.number(h.appendedInTerm());
+        out.number(h.nodeTermAtReady());
         out.number(h.appendedLast().term());
         out.number(h.appendedLast().index());
         snapshot(h.appendedSnapshot(), out);

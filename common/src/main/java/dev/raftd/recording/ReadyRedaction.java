@@ -14,7 +14,7 @@ final class ReadyRedaction {
 
     private final ByteReader in;
     private final ByteWriter out;
-    /// The entry lists read so far, redacted. A repeated list is encoded as its number.
+    /// The entry lists read so far, redacted. The input refers to a repeated list by its position here, starting at 1.
     private final List<byte[]> read = new ArrayList<>();
     /// The distinct lists written so far: lists that differ only in their data are equal once redacted.
     private final List<byte[]> written = new ArrayList<>();
@@ -65,14 +65,14 @@ final class ReadyRedaction {
         messages();
     }
 
-    private void entries(boolean hasKeys) throws RecordingException {
+    private void entries(boolean redact) throws RecordingException {
         int position = in.intNumber();
         if (position == 0) {
             out.put(0);
             return;
         }
         if (position > read.size()) {
-            read.add(list(hasKeys));
+            read.add(list(redact));
         }
         byte[] list = read.get(Math.min(position, read.size()) - 1);
         for (int i = 0; i < written.size(); i++) {
@@ -86,7 +86,7 @@ final class ReadyRedaction {
         out.raw(list);
     }
 
-    private byte[] list(boolean hasKeys) throws RecordingException {
+    private byte[] list(boolean redact) throws RecordingException {
         ByteWriter list = new ByteWriter(64);
         int count = in.count();
         list.number(count);
@@ -98,7 +98,7 @@ final class ReadyRedaction {
             int length = in.intNumber();
             list.number(length);
             int checksum = in.fixed32();
-            list.fixed32(hasKeys && type == EntryType.NORMAL.ordinal() && length > 0 ? checksumOfZeros(length) : checksum);
+            list.fixed32(redact && type == EntryType.NORMAL.ordinal() && length > 0 ? checksumOfZeros(length) : checksum);
         }
         return list.toBytes();
     }

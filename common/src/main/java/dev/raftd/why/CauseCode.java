@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 public enum CauseCode {
     // the cluster as a whole
     JOINT_CONFIGURATION("start the missing voters, or cancel the change: 'raftctl members' shows it"),
-    QUORUM_LOST("start voters until a majority is running; the next causes name what is wrong with each"),
-    ISOLATED("run 'raftctl why -e URL' for the silent members on another machine; change nothing until then"),
+    QUORUM_LOST("start voters until a majority is running; the causes below explain what is wrong with each voter"),
+    ISOLATED("from another machine, run 'raftctl why -e URL' against the silent members; change nothing until then"),
     PARTITION("repair the network between the voters' peer URLs"),
 
     // one member that does not participate
@@ -24,7 +24,7 @@ public enum CauseCode {
             "check its --data-dir; if the data is lost, replace the member (try 'raftctl members replace ID NEW=URL --dry-run' first)"),
     HANDSHAKE_REFUSED("see the error code in the evidence, and correct that member's options"),
     STATE_DIFFERS("replace the member: 'raftctl members replace'"),
-    EXITED("correct the reason before you start the member again"),
+    EXITED("fix what made the member exit before you start it again"),
     DISK_FULL("free space on the file system of its data directory"),
     PAUSED("resume the process (kill -CONT PID) if it was stopped; otherwise check its machine for CPU limits and swapping"),
     APPLY_STUCK("check that member's log file; restart it if it makes no progress"),
@@ -52,7 +52,7 @@ public enum CauseCode {
     SLOW_NETWORK(
             "check the network to that member for delay and packet loss; if it is meant to be slow, raise --heartbeat and --election on all members"),
     LOG_WRITER_QUEUE("wait; if it persists, that member's disk is too slow for the load"),
-    CRASH_LOOP("run 'raftctl why --since 10m' and read that member's log to see why it ends; if they show no reason, another program kills it"),
+    CRASH_LOOP("look for the reason in 'raftctl why --since 10m' and in that member's log file; if there is none, another program kills it"),
     LINK_UNSTABLE("check the network and the proxies between the two members; their logs show why each connection ended"),
     LEADER_UNSTABLE("run 'raftctl why --since 10m' to see why each leader was lost"),
     SNAPSHOT_PENDING("wait until the snapshot is installed; 'raftd start --snapshot-rate' limits its speed"),
@@ -80,7 +80,7 @@ public enum CauseCode {
 
     // nothing is wrong
     IN_FLIGHT("check again in a second"),
-    OVERWRITTEN("nothing: repeat the writes that were not acknowledged"),
+    OVERWRITTEN("no repair is needed; retry the writes that were not acknowledged"),
     COMPACTED("nothing"),
     NOT_THERE("omit INDEX to ask about the newest entry"),
     NOTHING_WAITS("nothing");
@@ -96,7 +96,7 @@ public enum CauseCode {
         return next;
     }
 
-    /// Whether this code means that nothing is waiting.
+    /// Whether this code means that there is nothing left to wait for. False for [#IN_FLIGHT], where work is still in progress.
     boolean isHealthy() {
         return compareTo(OVERWRITTEN) >= 0;
     }

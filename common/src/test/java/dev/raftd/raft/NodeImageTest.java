@@ -16,7 +16,7 @@ class NodeImageTest {
     @Test
     void allFieldsOfANodeAreConsidered() {
         fields(RawNode.class, "raft", "raftLog", "async", "observer", "trace", "prevSoftState", "prevHardState", "ownMessages", "appended",
-                "appendedInTerm", "appendedTerm", "appendedIndex", "appendedSnapshot", "committedEntries");
+                "nodeTermAtReady", "lastEntryTerm", "lastEntryIndex", "appendedSnapshot", "committedEntries");
         // only diagnostics use ticks, refusals, firstIndexOfTerm, limitHitTick, transferTick and rejections
         fields(Raft.class, "ticks", "refusals", "id", "config", "log", "raftLog", "tracker", "out", "trace", "term", "vote", "lead",
                 "electionElapsed",

@@ -14,7 +14,7 @@ final class CoreLogger implements Logger {
         return LOG.isEnabledForLevel(slf4j(level));
     }
 
-    /// Logs lines about entries that are already stable only at debug level: with asynchronous storage, they are frequent and harmless.
+    /// Demotes the "entry at ...; ignoring" lines to debug level: with asynchronous storage, they are frequent and harmless.
     /// Limits the rate of lines that clients or other members can trigger.
     @Override
     public void log(Level level, String message) {

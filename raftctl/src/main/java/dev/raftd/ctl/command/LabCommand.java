@@ -43,7 +43,7 @@ final class LabCommand implements Callable<Integer>, Configured {
         Session session = invocation.session();
         Lab lab = new Lab();
         String difference = file == null ? "" : load(lab, file);
-        return LineCommand.run(session, "lab", out -> language(session, lab, out, difference));
+        return LineInput.run(session, "lab", out -> language(session, lab, out, difference));
     }
 
     private LabLanguage language(Session session, Lab lab, LineOutput out, String difference) {

@@ -37,7 +37,7 @@ final class LabLearnCommand implements Callable<Integer> {
         if (!lessons.contains(lesson)) {
             throw CommandException.usage("usage", "unknown lesson '" + lesson + "'", "use one of " + String.join(", ", lessons));
         }
-        return LineCommand.run(session, "lab", out -> {
+        return LineInput.run(session, "lab", out -> {
             LineOutput err = session.isTerminal() ? out : session.err();
             return new LessonLanguage(lesson, out, err, LabCommand.pictureStyle(session, out)).begin();
         });

@@ -23,8 +23,7 @@ record LeaseReport(LeaseResponse lease, long silentSeconds) {
 
     void print(LineOutput out) {
         out.line(isSilent() ? Style.BAD : Style.GOOD,
-                "lease " + lease.id() + " ends in " + lease.remainingSeconds() + " of " + lease.ttlSeconds()
-                        + " s"
+                "lease " + lease.id() + " (TTL " + lease.ttlSeconds() + " s) ends in " + lease.remainingSeconds() + " s"
                         + (isSilent() ? ": its client has not renewed it for " + silentSeconds + " s" : " unless its client renews it"));
         out.line(lease.keys().isEmpty() ? "it has no keys" : "when it ends, these keys are deleted:");
         lease.keys().forEach(key -> out.line("  " + Printable.word(key)));

@@ -13,10 +13,10 @@ import picocli.CommandLine.Spec;
 
 @Command(name = "lock", description = {"Waits for a lock, and holds it while a command runs, or until Ctrl-C.",
         "Exits with the command's status. If raftctl is killed, the lock is released when --ttl has passed."}, footer = {"",
-                "A program that was paused may have lost the lock without noticing it. To",
-                "reject its writes, send the fencing token with each write, and reject tokens",
-                "smaller than the largest one seen. The token grows with each holder. The",
-                "command receives it in the environment variable RAFTCTL_TOKEN."})
+                "A program that was paused may have lost the lock without noticing it. So the",
+                "program should send its fencing token with each write, and the receiver should",
+                "reject tokens smaller than the largest one it has seen. The token grows with",
+                "each holder. The command finds it in the environment variable RAFTCTL_TOKEN."})
 final class LockCommand implements Callable<Integer> {
     private final Invocation invocation;
 

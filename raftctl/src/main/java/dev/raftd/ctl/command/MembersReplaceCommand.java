@@ -10,8 +10,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "replace", description = {"Replaces a voter with a new member, then lists the members.",
-        "Then start the new member's raftd with --join. When it has caught up, a single joint "
+@Command(name = "replace", description = {"Begins replacing a voter with a new member, and lists the members.",
+        "Afterwards, start the new member's raftd with --join. When it has caught up, a single joint "
                 + "configuration change makes it a voter and removes the old member. The old member can be down, or be "
                 + "the leader. To cancel the replacement before that change, remove the new member."})
 final class MembersReplaceCommand implements Callable<Integer> {

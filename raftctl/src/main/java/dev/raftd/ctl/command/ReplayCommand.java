@@ -120,7 +120,7 @@ final class ReplayCommand implements Callable<Integer> {
     }
 
     private static int interactive(Invocation invocation, Player player) throws CommandException {
-        return LineCommand.run(invocation.session(), "replay", terminal -> language(invocation, player, terminal));
+        return LineInput.run(invocation.session(), "replay", terminal -> language(invocation, player, terminal));
     }
 
     private static void requireNoGap(Player player) throws CommandException {

@@ -43,7 +43,7 @@ final class ShellCommand implements Callable<Integer> {
     }
 
     private static int interactive(Session session, SessionDefaults settings) throws CommandException {
-        return LineCommand.onTerminal(session, (open, out, interrupts) -> {
+        return LineInput.onTerminal(session, (open, out, interrupts) -> {
             try (Session shell = session.shell(settings, open, out, interrupts)) {
                 Cluster cluster = shell.cluster(settings.endpoints(), settings.timeout());
                 out.line(Style.FAINT, "raftctl " + VersionCommand.ProgramVersion.current().raftctl() + " at " + cluster.connected()

@@ -59,7 +59,7 @@ final class TopCommand implements Callable<Integer> {
         }
         Top top = createTop();
         if (shellTerminal == null) {
-            return LineCommand.onTerminal(session, (opened, _, _) -> run(top, opened));
+            return LineInput.onTerminal(session, (opened, _, _) -> run(top, opened));
         }
         try (Registration _ = session.interrupts().on(top::stop)) {
             return run(top, shellTerminal);

@@ -16,7 +16,7 @@ final class HelpPanel {
             "MEMBERS",
             "LAG        entries committed by the leader but not applied by this member",
             "ENTRIES/S  entries applied per second", "BATCH      entries per fsync",
-            "FSYNC      mean time of a log fsync; MAX10S longest one in 10 s",
+            "FSYNC      mean time of a log fsync (MAX10S: longest in 10 s)",
             "WAITING    open requests: w writes, r reads",
             "ELECT      leader changes since the member started", "",
             "PEERS, as the leader sees them",

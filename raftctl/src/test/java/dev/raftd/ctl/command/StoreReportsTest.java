@@ -75,9 +75,9 @@ class StoreReportsTest {
     void leaseReportWarnsIfTheClientStoppedRenewing() {
         lease("b", 2);
         lease("a", 9);
-        assertThat(why("why", "--lease", "b").out()).startsWith("lease b ends in 2 of 10 s: its client has not renewed it for 8 s\n")
+        assertThat(why("why", "--lease", "b").out()).startsWith("lease b (TTL 10 s) ends in 2 s: its client has not renewed it for 8 s\n")
                 .contains("\n  job/b\n", "next      check whether the client is running");
-        assertThat(why("why", "--lease", "a").out()).startsWith("lease a ends in 9 of 10 s unless its client renews it\n")
+        assertThat(why("why", "--lease", "a").out()).startsWith("lease a (TTL 10 s) ends in 9 s unless its client renews it\n")
                 .doesNotContain("next");
     }
 

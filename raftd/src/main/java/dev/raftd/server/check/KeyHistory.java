@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The operations on one key, sorted by the time of the call.
 record KeyHistory(Bytes key, List<KeyOperation> operations) {
-    private record PartialOperation(RecordedOperation source, KeyOperation.KeyEffect kind) {}
+    private record OperationOnKey(RecordedOperation source, KeyOperation.KeyEffect kind) {}
 
-    /// Values are unique. A read of the value of an unknown put therefore proves that the put was applied, and reveals its revision.
+    /// Every put writes a unique value. So if a put's outcome is unknown, a read that returns its value proves that the put was applied,
+    /// and reveals its revision.
     private record ObservedValue(long revision, long ret) {
         ObservedValue earlier(ObservedValue o) {
             return o.ret < ret ? o : this;
@@ -29,7 +30,7 @@ record KeyHistory(Bytes key, List<KeyOperation> operations) {
 
     /// Splits the history by key. Omits serializable reads, which have no real-time guarantees.
     static List<KeyHistory> of(History history) {
-        TreeMap<Bytes, List<PartialOperation>> parts = new TreeMap<>();
+        TreeMap<Bytes, List<OperationOnKey>> parts = new TreeMap<>();
         history.operations().forEach(o -> keysOf(o).forEach(key -> parts.putIfAbsent(key, new ArrayList<>())));
         for (RecordedOperation o : history.operations()) {
             if (!o.isSerializable()) {
@@ -37,7 +38,7 @@ record KeyHistory(Bytes key, List<KeyOperation> operations) {
             }
         }
         List<KeyHistory> all = new ArrayList<>();
-        parts.forEach((key, operations) -> all.add(new KeyHistory(key, numbered(operations))));
+        parts.forEach((key, operations) -> all.add(new KeyHistory(key, toKeyOperations(operations))));
         return all;
     }
 
@@ -55,17 +56,17 @@ record KeyHistory(Bytes key, List<KeyOperation> operations) {
         return keys;
     }
 
-    private static void split(RecordedOperation o, TreeMap<Bytes, List<PartialOperation>> parts) {
+    private static void split(RecordedOperation o, TreeMap<Bytes, List<OperationOnKey>> parts) {
         switch (o.request()) {
             case OperationRequest.WriteRequest r -> {
                 if (!(o.outcome() instanceof OperationOutcome.NotApplied)) {
                     OperationOutcome result = o.isCompleted() ? o.outcome() : null;
-                    parts.get(r.command().key()).add(new PartialOperation(o, new KeyOperation.WriteEffect(r.command(), result)));
+                    parts.get(r.command().key()).add(new OperationOnKey(o, new KeyOperation.WriteEffect(r.command(), result)));
                 }
             }
             case OperationRequest.Get r -> {
                 if (o.outcome() instanceof OperationOutcome.Got result) {
-                    parts.get(r.key()).add(new PartialOperation(o, new KeyOperation.ReadEffect(result.kv(), result.revision())));
+                    parts.get(r.key()).add(new OperationOnKey(o, new KeyOperation.ReadEffect(result.kv(), result.revision())));
                 }
             }
             case OperationRequest.RangeRead r -> {
@@ -79,26 +80,26 @@ record KeyHistory(Bytes key, List<KeyOperation> operations) {
     /// Splits a range into one read per key. This loses the information that all keys were read at the same moment, which [IndexCheck]
     /// verifies.
     private static void split(RecordedOperation o, OperationRequest.RangeRead r, OperationOutcome.Ranged result,
-            TreeMap<Bytes, List<PartialOperation>> parts) {
+            TreeMap<Bytes, List<OperationOnKey>> parts) {
         Map<Bytes, KeyValue> found = new HashMap<>();
         result.kvs().forEach(kv -> found.put(kv.key(), kv));
         Bytes last = result.more() ? result.kvs().getLast().key() : null;
-        for (Map.Entry<Bytes, List<PartialOperation>> e : parts.tailMap(r.prefix(), true).entrySet()) {
+        for (Map.Entry<Bytes, List<OperationOnKey>> e : parts.tailMap(r.prefix(), true).entrySet()) {
             if (!e.getKey().startsWith(r.prefix()) || last != null && e.getKey().compareTo(last) > 0) {
                 return;
             }
             if (r.after() == null || e.getKey().compareTo(r.after()) > 0) {
-                e.getValue().add(new PartialOperation(o, new KeyOperation.ReadEffect(found.get(e.getKey()), result.revision())));
+                e.getValue().add(new OperationOnKey(o, new KeyOperation.ReadEffect(found.get(e.getKey()), result.revision())));
             }
         }
     }
 
-    private static List<KeyOperation> numbered(List<PartialOperation> parts) {
+    private static List<KeyOperation> toKeyOperations(List<OperationOnKey> parts) {
         List<KeyOperation> raw = new ArrayList<>();
-        for (PartialOperation p : parts) {
+        for (OperationOnKey p : parts) {
             raw.add(new KeyOperation(p.source, raw.size(), p.kind, p.source.ret(), 0, KeyState.ABSENT));
         }
-        return numbered(raw, Long.MAX_VALUE);
+        return toKeyOperations(raw, Long.MAX_VALUE);
     }
 
     /// The operations that were called before `time`, with the results received until then.
@@ -109,17 +110,17 @@ record KeyHistory(Bytes key, List<KeyOperation> operations) {
                 kept.add(o);
             }
         }
-        return new KeyHistory(key, numbered(kept, time));
+        return new KeyHistory(key, toKeyOperations(kept, time));
     }
 
     /// Removes reads. If the remaining history is illegal, the original is illegal, too.
     KeyHistory without(List<KeyOperation> reads) {
         List<KeyOperation> kept = new ArrayList<>(operations);
         kept.removeAll(reads);
-        return new KeyHistory(key, numbered(kept, Long.MAX_VALUE));
+        return new KeyHistory(key, toKeyOperations(kept, Long.MAX_VALUE));
     }
 
-    private static List<KeyOperation> numbered(List<KeyOperation> raw, long time) {
+    private static List<KeyOperation> toKeyOperations(List<KeyOperation> raw, long time) {
         Map<Bytes, Integer> puts = new HashMap<>();
         Map<Bytes, ObservedValue> seen = new HashMap<>();
         for (int i = 0; i < raw.size(); i++) {
@@ -148,7 +149,7 @@ record KeyHistory(Bytes key, List<KeyOperation> operations) {
         }
         Bytes value = w.command().value();
         ObservedValue observed = value == null ? NEVER_SEEN : seen.getOrDefault(value, NEVER_SEEN);
-        // the write was applied before the read that saw its value returned
+        // if a read saw the value, the write took effect no later than that read's return time
         long ret = Math.max(o.call(), observed.ret);
         return new KeyOperation(o.source(), number, new KeyOperation.WriteEffect(w.command(), null), ret, observed.revision,
                 KeyState.ABSENT);

@@ -27,24 +27,24 @@ final class JsonPaths {
         unary(path, method, method.substring(method.indexOf('/') + 1));
     }
 
-    private void unary(String path, String method, String messages) {
-        add(path, method, messages, false);
+    private void unary(String path, String method, String typePrefix) {
+        add(path, method, typePrefix, false);
     }
 
-    private void streaming(String path, String method, String messages) {
-        add(path, method, messages, true);
+    private void streaming(String path, String method, String typePrefix) {
+        add(path, method, typePrefix, true);
     }
 
-    /// The response is `Unimplemented`, whatever the request contains.
+    /// Adds a path that answers `Unimplemented`, whatever the request contains. The `AuthStatus` message types are only placeholders.
     private void unsupported(String path, String method) {
         unary(path, method, "AuthStatus");
     }
 
     /// Adds a path under `/v3/`, and under `/v3beta/` for older clients.
     ///
-    /// @param messages the name of the message types without the suffix `Request` or `Response`
-    private void add(String path, String grpcMethod, String messages, boolean streaming) {
-        JsonMethod method = new JsonMethod("/" + grpcMethod, empty(messages + "Request"), empty(messages + "Response"), streaming);
+    /// @param typePrefix the name of the message types without the suffix `Request` or `Response`
+    private void add(String path, String grpcMethod, String typePrefix, boolean streaming) {
+        JsonMethod method = new JsonMethod("/" + grpcMethod, empty(typePrefix + "Request"), empty(typePrefix + "Response"), streaming);
         all.put("/v3/" + path, method);
         all.put("/v3beta/" + path, method);
     }

@@ -38,7 +38,7 @@ final class MaintenanceService {
     private final Headers headers;
     private final Executor background;
     private final Semaphore snapshots = new Semaphore(SNAPSHOTS_MAX);
-    /// One hash at a time, because each needs a list of all versions.
+    /// Only one hash is computed at a time, because each computation builds a list of all versions of all keys.
     private final ReentrantLock hashing = new ReentrantLock();
     private final CompactionHash compactionHash;
 
@@ -99,7 +99,7 @@ final class MaintenanceService {
     /// The member's own alarms, those that clients raised, and a missing leader.
     private static List<String> errors(StatusResponse s, List<StoreAlarm> raised) {
         List<String> errors = new ArrayList<>(s.alarms().stream().map(Alarm::detail).toList());
-        raised.stream().map(MaintenanceService::message)
+        raised.stream().map(MaintenanceService::toProto)
                 .forEach(alarm -> errors
                         .add("memberID:" + Long.toUnsignedString(alarm.getMemberID()) + " alarm:" + alarm.getAlarm() + " "));
         if (s.raft().lead() == 0) {
@@ -142,7 +142,7 @@ final class MaintenanceService {
             }
             requests.write(new Command.SetAlarm(alarm, active), null, CallReply.of(call, done -> {
                 KvService.applied(done.result());
-                respond(call, EtcdApi.AlarmType.NONE, List.of(message(alarm)));
+                respond(call, EtcdApi.AlarmType.NONE, List.of(toProto(alarm)));
             }));
         }));
     }
@@ -153,7 +153,7 @@ final class MaintenanceService {
                 .addAllAlarms(alarms.stream().filter(a -> type == EtcdApi.AlarmType.NONE || a.getAlarm() == type).toList()).build());
     }
 
-    /// Lists a NOSPACE alarm of the store once, although each member also reports it as its own.
+    /// Combines this member's own alarms with those in the store. If the store has a NOSPACE alarm, the member's own one is omitted.
     private static List<EtcdApi.AlarmMember> activeAlarms(StatusResponse s, List<StoreAlarm> raised) {
         boolean noSpace = raised.stream().anyMatch(alarm -> alarm.cause() == StoreAlarm.AlarmCause.NO_SPACE);
         Stream<EtcdApi.AlarmMember> own = s.alarms().stream().map(a -> switch (a.code()) {
@@ -162,10 +162,10 @@ final class MaintenanceService {
             default -> EtcdApi.AlarmType.NONE;
         }).filter(type -> type != EtcdApi.AlarmType.NONE)
                 .map(type -> EtcdApi.AlarmMember.newBuilder().setMemberID(s.self().id()).setAlarm(type).build());
-        return Stream.concat(own, raised.stream().map(MaintenanceService::message)).distinct().toList();
+        return Stream.concat(own, raised.stream().map(MaintenanceService::toProto)).distinct().toList();
     }
 
-    private static EtcdApi.AlarmMember message(StoreAlarm alarm) {
+    private static EtcdApi.AlarmMember toProto(StoreAlarm alarm) {
         return EtcdApi.AlarmMember.newBuilder().setMemberID(alarm.member()).setAlarm(switch (alarm.cause()) {
             case NO_SPACE -> EtcdApi.AlarmType.NOSPACE;
             case CORRUPT -> EtcdApi.AlarmType.CORRUPT;

@@ -70,7 +70,7 @@ final class WatchEndpoint {
     }
 
     /// Changes in both wire formats: a line of JSON, and a server-sent event.
-    private record EncodedFrame(long revision, List<WatchEvent> events, byte[] line, byte[] event) {
+    private record EncodedFrame(long revision, List<WatchEvent> events, byte[] jsonLine, byte[] serverSentEvent) {
         private static final EncodedFrame NONE = new EncodedFrame(0, List.of(), new byte[0], new byte[0]);
     }
 
@@ -94,8 +94,9 @@ final class WatchEndpoint {
     private final class WatchClient implements ClientConnection.Streaming, WatchReceiver {
         private final ClientConnection.StreamOutput out;
         private final boolean asEvents;
+        /// Bytes that are waiting for the event loop, plus `unreceivedBytes`.
         private final AtomicInteger pendingBytes = new AtomicInteger();
-        /// Confined to the event loop.
+        /// Bytes written to the connection since it was last found writable. Confined to the event loop.
         private int unreceivedBytes;
         private @Nullable Watch watch;
         private boolean closed;
@@ -141,7 +142,8 @@ final class WatchEndpoint {
 
         @Override
         public void started(long revision) {
-            // a client that reconnects continues after this revision, so it must not include changes that were not sent yet
+            // a client that reconnects resumes after this frame's revision, so a watch that starts in the past reports `after`;
+            // with the current revision, the client would skip the changes that were not sent yet
             send(new WatchFrame(after < 0 ? revision : after, List.of(), null));
         }
 
@@ -164,7 +166,7 @@ final class WatchEndpoint {
         @Override
         public void changed(long revision, List<WatchEvent> changed) {
             EncodedFrame frame = encoded(revision, changed);
-            send(asEvents ? frame.event : frame.line, false);
+            send(asEvents ? frame.serverSentEvent : frame.jsonLine, false);
         }
 
         @Override

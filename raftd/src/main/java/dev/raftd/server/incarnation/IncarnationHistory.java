@@ -20,7 +20,8 @@ public record IncarnationHistory(Incarnation current, List<Long> previous) {
         }
     }
 
-    /// How much data the member has lost since `seen`, its latest known incarnation. Also checks the ids of the previous starts.
+    /// How much data the member has lost since `seen`, the latest of its incarnations that a peer has seen. Unlike [Incarnation#since],
+    /// this also detects a copy whose start counter has passed that of `seen`.
     Loss since(Incarnation seen) {
         Loss loss = current.since(seen);
         return loss == Loss.NOTHING && !descendsFrom(seen) ? Loss.NEWEST : loss;

@@ -6,7 +6,7 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.lang.management.ManagementFactory;
 
-/// Metrics of incidents, and of the process's open files under the names that all Prometheus clients use.
+/// Registers metrics for incidents, leader losses and file descriptors. The file descriptor metrics use the standard Prometheus names.
 final class IncidentMetrics {
     IncidentMetrics(PrometheusRegistry registry, IncidentLog incidents, IncidentWatch watch) {
         CounterWithCallback.builder().name("raftd_incidents").help("Incidents that this member noticed, by code").labelNames("code")

@@ -8,9 +8,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The alarms of the cluster, as rows.
+/// Stores the cluster's active alarms, one row per alarm. Sizes are in bytes:
 ///
-///     ALARMS  member(8) cause(1)   empty
+///     table    row id               value
+///     ALARMS   member(8) cause(1)   empty
 final class AlarmTable {
     private static final AlarmCause[] CAUSES = AlarmCause.values();
 

@@ -24,7 +24,7 @@ public record KeyRange(Bytes from, Bytes to) {
         return prefix.isEmpty() ? ALL : new KeyRange(prefix, prefixEnd(prefix));
     }
 
-    /// The lowest key above all that start with a prefix; empty if there is none.
+    /// The lowest key that is greater than every key starting with `prefix`; empty if there is none.
     private static Bytes prefixEnd(Bytes prefix) {
         byte[] bytes = prefix.array();
         int length = bytes.length;

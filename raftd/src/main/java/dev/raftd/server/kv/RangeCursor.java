@@ -55,7 +55,7 @@ public final class RangeCursor {
         return kvs;
     }
 
-    /// Completes the last key-values with the revision, `more` and the count of the whole query.
+    /// Builds the final part of the result: `kvs`, plus the revision, the `more` flag and the number of keys in the whole range.
     public RangeResult result(List<KeyValue> kvs) {
         return new RangeResult(revision, kvs, fillPage(), reader.count(query.keys()));
     }

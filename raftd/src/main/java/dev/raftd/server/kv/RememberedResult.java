@@ -5,12 +5,13 @@ import org.jspecify.annotations.Nullable;
 
 /// What the store remembers of a command with a [RequestId]: enough to recognise a repeat and to return the same result.
 ///
-/// The full result is not stored. A repeated write runs again on the revision that the first one saw, and its changes are discarded.
+/// The full result is not stored. To reproduce it, the store evaluates the repeated write against the revision that the original write
+/// saw, without applying its changes.
 ///
 /// @param fingerprint hash of the command, to reject another command with the same id
 /// @param index       index of the entry that ran it
 /// @param before      the store's revision before it
-/// @param changed     whether it changed the store, which took one revision
+/// @param changed     whether it changed the store; if so, the revision increased by one
 /// @param refusal     null if it took effect
 record RememberedResult(long fingerprint, long index, long term, long before, boolean changed, @Nullable StoreRefusal refusal) {
     static final int BYTES = 4 * Long.BYTES + 2;

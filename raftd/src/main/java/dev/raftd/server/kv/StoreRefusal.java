@@ -2,7 +2,7 @@ package dev.raftd.server.kv;
 
 /// Why the store rejected a command without changing anything. The order is part of the snapshot's format.
 public enum StoreRefusal {
-    /// The put keeps the key's current value or lease, but the key does not exist.
+    /// A put asks to keep the key's current value or lease, but the key does not exist.
     KEY_NOT_FOUND,
     LEASE_NOT_FOUND,
     LEASE_EXISTS,

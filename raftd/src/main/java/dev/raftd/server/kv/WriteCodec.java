@@ -9,14 +9,17 @@ import java.util.List;
 
 /// Encodes transactions.
 ///
-///     write      count operation*  count operation*  count compare*        operations, otherwise, compares
-///     operation  1 key flags value lease                                   put; omits an unchanged value or lease
-///              | 2 keys previous                                           delete
-///              | 3 keys revision filter(4 numbers) target descending limit detail
-///              | 4 write
-///     compare    keys relation operand(kind, number or value)
-///     keys       from 0                                                    a single key
-///              | from 1 to
+///     write     = count operation*                      run if all compares succeed
+///                 count operation*                      run otherwise
+///                 count compare*
+///     operation = 1 key flags [value] [lease]           put; omits the value or lease if the key keeps its current one
+///               | 2 keys returnPrevious                 delete
+///               | 3 keys revision filter(4 numbers)     range query
+///                   sortTarget descending limit detail
+///               | 4 write                               nested transaction
+///     compare   = keys relation operand(kind, number or value)
+///     keys      = key 0                                 a single key
+///               | fromKey 1 toKey                       a range of keys
 final class WriteCodec {
     private static final int PUT = 1;
     private static final int DELETE = 2;
@@ -36,7 +39,7 @@ final class WriteCodec {
 
     private WriteCodec() {}
 
-    /// Whether an operation of this kind starts with a key that it puts or deletes.
+    /// Whether this kind of operation is a put or a delete. In the encoding of both, a key directly follows the kind byte.
     static boolean changesKey(byte kind) {
         return kind == PUT || kind == DELETE;
     }
@@ -131,10 +134,10 @@ final class WriteCodec {
 
     /// @throws IllegalArgumentException if the bytes are not a transaction
     static Write decode(CodedInputStream in) throws IOException {
-        return write(in, 1);
+        return readTransaction(in, 1);
     }
 
-    private static Write write(CodedInputStream in, int depth) throws IOException {
+    private static Write readTransaction(CodedInputStream in, int depth) throws IOException {
         if (depth > Write.DEPTH_MAX) {
             throw new IllegalArgumentException("transactions are nested deeper than " + Write.DEPTH_MAX);
         }
@@ -157,7 +160,7 @@ final class WriteCodec {
                 case PUT -> put(in);
                 case DELETE -> new Operation.Delete(keys(in), in.readBool());
                 case RANGE -> query(in);
-                case NESTED -> write(in, depth + 1);
+                case NESTED -> readTransaction(in, depth + 1);
                 default -> throw new IllegalArgumentException("unknown kind of operation " + kind);
             });
         }

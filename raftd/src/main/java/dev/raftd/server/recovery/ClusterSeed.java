@@ -9,8 +9,8 @@ import java.util.List;
 
 /// The contents of a new cluster's first data directory.
 ///
-/// @param store  the store, whose only member is the new one
-/// @param term   term of the store's last entry in the new log
+/// @param store  the recovered store; its member list contains only the member in `identity`
+/// @param term   term of the last entry applied to the store; the new cluster's log starts after that entry
 /// @param report lines of the report that is stored in the directory
 record ClusterSeed(Identity identity, KvStore store, long term, List<String> report) {
     ClusterSeed {

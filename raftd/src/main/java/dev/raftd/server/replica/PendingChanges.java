@@ -32,9 +32,9 @@ final class PendingChanges {
         }
     }
 
-    private final DeadlineQueue<PendingChange> arrivals = new DeadlineQueue<>();
+    private final DeadlineQueue<PendingChange> byDeadline = new DeadlineQueue<>();
     private final Map<Long, PendingChange> byIndex = new HashMap<>();
-    private long lastIndex;
+    private long lastChangeIndex;
     private final RawNode raft;
     private final Supplier<MembersResponse> members;
     private final JourneyRecorder journeys;
@@ -53,12 +53,12 @@ final class PendingChanges {
     /// Describes the unapplied change that a new one must wait for; null if this member has proposed none.
     @Nullable
     String pending(long appliedIndex) {
-        return lastIndex > appliedIndex ? "the previous change (entry " + lastIndex + ") is not applied yet" : null;
+        return lastChangeIndex > appliedIndex ? "the previous change (entry " + lastChangeIndex + ") is not applied yet" : null;
     }
 
     /// Forgets the last proposed change, which may be lost. The core still rejects a change while another one is pending.
     void leaderChanged() {
-        lastIndex = 0;
+        lastChangeIndex = 0;
     }
 
     /// @param note          included in the response
@@ -73,11 +73,11 @@ final class PendingChanges {
                     change.reply.failed(Failure.notApplied(ErrorCode.CONF_CHANGE_REFUSED, a.confChangeRefused()));
                     return;
                 }
-                lastIndex = a.index();
+                lastChangeIndex = a.index();
                 change.index = a.index();
                 change.term = a.term();
                 byIndex.put(change.index, change);
-                arrivals.add(change);
+                byDeadline.add(change);
             }
             case StepResult.Refused r -> change.reply.failed(Failure.notApplied(ErrorCode.LEADER_CHANGED, r.reason()));
             case StepResult.Forwarded _,StepResult.Done _ -> change.reply.failed(unknown());
@@ -109,11 +109,11 @@ final class PendingChanges {
     }
 
     void ticked(long tick) {
-        arrivals.expire(tick, change -> fail(change, unknown()));
+        byDeadline.expire(tick, change -> fail(change, unknown()));
     }
 
     void failAll(ErrorCode code, String detail) {
-        arrivals.drain(change -> fail(change, new Failure(code, detail, Outcome.UNKNOWN)));
+        byDeadline.drain(change -> fail(change, new Failure(code, detail, Outcome.UNKNOWN)));
     }
 
     private void fail(PendingChange change, Failure failure) {

@@ -29,7 +29,7 @@ final class SnapshotGate implements Storage {
         conf = now;
     }
 
-    /// Stops offering snapshots, because the store is wrong.
+    /// Stops offering snapshots, because this member's store differs from the majority's.
     void withhold() {
         withheld = true;
     }

@@ -16,7 +16,7 @@ import java.util.List;
 
 /// The clients' requests and results, for the checks at the end of a run.
 final class ClientRecords {
-    /// Limits the search for a valid order. If the search gives up, only the check against the log counts.
+    /// Limits the linearizability search. If the search gives up, the history is verified by [IndexCheck] alone.
     private static final long SEARCH_STEPS_MAX = 200_000;
 
     private static final Bytes PREFIX = Bytes.utf8("k");

@@ -142,7 +142,7 @@ final class DurabilityRules {
     /// Records that the whole log is durable.
     private void recordDurableLog(SimProcess process) {
         if (process.hasLostData()) {
-            // only what it acknowledged before the data loss counts
+            // keep the record from before the data loss: what the member has written since then is ignored
             return;
         }
         SegmentedLog log = process.log();

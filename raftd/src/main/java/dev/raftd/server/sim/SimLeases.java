@@ -121,7 +121,7 @@ final class SimLeases {
         long sentNanos = world.events.nowNanos();
         process.requests().lease(id, true, (Result<@Nullable LeaseTime> answer) -> {
             if (answer instanceof Result.Ok<@Nullable LeaseTime> ok) {
-                // the rules learn which entries a turn committed only after the turn
+                // check later, because the rules see newly committed entries only when this turn of the raft loop has ended
                 boolean isRenewed = ok.value() != null;
                 world.events.after(1_000, () -> checkRenewal(id, process, sentNanos, isRenewed));
             }
@@ -144,18 +144,18 @@ final class SimLeases {
                 requireFullTtl(newest);
             }
         } else if (newest != null && newest.isAlive() && newest.grantedNanos < sentNanos) {
-            world.check(isExpired(newest, world.events.nowNanos(), process.node().clockRate()), Rule.LEASE,
+            world.check(hasTtlElapsed(newest, world.events.nowNanos(), process.node().clockRate()), Rule.LEASE,
                     "member %d does not renew lease %d, which has time left", process.id(), id);
         }
     }
 
-    private static boolean isExpired(LeaseLifetime lifetime, long nowNanos, long clockRate) {
+    private static boolean hasTtlElapsed(LeaseLifetime lifetime, long nowNanos, long clockRate) {
         return nowNanos - lifetime.renewedNanos >= lifetime.ttlSeconds * SECOND_NANOS / clockRate * 1000;
     }
 
     private void requireFullTtl(LeaseLifetime lifetime) {
-        boolean isExpired = !lifetime.isAlive() && lifetime.leaderClockRate > 0;
-        world.check(!isExpired || isExpired(lifetime, lifetime.endedNanos, lifetime.leaderClockRate), Rule.LEASE,
+        boolean endedByExpiry = !lifetime.isAlive() && lifetime.leaderClockRate > 0;
+        world.check(!endedByExpiry || hasTtlElapsed(lifetime, lifetime.endedNanos, lifetime.leaderClockRate), Rule.LEASE,
                 "lease %d with a TTL of %d s was renewed at %d ns, but expired at %d ns", lifetime.id, lifetime.ttlSeconds,
                 lifetime.renewedNanos, lifetime.endedNanos);
     }
@@ -192,7 +192,7 @@ final class SimLeases {
         }
     }
 
-    /// Describes a lease that must expire because its clients have stopped; empty if there is none.
+    /// Describes a lease that still exists although its clients have stopped; empty if there is none.
     String findUnexpired() {
         Optional<LeaseLifetime> lifetime = current.values().stream().filter(l -> l.isAlive() && l.ttlSeconds < LONG_SECONDS).findFirst();
         return lifetime.map(l -> "lease " + l.id + " of " + l.ttlSeconds + " s does not expire").orElse("");

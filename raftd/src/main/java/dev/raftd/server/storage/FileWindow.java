@@ -52,7 +52,7 @@ final class FileWindow {
         buffer.flip();
     }
 
-    /// True if all bytes from `offset` to the end of its sector are zero.
+    /// True if the sector that starts at `offset` contains only zeros.
     boolean isZeroSector(long offset) throws IOException {
         int from = at(offset, SegmentFormat.SECTOR_BYTES);
         int to = (int) Math.min(from + (long) SegmentFormat.SECTOR_BYTES, buffer.limit());

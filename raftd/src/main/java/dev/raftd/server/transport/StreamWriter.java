@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 ///     sending thread ── flush ──> few bytes, socket has room ──> written immediately
 ///                          └────> otherwise ──> the link's thread writes them in `run`
 ///
-/// Writing a small message costs the sender about as much as waking another thread, and the message leaves earlier.
+/// The sending thread writes small messages itself: that costs about as much as waking the link's thread, and has lower latency.
 final class StreamWriter implements Closeable {
     /// Maximum number of queued bytes that a sender encodes and writes itself. This takes about 0.1 ms.
     private static final int DIRECT_BYTES_MAX = 128 << 10;
-    /// A chunk ends with the message that reaches this size, so that a long queue does not delay its first messages.
+    /// No more messages are added to a chunk once it reaches this size, so that the first messages of a long queue are not delayed.
     private static final int CHUNK_BYTES = 128 << 10;
     private static final int SIZE_DIGITS = 8;
     private static final short CRLF = '\r' << 8 | '\n';
@@ -54,7 +54,7 @@ final class StreamWriter implements Closeable {
     private long silentSinceNanos = progressNanos;
     private @Nullable IOException failure;
 
-    /// @param heardNanos returns when data from the peer last arrived on any connection
+    /// @param heardNanos supplies the time at which data from the peer last arrived on any connection
     StreamWriter(SocketChannel channel, SendQueue queue, PeerLinkContext context, LongSupplier heardNanos) throws IOException {
         this.channel = channel;
         this.queue = queue;
@@ -91,8 +91,9 @@ final class StreamWriter implements Closeable {
         }
     }
 
-    /// Writes the messages that senders did not write themselves. Returns when the socket is closed, or when the peer sends anything, which
-    /// it only does to end the connection. Without this check, the end would only be noticed when a write fails, after messages were lost.
+    /// Writes the messages that senders did not write themselves. Returns when the socket is closed or the peer sends anything: the peer
+    /// only sends to end the connection. If we did not watch for incoming data, we would not notice that the connection has ended until a
+    /// write failed, and messages would already be lost.
     void run() throws IOException {
         try {
             SelectionKey key = channel.register(selector, 0);

@@ -17,8 +17,8 @@ import org.jline.terminal.TerminalBuilder;
 import org.jline.utils.ShutdownHooks;
 
 /// Input handling of `shell`, `lab` and `replay`, which read lines from the terminal or from standard input.
-final class LineCommand {
-    private LineCommand() {}
+final class LineInput {
+    private LineInput() {}
 
     /// A task with exclusive use of the terminal.
     @FunctionalInterface
