@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
 /// @param notServingReason code of the reason why this member does not serve requests; null if it does
 /// @param role             the role that the raft loop last published; the same holds for `term` and `lead`
 /// @param leaderChanges    how often the leader changed in the last minute; 0 if it has not changed for 20 seconds
+/// @param starts           how often this member started in the last minute
 /// @param status           from the raft loop; null if it does not answer
 /// @param election         from the raft loop; null if it does not answer
 /// @param leading          null if this member does not lead or the raft loop does not answer
 /// @param waiting          pending requests; null if the raft loop does not answer
 /// @param entry            the requested entry; null if none was requested
 public record Evidence(long id, String clusterId, long tickMillis, int electionTicks, @Nullable String notServingReason, String role,
-        long term, long lead, int leaderChanges, List<Member> members, @Nullable StatusResponse status, @Nullable Election election,
+        long term, long lead, int leaderChanges, int starts, List<Member> members, @Nullable StatusResponse status,
+        @Nullable Election election,
         @Nullable LeaderEvidence leading, @Nullable WaitingRequests waiting, @Nullable EntryPlace entry, Loop loop, Cpu cpu, Writer writer,
         List<Heard> heard, List<Link> links) {
 

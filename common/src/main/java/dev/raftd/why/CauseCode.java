@@ -52,7 +52,8 @@ public enum CauseCode {
     SLOW_NETWORK(
             "check the network to that member for delay and packet loss; if it is meant to be slow, raise --heartbeat and --election on all members"),
     LOG_WRITER_QUEUE("wait; if it persists, that member's disk is too slow for the load"),
-    CRASH_LOOP("look for the reason in 'raftctl why --since 10m' and in that member's log file; if there is none, another program kills it"),
+    CRASH_LOOP(
+            "look for the reason in 'raftctl why --since 10m' and in that member's log file; if there is none, another program kills it"),
     LINK_UNSTABLE("check the network and the proxies between the two members; their logs show why each connection ended"),
     LEADER_UNSTABLE("run 'raftctl why --since 10m' to see why each leader was lost"),
     SNAPSHOT_PENDING("wait until the snapshot is installed; 'raftd start --snapshot-rate' limits its speed"),

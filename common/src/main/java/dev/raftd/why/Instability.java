@@ -8,13 +8,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/// Detects leaders and connections that fail repeatedly. Between two failures the cluster looks healthy, so its current state does not
+/// Detects processes, leaders and connections that fail repeatedly. Between two failures the cluster looks healthy, so its current state does not
 /// show them.
 record Instability(ClusterState state) {
     /// Restarting all members one after another causes fewer changes in a minute.
     private static final int REPEATED_MIN = 5;
-    /// A connection that has lasted this long counts as repaired.
+    /// A process or connection that has lasted this long counts as repaired.
     private static final long STABLE_MILLIS = 20_000;
     /// Causes that are normal for a short time. Repeated failures are listed before them.
     private static final Set<CauseCode> MOMENTARY = Set.of(CauseCode.SPLIT_VOTE, CauseCode.PRE_VOTE_REJECTED, CauseCode.LEASE_HELD,
@@ -22,13 +23,22 @@ record Instability(ClusterState state) {
 
     /// Adds the repeated failures after the lasting causes and before the momentary ones.
     Diagnosis addTo(Diagnosis now) {
-        List<Cause> repeated = new ArrayList<>(links());
+        List<Cause> repeated = new ArrayList<>(state.members().stream().filter(Instability::restarts).map(Instability::crashLoop).toList());
+        repeated.addAll(links());
         int changes = state.members().stream().mapToInt(Evidence::leaderChanges).max().orElse(0);
         if (changes >= REPEATED_MIN) {
             repeated.add(Cause.of(CauseCode.LEADER_UNSTABLE, 0, "the leader changed " + changes + " times in the last minute",
                     state.members().stream().map(Instability::leaders).toList()));
         }
         return now.withProblems(repeated, code -> !MOMENTARY.contains(code));
+    }
+
+    private static boolean restarts(@Nullable Evidence e) {
+        return e != null && e.starts() >= REPEATED_MIN && e.status() != null && e.status().uptimeMillis() < STABLE_MILLIS;
+    }
+
+    private static Cause crashLoop(Evidence e) {
+        return Cause.of(CauseCode.CRASH_LOOP, e.id(), MemberIds.member(e.id()) + " started " + e.starts() + " times in the last minute");
     }
 
     private static String leaders(Evidence e) {
@@ -41,22 +51,16 @@ record Instability(ClusterState state) {
         Map<Set<Long>, Cause> pairs = new LinkedHashMap<>();
         for (Evidence e : state.members()) {
             for (Link link : e.links()) {
-                if (link.breaks() >= REPEATED_MIN && !(link.connected() && link.sinceMillis() >= STABLE_MILLIS)) {
+                boolean isExplained = restarts(state.member(link.peer()));
+                if (!isExplained && link.breaks() >= REPEATED_MIN && !(link.connected() && link.sinceMillis() >= STABLE_MILLIS)) {
                     pairs.putIfAbsent(Set.of(e.id(), link.peer()), broken(e, link));
                 }
             }
         }
-        return pairs.values().stream().distinct().toList();
+        return List.copyOf(pairs.values());
     }
 
     private Cause broken(Evidence e, Link link) {
-        Evidence peer = state.member(link.peer());
-        if (peer != null && peer.status() != null && peer.status().uptimeMillis() < STABLE_MILLIS) {
-            // the cause contains nothing about the observer, so that the reports of all observers are equal
-            return Cause.of(CauseCode.CRASH_LOOP, peer.id(), MemberIds.member(peer.id()) + " ends and starts again repeatedly",
-                    "connections to it broke at least " + REPEATED_MIN + " times in the last minute, and its process has run for only "
-                            + Phrases.time(peer.status().uptimeMillis()));
-        }
         boolean isToLeader = state.leader() != null && state.leader().id() == link.peer();
         return Cause.of(CauseCode.LINK_UNSTABLE, isToLeader ? e.id() : link.peer(), "the connection from " + MemberIds.member(e.id())
                 + " to " + MemberIds.member(link.peer()) + " broke " + link.breaks() + " times in the last minute",

@@ -11,13 +11,17 @@ record TimingTrouble(ClusterState state) {
     private static final int HEARTBEATS_MIN = 2;
 
     Diagnosis addTo(Diagnosis now) {
-        List<Cause> causes = state.members().stream().filter(this::conflictsWithMost).map(this::cause).toList();
+        List<Cause> causes = state.members().stream().filter(e -> 2 * conflicts(e) > state.members().size()).map(this::cause).toList();
+        if (causes.isEmpty() && state.members().stream().anyMatch(e -> conflicts(e) > 0)) {
+            // no majority shows which options are the intended ones
+            causes = List.of(new Cause(CauseCode.TIMING_DIFFERS, 0, "the members' --heartbeat and --election do not fit together",
+                    "give all members the same options; restart a member only while all others are running", options(), 0));
+        }
         return now.withProblems(causes, code -> code.compareTo(CauseCode.TIMING_DIFFERS) < 0);
     }
 
-    private boolean conflictsWithMost(Evidence member) {
-        long conflicts = state.members().stream().filter(other -> timesOut(member, other) || timesOut(other, member)).count();
-        return 2 * conflicts >= state.members().size();
+    private long conflicts(Evidence member) {
+        return state.members().stream().filter(other -> timesOut(member, other) || timesOut(other, member)).count();
     }
 
     private static boolean timesOut(Evidence follower, Evidence leader) {
@@ -28,11 +32,12 @@ record TimingTrouble(ClusterState state) {
         String effect = state.members().stream().anyMatch(other -> timesOut(member, other))
                 ? "'s election timeout is too short for the heartbeats of the others, so it keeps losing its leader"
                 : "'s heartbeat interval is too long for the election timeouts of the others, so it cannot remain their leader";
-        return Cause.of(CauseCode.TIMING_DIFFERS, member.id(), MemberIds.member(member.id()) + effect,
-                state.members().stream().map(TimingTrouble::options).toList());
+        return Cause.of(CauseCode.TIMING_DIFFERS, member.id(), MemberIds.member(member.id()) + effect, options());
     }
 
-    private static String options(Evidence e) {
-        return MemberIds.member(e.id()) + ": --heartbeat " + e.tickMillis() + "ms --election " + e.electionMillis() + "ms";
+    private List<String> options() {
+        return state.members().stream()
+                .map(e -> MemberIds.member(e.id()) + ": --heartbeat " + e.tickMillis() + "ms --election " + e.electionMillis() + "ms")
+                .toList();
     }
 }

@@ -75,6 +75,7 @@ final class EvidenceBuilder {
     long uptimeMillis = 100_000;
     int breaks;
     int leaderChanges;
+    int starts;
     Exit exit;
     Shortage shortage;
     List<Alarm> alarms = List.of();
@@ -125,7 +126,7 @@ final class EvidenceBuilder {
         String role = leads() ? "StateLeader" : lead == 0 ? "StatePreCandidate" : "StateFollower";
         List<Member> members = LongStream.rangeClosed(1, 3)
                 .mapToObj(m -> new Member(m, peerUrl + m, "http://client" + m, false, m == lead)).toList();
-        return new Evidence(id, clusterId, tickMillis, 10, notServingReason, role, term, lead, leaderChanges, members,
+        return new Evidence(id, clusterId, tickMillis, 10, notServingReason, role, term, lead, leaderChanges, starts, members,
                 loopAnswers ? status(role) : null,
                 loopAnswers ? new Election(0, 1_500, lead != 0, true, false, 5, List.of(), List.of()) : null,
                 loopAnswers && leads()

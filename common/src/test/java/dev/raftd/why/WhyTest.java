@@ -646,6 +646,8 @@ class WhyTest {
         assertThat(newest().causes()).extracting(Cause::code, Cause::member).containsExactly(tuple(CauseCode.TIMING_DIFFERS, 3L));
         assertThat(newest().first().sentence()).contains("election timeout is too short");
         assertThat(newest().first().evidence()).contains("member 3: --heartbeat 10ms --election 100ms");
+        assertThat(why(new WhyQuestion.Newest(), List.of(), one, three).causes()).as("one against one")
+                .filteredOn(cause -> cause.code() == CauseCode.TIMING_DIFFERS).extracting(Cause::member).containsExactly(0L);
     }
 
     @Test
@@ -696,6 +698,9 @@ class WhyTest {
         one.link(3, "", "");
         two.link(3, "", "");
         three.uptimeMillis = 2_000;
+        three.starts = 1;
+        assertThat(newest().first().code()).as("one restart").isEqualTo(CauseCode.LINK_UNSTABLE);
+        three.starts = 8;
         assertThat(newest().causes()).extracting(Cause::code, Cause::member).containsExactly(tuple(CauseCode.CRASH_LOOP, 3L));
     }
 

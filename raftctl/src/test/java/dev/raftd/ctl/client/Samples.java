@@ -71,7 +71,7 @@ public final class Samples {
                 .map(h -> new Link(h.peer(), "http://peer", true, 9_000, 0, "", "", 0, 100, -1, 1, 0, null, null, null))
                 .toList();
         return new Evidence(status.self().id(), status.self().clusterId(), 100, 10, null, status.raft().role(), status.raft().term(),
-                status.raft().lead(), 0, List.of(members),
+                status.raft().lead(), 0, 0, List.of(members),
                 status, new Election(0, 1_500, true, true, false, 3, List.of(), List.of()),
                 leads ? new LeaderEvidence(new UncommittedData(0, 1 << 20, -1), 256, 0, 1, 0, 0, -1, List.of(), List.of()) : null,
                 new WaitingRequests(0, 0, new WaitingReads(0, 0, 0, -1, 0, 0)), null, new Loop(0, false, 0, 0, 0, -1), Evidence.Cpu.IDLE,

@@ -202,7 +202,8 @@ class WhyCommandTest {
         one.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, one.url(), true)));
         Evidence other = Samples.evidence(Samples.status(1, 1, 5, 5), Samples.member(1, two.url(), true));
         two.on("GET /v1/why?index=0", new Evidence(1, "c2", other.tickMillis(), other.electionTicks(), null, other.role(), other.term(),
-                other.lead(), other.leaderChanges(), other.members(), other.status(), other.election(), other.leading(), other.waiting(),
+                other.lead(), other.leaderChanges(), other.starts(), other.members(), other.status(), other.election(), other.leading(),
+                other.waiting(),
                 other.entry(),
                 other.loop(), other.cpu(), other.writer(), other.heard(), other.links()));
         assertThat(Ctl.at(one.url(), two.url()).run("why").out()).contains("wrong_cluster: the endpoints belong to different clusters: "

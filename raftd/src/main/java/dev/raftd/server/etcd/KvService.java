@@ -79,7 +79,7 @@ final class KvService {
         if (responseBytes > RESPONSE_BYTES_MAX) {
             throw new GrpcException(GrpcStatus.GrpcCode.RESOURCE_EXHAUSTED,
                     "the response would exceed " + (RESPONSE_BYTES_MAX >> 20)
-                            + " MiB; read the range in pages, or delete it without its previous values");
+                            + " MiB, or sort or filter more than two million keys; read the range in pages, or delete it without its previous values");
         }
     }
 

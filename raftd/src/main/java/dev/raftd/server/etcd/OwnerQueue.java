@@ -116,7 +116,7 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
         Write change = new Write(List.of(new Compare(KeyRange.of(key), Compare.Relation.EQUAL, new Compare.Value(value))), List.of(),
                 List.of(put));
         Write creation = new Write(List.of(new Compare(KeyRange.of(key), Compare.Relation.EQUAL, new Compare.CreateRevision(0))),
-                List.of(put), List.of(change, RangeQuery.of(KeyRange.of(key))));
+                List.of(put), List.of(change, owner(name).keysOnly(), RangeQuery.of(KeyRange.of(key))));
         requests.write(creation, null, CallReply.of(call, done -> queued.created(applied(done.result()))));
         return queued;
     }
@@ -128,8 +128,10 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
         private final Bytes key;
         private final OwnershipCallback callback;
         private long createRevision;
-        /// Whether this call created the key. If not, the key belongs to an earlier call, which may already be the owner.
-        private boolean joined;
+        /// Whether an earlier call with the same lease had already made the client the owner. Then this call must not delete the key.
+        private boolean wasOwner;
+        /// Whether the call was cancelled before the key was known to exist.
+        private boolean leavesWhenCreated;
         private @Nullable Watch watch;
         private boolean cancelled;
 
@@ -141,12 +143,17 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
         }
 
         private void created(WriteResult.Applied applied) {
-            joined = applied.succeeded();
+            wasOwner = !applied.succeeded() && applied.results().get(1) instanceof RangeResult owner
+                    && owner.kvs().stream().anyMatch(kv -> kv.key().equals(key));
             OperationResult result = applied.results().getLast();
             createRevision = result instanceof OperationResult.PutResult put
                     ? put.createRevision()
                     : ((RangeResult) result).kvs().getFirst().createRevision();
-            checkTurn();
+            if (leavesWhenCreated) {
+                leave(() -> {});
+            } else {
+                checkTurn();
+            }
         }
 
         /// Checks whether the client's key is the oldest one. If not, waits for the deletion of the key that was created just before it.
@@ -171,15 +178,25 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
                 }
             });
             requests.read(false, result -> {
-                if (joined && result instanceof Result.Failed<StoreView>) {
-                    // report the failure after the deletion, which could otherwise remove the key of the client's next attempt
-                    Compare same = new Compare(KeyRange.of(key), Compare.Relation.EQUAL, new Compare.CreateRevision(createRevision));
-                    Write leave = new Write(List.of(same), List.of(new Operation.Delete(KeyRange.of(key), false)), List.of());
-                    call.execute(() -> requests.write(leave, null, _ -> check.answer(result)));
+                if (result instanceof Result.Failed<StoreView>) {
+                    // Report the failure after the deletion, which could otherwise remove the key of the client's next attempt.
+                    // As in etcd, that is still possible if the deletion times out and is applied later.
+                    call.execute(() -> leave(() -> check.answer(result)));
                 } else {
                     check.answer(result);
                 }
             });
+        }
+
+        /// Deletes the client's key, unless the client was the owner before this call.
+        private void leave(Runnable afterwards) {
+            if (wasOwner) {
+                afterwards.run();
+                return;
+            }
+            Compare same = new Compare(KeyRange.of(key), Compare.Relation.EQUAL, new Compare.CreateRevision(createRevision));
+            requests.write(new Write(List.of(same), List.of(new Operation.Delete(KeyRange.of(key), false)), List.of()), null,
+                    _ -> afterwards.run());
         }
 
         private void await(Bytes blocking, long from) {
@@ -191,13 +208,17 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
             });
         }
 
-        /// Deletes the client's key, so that it does not block others.
+        /// Leaves the queue, so that the client does not block others. Called on the call's event loop.
         void cancelled() {
             watches.execute(() -> {
                 cancelled = true;
                 stop();
             });
-            requests.write(Write.delete(key), null, result -> {});
+            if (createRevision == 0) {
+                leavesWhenCreated = true;
+            } else {
+                leave(() -> {});
+            }
         }
 
         private void stop() {

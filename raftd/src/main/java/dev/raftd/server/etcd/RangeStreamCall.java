@@ -85,15 +85,22 @@ final class RangeStreamCall implements GrpcHandler {
     }
 
     private void createChunk(RangeCursor from) {
-        List<KeyValue> kvs = from.next(CHUNK_BYTES);
-        EtcdApi.RangeResponse chunk;
-        if (from.hasNext()) {
-            chunk = EtcdApi.RangeResponse.newBuilder().addAllKvs(kvs.stream().map(Messages::keyValue).toList()).build();
-        } else {
-            RangeResult result = from.result(kvs);
-            chunk = Messages.range(headers.at(result.revision()), result);
+        try {
+            EtcdApi.RangeResponse chunk = nextChunk(from);
+            call.execute(() -> send(chunk));
+        } catch (RuntimeException | Error e) {
+            call.execute(() -> end(new GrpcStatus(GrpcStatus.GrpcCode.INTERNAL, "raftd: cannot read the range; see the member's log")));
+            throw e;
         }
-        call.execute(() -> send(chunk));
+    }
+
+    private EtcdApi.RangeResponse nextChunk(RangeCursor from) {
+        List<KeyValue> kvs = from.next(CHUNK_BYTES);
+        if (from.hasNext()) {
+            return EtcdApi.RangeResponse.newBuilder().addAllKvs(kvs.stream().map(Messages::keyValue).toList()).build();
+        }
+        RangeResult result = from.result(kvs);
+        return Messages.range(headers.at(result.revision()), result);
     }
 
     private void send(EtcdApi.RangeResponse chunk) {

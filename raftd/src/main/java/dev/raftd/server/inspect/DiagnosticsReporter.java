@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -46,9 +47,10 @@ final class DiagnosticsReporter {
     private final LeaderChanges leaderChanges;
     private final LogProgress progress;
     private final LongSupplier nanoTime;
+    private final IntSupplier starts;
 
     DiagnosticsReporter(Inspector.MemberSettings settings, Counters counters, LogReader log, LeaderChanges leaderChanges,
-            LogProgress progress, LongSupplier nanoTime) {
+            LogProgress progress, LongSupplier nanoTime, IntSupplier starts) {
         this.settings = settings;
         tickMillis = settings.tickMillis();
         this.counters = counters;
@@ -56,6 +58,7 @@ final class DiagnosticsReporter {
         this.leaderChanges = leaderChanges;
         this.progress = progress;
         this.nanoTime = nanoTime;
+        this.starts = starts;
     }
 
     /// Whether the raft loop will answer soon, that is, it is not in a long turn and its mailbox is not full.
@@ -101,7 +104,8 @@ final class DiagnosticsReporter {
         StatusResponse.MemberIdentity self = settings.self();
         return new Evidence(self.id(), self.clusterId(), tickMillis, settings.electionTicks(),
                 seen.notServingReason() == null ? null : seen.notServingReason().toString(), seen.view().state().toString(),
-                seen.view().term(), seen.view().leader(), leaderChanges.count(), seen.view().members(), core.status, core.election,
+                seen.view().term(), seen.view().leader(), leaderChanges.count(), starts.getAsInt(), seen.view().members(), core.status,
+                core.election,
                 core.leading, core.waiting, core.entry, seen.loop(), seen.cpu(), writer(seen.disk()), seen.peers().heard(),
                 seen.peers().links());
     }

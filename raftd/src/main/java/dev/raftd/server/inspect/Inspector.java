@@ -42,6 +42,9 @@ public final class Inspector implements Inspection {
     public record MemberSettings(StatusResponse.MemberIdentity self, long tickMillis, int electionTicks, long uncommittedBytesMax,
             int inflightsMax) {}
 
+    private static final String STARTED = "started";
+    private static final long RECENT_STARTS_MILLIS = 60_000;
+
     private final StatusResponse.MemberIdentity self;
     private final ObservedMember member;
     private final Instruments instruments;
@@ -77,7 +80,8 @@ public final class Inspector implements Inspection {
         this.nanoTime = nanoTime;
         watch = new IncidentWatch(settings, incidents);
         statuses = new StatusReporter(self, instruments, this.log, nanoTime);
-        diagnostics = new DiagnosticsReporter(settings, instruments.counters(), this.log, leaderChanges, progress, nanoTime);
+        diagnostics = new DiagnosticsReporter(settings, instruments.counters(), this.log, leaderChanges, progress, nanoTime,
+                this::recentStarts);
         live = new LiveView(instruments.traffic(), clock);
     }
 
@@ -92,7 +96,11 @@ public final class Inspector implements Inspection {
     ///
     /// @param previousEnd how the previous process of this member ended
     public void started(String previousEnd) {
-        incidents.add(new Incident(clock.millis(), "started", self.id(), "this member started; " + previousEnd));
+        incidents.add(new Incident(clock.millis(), STARTED, self.id(), "this member started; " + previousEnd));
+    }
+
+    private int recentStarts() {
+        return (int) incidents.since(clock.millis() - RECENT_STARTS_MILLIS).stream().filter(i -> i.code().equals(STARTED)).count();
     }
 
     /// Records incidents and samples, and refreshes the metrics. Call it once a second, on one thread.

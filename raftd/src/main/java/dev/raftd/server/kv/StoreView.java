@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 public final class StoreView implements AutoCloseable {
     /// A lower bound for [KeyVersion#size].
     private static final int VERSION_BYTES_MIN = 88;
+    /// With a limit of 64 MiB, a request can sort or filter two million keys.
+    private static final int EXAMINED_KEY_BYTES = 32;
 
     private final View view;
 
@@ -155,10 +157,19 @@ public final class StoreView implements AutoCloseable {
     }
 
     /// The size of the key-values that a query returns. Stops counting above `bytesMax`. Copies no data.
+    ///
+    /// A query that sorts or filters examines its whole range. It counts at least [#EXAMINED_KEY_BYTES] for each key, so that a limit on
+    /// the size also limits the work.
     public long sizeBytes(RangeQuery query, long bytesMax) {
         if (query.detail() == RangeQuery.Detail.COUNT_ONLY) {
             return 0;
         }
+        boolean examinesAll = !query.order().equals(RangeQuery.RangeOrder.BY_KEY) || !query.filter().equals(RangeQuery.Filter.NONE);
+        long examinedBytes = examinesAll ? EXAMINED_KEY_BYTES * reader(query).count(query.keys()) : 0;
+        return examinedBytes > bytesMax ? examinedBytes : Math.max(examinedBytes, returnedBytes(query, bytesMax));
+    }
+
+    private long returnedBytes(RangeQuery query, long bytesMax) {
         boolean values = query.detail() == RangeQuery.Detail.KEYS_AND_VALUES;
         ToLongFunction<KeyVersion> size = version -> version.size() - (values ? 0 : version.valueSize());
         if (query.limit() > 0 && !query.order().equals(RangeQuery.RangeOrder.BY_KEY)) {

@@ -226,6 +226,25 @@ final class EtcdServicesTest {
         assertThat(count("post")).isOne();
     }
 
+    @Test
+    void theOwnerKeepsTheLockIfItCancelsARepeatedRequest() throws InterruptedException {
+        long lease = lease(60);
+        lock(lease).next(EtcdApi.LockResponse.class);
+        cancelBeforeTheKeyIsCreated(lease);
+        assertThat(count("post")).isOne();
+        cancelBeforeTheKeyIsCreated(lease(60));
+        awaitCount("post", 1);
+    }
+
+    private void cancelBeforeTheKeyIsCreated(long lease) throws InterruptedException {
+        requests.delaysResponses = true;
+        TestCall call = lock(lease);
+        Runnable creation = requests.delayed.take();
+        requests.delaysResponses = false;
+        call.cancel();
+        creation.run();
+    }
+
     // leases
 
     /// Otherwise, the response could confirm the lease at a revision in which it was already revoked.

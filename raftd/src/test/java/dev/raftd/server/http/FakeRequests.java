@@ -208,7 +208,7 @@ public final class FakeRequests implements Requests, Inspection {
     public void why(long index, Reply<Evidence> reply) {
         StatusResponse status = status();
         answer("why " + index, reply,
-                new Evidence(1, "c-1", 100, 10, null, status.raft().role(), 3, 1, 0, List.of(MEMBER), status, null, null, null,
+                new Evidence(1, "c-1", 100, 10, null, status.raft().role(), 3, 1, 0, 0, List.of(MEMBER), status, null, null, null,
                         null, new Evidence.Loop(0, false, 0, 0, 0, -1), Evidence.Cpu.IDLE,
                         new Evidence.Writer(false, 1 << 30, 0, 0, new Evidence.RecentSyncs(1, 1, 0)),
                         List.of(),

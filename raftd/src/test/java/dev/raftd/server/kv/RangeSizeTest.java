@@ -51,6 +51,13 @@ final class RangeSizeTest {
     }
 
     @Test
+    void keysThatAreOnlySortedCountTooSoThatTheWorkIsLimited() {
+        putKeys(200);
+        assertThat(sizeBytes(ALL.limit(1))).isLessThan(BYTES_MAX);
+        assertThat(sizeBytes(ALL.order(new RangeOrder(Target.KEY, true)).limit(1))).isGreaterThan(BYTES_MAX);
+    }
+
+    @Test
     void aLimitSelectsTheStartOfTheSortedRange() {
         putKeys(5_000);
         try (StoreView view = driver.view()) {
