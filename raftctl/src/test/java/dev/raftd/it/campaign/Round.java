@@ -37,6 +37,8 @@ final class Round {
     private static final int WATCHES = 2;
     private static final long ANSWERED_OPERATIONS_MIN = 50;
     private static final long DISK_BYTES = 256L << 20;
+    /// On a busy machine, one phase of faults may leave the clients too little time to do anything. Then the faults continue.
+    private static final int FAULT_PHASES_MAX = 5;
     private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(4);
     private static final long LOG_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -174,7 +176,9 @@ final class Round {
                 tasks.add(threads.submit(watch));
             }
             try {
-                nemesis.run(plan.faultMillis);
+                for (int phase = 0; phase == 0 || phase < FAULT_PHASES_MAX && !hasEnoughToCheck(); phase++) {
+                    nemesis.run(plan.faultMillis);
+                }
             } finally {
                 stop.set(true);
                 watches.forEach(WatchClient::interrupt);
@@ -185,6 +189,10 @@ final class Round {
                 each.get();
             }
         }
+    }
+
+    private boolean hasEnoughToCheck() {
+        return holders.count() > 0 && transactions.committed() > 0 && recorder.counts().answered() > ANSWERED_OPERATIONS_MIN;
     }
 
     private Worker worker(CampaignCluster cluster, int number, SplittableRandom random) {
