@@ -48,7 +48,7 @@ final class ClusterSurvey {
     private final Map<Endpoint, Attempt<Evidence>> attempts = new HashMap<>();
     /// How long each attempt took.
     private final Map<Endpoint, Long> attemptMillis = new HashMap<>();
-    private final long endNanos;
+    private long endNanos;
     private Duration remainingTimeout = REMAINING_TIMEOUT;
 
     private record SurveyedMember(Endpoint endpoint, Attempt<Evidence> attempt, long millis) {}
@@ -121,7 +121,10 @@ final class ClusterSurvey {
             attempts.put(answer.endpoint, answer.attempt);
             attemptMillis.put(answer.endpoint, answer.millis);
             if (noneAnswered && !evidenceById().isEmpty()) {
-                remainingTimeout = Duration.ofNanos(Math.max(REMAINING_TIMEOUT.toNanos(), SLOW_FACTOR * (System.nanoTime() - startNanos)));
+                long firstNanos = System.nanoTime() - startNanos;
+                remainingTimeout = Duration.ofNanos(Math.max(REMAINING_TIMEOUT.toNanos(), SLOW_FACTOR * firstNanos));
+                // the other members get at least as long as the first one needed; otherwise healthy ones would be reported as silent
+                endNanos = Math.max(endNanos, startNanos + 2 * firstNanos);
             }
         }
         if (cancelled) {

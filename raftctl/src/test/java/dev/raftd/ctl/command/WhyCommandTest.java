@@ -7,7 +7,9 @@ import dev.raftd.api.Evidence;
 import dev.raftd.api.IncidentsResponse.Incident;
 import dev.raftd.api.IncidentsResponse;
 import dev.raftd.api.Member;
+import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.FakeMember;
+import dev.raftd.ctl.client.MemberConnections;
 import dev.raftd.ctl.client.Samples;
 import dev.raftd.ctl.command.Ctl.Run;
 import dev.raftd.why.CauseCode;
@@ -133,6 +135,17 @@ class WhyCommandTest {
         Matcher wait = Pattern.compile("no answer within (\\d+) ms").matcher(out);
         assertThat(wait.find()).as(out).isTrue();
         assertThat(Long.parseLong(wait.group(1))).isPositive().isLessThanOrEqualTo(waitMillisMax);
+    }
+
+    @Test
+    void aSurveyWhoseFirstAnswerCameLateStillWaitsForTheOtherMembers() throws CommandException {
+        Member[] members = {Samples.member(1, one.url(), true), Samples.member(2, two.url(), false)};
+        one.slow("GET /v1/why?index=0", Duration.ofMillis(3_000), Samples.evidence(Samples.status(1, 1, 122, 122), members));
+        two.slow("GET /v1/why?index=0", Duration.ofMillis(2_100), Samples.evidence(Samples.status(2, 1, 122, 122), members));
+        try (MemberConnections connections = new MemberConnections()) {
+            Cluster cluster = new Cluster(connections, List.of(one.endpoint()), Duration.ofMinutes(1));
+            assertThat(ClusterSurvey.within(Duration.ofSeconds(5), cluster).collect().silent()).isEmpty();
+        }
     }
 
     @Test
