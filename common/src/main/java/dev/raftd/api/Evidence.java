@@ -122,17 +122,20 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param longestLateMillis the longest of the delays in `lateMillis`
     /// @param pressurePercent   share of the time in which processes on its machine waited for a CPU; 0 if unknown
     /// @param swappedBytes      memory of the process that is swapped out
+    /// @param heapPercent       used share of the largest possible heap
     public record Cpu(int lateTicks, long lateMillis, long throttledMillis, long collectionMillis, long longestLateMillis,
-            int pressurePercent, long swappedBytes) {
-        public static final Cpu IDLE = new Cpu(0, 0, 0, 0, 0, 0, 0);
+            int pressurePercent, long swappedBytes, int heapPercent) {
+        public static final Cpu IDLE = new Cpu(0, 0, 0, 0, 0, 0, 0, 0);
         /// A healthy member on a busy machine loses less than this in ten seconds.
         private static final long LOST_MILLIS_MIN = 2_000;
         /// A single late tick is a pause, not a lack of processor time.
         private static final int LATE_TICKS_MIN = 4;
+        /// With an emptier heap, slow collections are caused by a lack of processor time.
+        private static final int HEAP_PERCENT_MIN = 50;
 
         /// Whether the heap is too small. Long collections do not prove that if the CPU limit stopped the process for longer.
         public boolean lacksMemory() {
-            return collectionMillis >= LOST_MILLIS_MIN && collectionMillis > throttledMillis;
+            return collectionMillis >= LOST_MILLIS_MIN && collectionMillis > throttledMillis && heapPercent >= HEAP_PERCENT_MIN;
         }
 
         /// Whether the process gets too little processor time.

@@ -352,15 +352,17 @@ class WhyTest {
     void aCpuLimitIsReportedBeforeTheDiskThatItSlowsDown() {
         three.writer = new Writer(false, 1 << 30, 4, 700, new Evidence.RecentSyncs(6, 3, 0));
         assertThat(newest().first().code()).isEqualTo(CauseCode.DISK_STALLED);
-        three.cpu = new Cpu(3, 5_000, 0, 0, 0, 0, 0);
+        three.cpu = new Cpu(3, 5_000, 0, 0, 0, 0, 0, 0);
         assertThat(newest().first().code()).as("one long pause").isEqualTo(CauseCode.DISK_STALLED);
-        three.cpu = new Cpu(20, 2_500, 0, 0, 0, 0, 0);
+        three.cpu = new Cpu(20, 2_500, 0, 0, 0, 0, 0, 0);
         assertThat(newest().first().code()).isEqualTo(CauseCode.CPU_STARVED);
-        three.cpu = new Cpu(0, 0, 4_000, 0, 0, 0, 0);
+        three.cpu = new Cpu(0, 0, 4_000, 0, 0, 0, 0, 0);
         assertThat(newest().first().sentence()).isEqualTo("member 3 gets too little CPU: its limit stopped it for 4.0 s in the last 10 s");
-        three.cpu = new Cpu(20, 2_500, 0, 4_000, 0, 0, 0);
+        three.cpu = new Cpu(20, 2_500, 0, 4_000, 0, 0, 0, 3);
+        assertThat(newest().first().code()).as("the heap is nearly empty").isEqualTo(CauseCode.CPU_STARVED);
+        three.cpu = new Cpu(20, 2_500, 0, 4_000, 0, 0, 0, 90);
         assertThat(newest().first().code()).isEqualTo(CauseCode.MEMORY_SHORT);
-        three.cpu = new Cpu(20, 2_500, 28_700, 2_700, 0, 0, 0);
+        three.cpu = new Cpu(20, 2_500, 28_700, 2_700, 0, 0, 0, 90);
         assertThat(newest().first().code()).as("a lack of CPU makes garbage collection slow").isEqualTo(CauseCode.CPU_STARVED);
     }
 
@@ -463,7 +465,7 @@ class WhyTest {
         assertThat(newest().first().code()).as("the disk is slow, too").isEqualTo(CauseCode.LOG_WRITER_QUEUE);
         three.slowSyncMillis = 400;
         three.loop = new Loop(0, false, 0, 0, 0, -1);
-        three.cpu = new Cpu(1, 300, 0, 0, 300, 0, 0);
+        three.cpu = new Cpu(1, 300, 0, 0, 300, 0, 0, 0);
         assertThat(newest().first().code()).as("a short pause").isEqualTo(CauseCode.IN_FLIGHT);
     }
 
@@ -484,7 +486,7 @@ class WhyTest {
 
     @Test
     void theLoadOfTheMachineIsEvidenceForALackOfCpu() {
-        three.cpu = new Cpu(20, 2_500, 0, 0, 400, 35, 120 << 20);
+        three.cpu = new Cpu(20, 2_500, 0, 0, 400, 35, 120 << 20, 0);
         assertThat(newest().first().evidence()).contains("member 3's machine: processes waited for a CPU 35 % of the time in the last 10 s",
                 "member 3: 120 MiB of its memory is swapped out");
     }
@@ -584,7 +586,7 @@ class WhyTest {
         one.lossPercent = 20;
         one.link(3, "", "");
         assertThat(newest().first().sentence()).isEqualTo("connections from member 1 to member 3 lose about 20 % of their packets");
-        one.cpu = new Cpu(1, 950, 0, 0, 950, 0, 0);
+        one.cpu = new Cpu(1, 950, 0, 0, 950, 0, 0, 0);
         assertThat(newest().healthy()).isTrue();
     }
 
@@ -706,11 +708,11 @@ class WhyTest {
 
     @Test
     void repeatedPausesAreReportedBetweenTwoPauses() {
-        three.cpu = new Evidence.Cpu(1, 2_000, 0, 0, 2_000, 0, 0);
+        three.cpu = new Evidence.Cpu(1, 2_000, 0, 0, 2_000, 0, 0, 0);
         assertThat(newest().healthy()).as("one pause").isTrue();
-        three.cpu = new Evidence.Cpu(5, 4_300, 0, 0, 2_000, 0, 0);
+        three.cpu = new Evidence.Cpu(5, 4_300, 0, 0, 2_000, 0, 0, 0);
         assertThat(newest().first().sentence()).isEqualTo("member 3 pauses repeatedly: it did not run for 4.3 s of the last 10 s");
-        three.cpu = new Evidence.Cpu(30, 4_300, 0, 0, 1_000, 0, 0);
+        three.cpu = new Evidence.Cpu(30, 4_300, 0, 0, 1_000, 0, 0, 0);
         assertThat(newest().first().code()).as("many short delays").isEqualTo(CauseCode.CPU_STARVED);
     }
 

@@ -76,7 +76,12 @@ public final class ProcessStalls {
 
     public Evidence.Cpu evidence(LoopMonitor loop, long nowNanos) {
         return new Evidence.Cpu(loop.lateTicks(nowNanos), loop.lateMillis(nowNanos), throttledMillis.at(nowNanos),
-                collectionMillis.at(nowNanos), loop.longestLateMillis(nowNanos), pressurePercent, swappedBytes);
+                collectionMillis.at(nowNanos), loop.longestLateMillis(nowNanos), pressurePercent, swappedBytes, heapPercent());
+    }
+
+    private static int heapPercent() {
+        Runtime runtime = Runtime.getRuntime();
+        return (int) (100 * (runtime.totalMemory() - runtime.freeMemory()) / runtime.maxMemory());
     }
 
     private static long collected() {

@@ -145,7 +145,7 @@ class FiringAlertsTest {
                         site.cluster.settle();
                     }
                 }),
-                new AlertFault("RaftdTooLittleMemory", site -> site.cpu = new Evidence.Cpu(0, 0, 0, 4_000, 0, 0, 0)),
+                new AlertFault("RaftdTooLittleMemory", site -> site.cpu = new Evidence.Cpu(0, 0, 0, 4_000, 0, 0, 0, 90)),
                 new AlertFault("RaftdSlowNetwork", site -> site.cluster.links = List.of(Site.link(true, 250))),
                 new AlertFault("RaftdAlarm", site -> raise(site, "term_jump")));
     }
