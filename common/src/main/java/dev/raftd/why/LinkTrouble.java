@@ -103,6 +103,11 @@ final class LinkTrouble {
         if (link == null) {
             return Optional.empty();
         }
+        if (link.connectMillis() >= Link.CONNECT_MILLIS_MAX && !losesPackets(one, link) && keepsUp(one, other)) {
+            return Optional.of(Cause.of(CauseCode.PEER_PORT_SILENT, other, MemberIds.member(other)
+                    + " does not answer new connections at its peer URL " + link.url() + "; the existing connection still works",
+                    line(one, other)));
+        }
         String how = losesPackets(one, link)
                 ? " lose about " + link.lossPercent() + " % of their packets"
                 : " take " + Phrases.time(link.connectMillis()) + ", longer than a heartbeat interval of " + Phrases.time(one.tickMillis());
@@ -111,6 +116,12 @@ final class LinkTrouble {
         return Optional.of(Cause.of(CauseCode.SLOW_NETWORK, isSlowOnlyAt(one) ? one.id() : other,
                 "connections from " + MemberIds.member(one.id()) + " to " + MemberIds.member(other) + how, lines)
                 .delaying(link.connectMillis()));
+    }
+
+    /// Whether the observer is the leader, and replicates to the other member without delay.
+    private boolean keepsUp(Evidence observer, long other) {
+        return observer.leading() != null && observer.leading().lags().stream().noneMatch(lag -> lag.peer() == other && lag.millis() > 0)
+                && state.heardAgoMillis(observer, other).filter(ago -> ago <= ClusterState.SILENT_TICKS * observer.tickMillis()).isPresent();
     }
 
     private static boolean isSlow(Evidence observer, Link link) {

@@ -731,4 +731,13 @@ class WhyTest {
         Diagnosis diagnosis = why(new WhyQuestion.Newest(), List.of(silent(4, SilentMember.FailureKind.REFUSED)), one, two, three);
         assertThat(diagnosis.causes()).extracting(Cause::code).containsExactly(CauseCode.LOG_WRITER_QUEUE, CauseCode.UNREACHABLE);
     }
+
+    @Test
+    void aFirewallThatDropsOnlyNewConnectionsIsNotASlowNetwork() {
+        one.connectMillis = Link.CONNECT_MILLIS_MAX;
+        one.link(3, "", "");
+        assertThat(newest().first().code()).isEqualTo(CauseCode.PEER_PORT_SILENT);
+        one.lags = List.of(new Evidence.Lag(3, 20, 2_000, false, 2_000));
+        assertThat(newest().first().code()).as("the existing connection is slow, too").isEqualTo(CauseCode.SLOW_NETWORK);
+    }
 }
