@@ -121,7 +121,8 @@ final class LinkTrouble {
     /// Whether the observer is the leader, and replicates to the other member without delay.
     private boolean keepsUp(Evidence observer, long other) {
         return observer.leading() != null && observer.leading().lags().stream().noneMatch(lag -> lag.peer() == other && lag.millis() > 0)
-                && state.heardAgoMillis(observer, other).filter(ago -> ago <= ClusterState.SILENT_TICKS * observer.tickMillis()).isPresent();
+                && state.heardAgoMillis(observer, other).filter(ago -> ago <= ClusterState.SILENT_TICKS * observer.tickMillis())
+                        .isPresent();
     }
 
     private static boolean isSlow(Evidence observer, Link link) {
