@@ -7,7 +7,8 @@ import org.slf4j.LoggerFactory;
 /// Disables logging, because thousands of simulated members would log too much.
 final class SilentLog {
     static {
-        for (String name : new String[]{"dev.raftd.server.storage", "dev.raftd.server.replica", "dev.raftd.server.transport"}) {
+        for (String name : new String[]{"dev.raftd.server.storage", "dev.raftd.server.replica", "dev.raftd.server.transport",
+                "dev.raftd.server.inspect"}) {
             if (LoggerFactory.getLogger(name) instanceof Logger logger) {
                 logger.setLevel(Level.OFF);
             }

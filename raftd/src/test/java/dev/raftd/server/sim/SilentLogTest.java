@@ -1,0 +1,15 @@
+package dev.raftd.server.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.server.inspect.Alarms;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+final class SilentLogTest {
+    @Test
+    void alarmsOfSimulatedMembersAreNotLogged() {
+        SilentLog.disable();
+        assertThat(LoggerFactory.getLogger(Alarms.class).isErrorEnabled()).isFalse();
+    }
+}
