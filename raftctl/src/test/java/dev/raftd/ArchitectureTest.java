@@ -37,7 +37,7 @@ final class ArchitectureTest {
     /// These have the same fields as etcd's structs. Callers use their builders.
     private static final List<String> ETCD_RECORDS = List.of("Config", "Message");
     /// These are neither settings nor contexts: each is a copy of one member's state.
-    private static final List<String> STATE_RECORDS = List.of("Diagnostics", "MemberFound", "NodeImage", "NodeState");
+    private static final List<String> STATE_RECORDS = List.of("Diagnostics", "InspectedMember", "NodeImage", "NodeState");
 
     @ArchTest
     static final ArchRule noCycles = slices().matching("dev.raftd.(**)").should().beFreeOfCycles()

@@ -1,6 +1,6 @@
 package dev.raftd.api;
 
-/// A problem of a member that an operator must solve.
+/// A problem on a member that requires operator action.
 ///
 /// @param code   a stable identifier in lower case
 /// @param detail one sentence about this occurrence

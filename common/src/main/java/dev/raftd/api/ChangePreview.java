@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /// The effect of a membership change, computed by the leader without proposing it.
 ///
 /// @param change    description, such as `remove member 3`
-/// @param stages    the current configuration, then each one that the change leads to, in order
+/// @param stages    the current configuration, followed by each configuration that the change goes through
 /// @param refusal   why the change would be rejected; null if it is allowed
 /// @param forceable whether `force` overrides the rejection
 /// @param risk      the risk of forcing the change; null if there is nothing to force
@@ -20,7 +20,7 @@ public record ChangePreview(String change, List<ConfigStage> stages, @Nullable S
     /// The configuration before, during or after the change.
     ///
     /// @param name           label that says when this configuration applies: `now`, `then`, `caught up` or `after that`
-    /// @param voters         the voters; in a joint configuration those of the incoming half
+    /// @param voters         the voters; in a joint configuration those in the incoming half
     /// @param votersOutgoing the voters of the outgoing half of a joint configuration, which must also reach a quorum
     /// @param quorum         quorum size among the voters
     /// @param quorumOutgoing quorum size among the outgoing voters, 0 if there are none

@@ -2,5 +2,5 @@ package dev.raftd.api;
 
 /// The number of keys in a range.
 ///
-/// @param revision the store's revision at which they were counted
+/// @param revision the store's revision at which the keys were counted
 public record CountResponse(long revision, long count) {}

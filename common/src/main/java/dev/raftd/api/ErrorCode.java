@@ -23,7 +23,7 @@ public enum ErrorCode {
     PEER_URL_REFUSED(409, "use the URL on which the new member listens for its peers"),
     CONF_CHANGE_REFUSED(409, "check 'raftctl status' before you retry"),
     REVISION_IN_FUTURE(400, "omit the revision to read the current one"),
-    REVISION_COMPACTED(410, "read the current revision, or a more recent one"),
+    REVISION_COMPACTED(410, "request a newer revision, or the current one"),
     RESULT_COMPACTED(410, "the write was applied; read the key to see its result"),
     MEMBER_REMOVED(410, "use another member; this one was removed from the cluster"),
     VALUE_TOO_LARGE(413, "use a smaller value"),

@@ -9,20 +9,20 @@ import org.jspecify.annotations.Nullable;
 /// If the raft loop does not answer, because its mailbox is full or a turn (one iteration) takes too long, the values that come from the
 /// loop are null.
 ///
-/// @param notServingReason code of the reason why this member does not serve requests; null if it does
-/// @param role             the role that the raft loop last published; the same holds for `term` and `lead`
+/// @param notServingReason reason code if this member is not serving requests; otherwise null
+/// @param role             as last published by the raft loop, like `term` and `lead`
 /// @param leaderChanges    how often the leader changed in the last minute; 0 if it has not changed for 20 seconds
 /// @param starts           how often this member started in the last minute
 /// @param status           from the raft loop; null if it does not answer
 /// @param election         from the raft loop; null if it does not answer
-/// @param leading          null if this member does not lead or the raft loop does not answer
+/// @param leading          null if this member is not the leader or the raft loop does not answer
 /// @param waiting          pending requests; null if the raft loop does not answer
 /// @param entry            the requested entry; null if none was requested
 public record Evidence(long id, String clusterId, long tickMillis, int electionTicks, @Nullable String notServingReason, String role,
         long term, long lead, int leaderChanges, int starts, List<Member> members, @Nullable StatusResponse status,
         @Nullable Election election,
         @Nullable LeaderEvidence leading, @Nullable WaitingRequests waiting, @Nullable EntryPlace entry, Loop loop, Cpu cpu, Writer writer,
-        List<Heard> heard, List<Link> links) {
+        List<LastHeard> heard, List<Link> links) {
 
     /// The shortest time without a leader after which a member campaigns.
     public long electionMillis() {
@@ -32,13 +32,13 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// State of this member as a voter and candidate.
     ///
     /// @param quietMillis     time since it last heard from a leader, granted a vote or started a campaign
-    /// @param timeoutMillis   election timeout after which it campaigns if it can
+    /// @param timeoutMillis   its election timeout, after which it campaigns if it is eligible
     /// @param leaseHeld       whether it rejects all vote requests because it recently heard from a leader
     /// @param electable       whether it is a voter and has no snapshot waiting to be installed
     /// @param changeUnapplied whether a committed but unapplied configuration change keeps it from campaigning
     /// @param lastTerm        term of its last log entry
     /// @param votes           responses to its own campaign
-    /// @param refusals        the last vote it refused to each candidate
+    /// @param refusals        the last vote request it rejected from each candidate
     public record Election(long quietMillis, long timeoutMillis, boolean leaseHeld, boolean electable, boolean changeUnapplied,
             long lastTerm, List<Ballot> votes, List<RefusedVote> refusals) {}
 
@@ -60,24 +60,24 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param firstIndexOfTerm  the first entry of the leader's term; the commit index cannot advance until this entry is committed
     /// @param readsUnconfirmed  reads waiting for a quorum to confirm the leadership
     /// @param readsEarly        reads waiting for the first commit of the term
-    /// @param transferMillis    time since the running leadership transfer started
+    /// @param transferMillis    time since the current leadership transfer started
     /// @param rejections        the last append that each member rejected
-    /// @param lags              members that lack entries
+    /// @param lags              members that are missing entries
     public record LeaderEvidence(@JsonUnwrapped UncommittedData uncommitted, int inflightsMax, long pendingChange, long firstIndexOfTerm,
             int readsUnconfirmed, int readsEarly, long transferMillis, List<Rejection> rejections, List<Lag> lags) {}
 
-    /// Entries of a leader that are not committed yet, and their limit.
+    /// The size of a leader's uncommitted entries, and the limit on that size.
     ///
-    /// @param limitHitAgoMillis time since the limit last rejected a write
+    /// @param limitHitAgoMillis time since a write was last rejected because of the limit
     public record UncommittedData(long uncommittedBytes, long uncommittedBytesMax, long limitHitAgoMillis) {}
 
     /// A rejected append.
     ///
-    /// @param index index of the preceding entry, which is missing on the member or has another term there
-    /// @param hint  highest index at which its log may match
+    /// @param index index of the preceding entry, which is missing on the member or has a different term there
+    /// @param hint  highest index at which the member's log may match
     public record Rejection(long peer, long index, long hint, long agoMillis) {}
 
-    /// Entries that a member lacks.
+    /// Entries that a member is missing.
     ///
     /// @param bytes   their size
     /// @param atLeast whether `bytes` is only a lower bound, because counting stopped early
@@ -109,7 +109,7 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param full          whether the mailbox rejects further events
     /// @param turnMillis    duration of the current turn, 0 between turns
     /// @param applying      the first entry that the current turn applies, 0 for none
-    /// @param lateMillis    length of the last pause of an election timeout or more; the process was suspended or starved of CPU
+    /// @param lateMillis    length of the last pause that lasted at least an election timeout; the process was suspended or starved of CPU
     /// @param lateAgoMillis time since that pause
     public record Loop(int queued, boolean full, long turnMillis, long applying, long lateMillis, long lateAgoMillis) {}
 
@@ -117,12 +117,12 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     ///
     /// @param lateTicks         ticks that came more than half an interval late although the raft loop was idle
     /// @param lateMillis        the sum of these delays
-    /// @param throttledMillis   time for which the CPU limit of its control group stopped it
+    /// @param throttledMillis   time spent throttled by the cgroup's CPU limit
     /// @param collectionMillis  time spent in garbage collection
     /// @param longestLateMillis the longest of the delays in `lateMillis`
     /// @param pressurePercent   share of the time in which processes on its machine waited for a CPU; 0 if unknown
     /// @param swappedBytes      memory of the process that is swapped out
-    /// @param heapPercent       used share of the largest possible heap
+    /// @param heapPercent       heap usage as a percentage of the maximum heap size
     public record Cpu(int lateTicks, long lateMillis, long throttledMillis, long collectionMillis, long longestLateMillis,
             int pressurePercent, long swappedBytes, int heapPercent) {
         public static final Cpu IDLE = new Cpu(0, 0, 0, 0, 0, 0, 0, 0);
@@ -130,46 +130,46 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
         private static final long LOST_MILLIS_MIN = 2_000;
         /// A single late tick is a pause, not a lack of processor time.
         private static final int LATE_TICKS_MIN = 4;
-        /// With an emptier heap, slow collections are caused by a lack of processor time.
+        /// Below this heap usage, slow collections are caused by a lack of processor time.
         private static final int HEAP_PERCENT_MIN = 50;
 
-        /// Whether the heap is too small. Long collections do not prove that if the CPU limit stopped the process for longer.
+        /// Whether the heap is too small. Long garbage collections do not count if the process was throttled for even longer.
         public boolean lacksMemory() {
             return collectionMillis >= LOST_MILLIS_MIN && collectionMillis > throttledMillis && heapPercent >= HEAP_PERCENT_MIN;
         }
 
-        /// Whether the process gets too little processor time.
-        public boolean lacksTime() {
+        /// Whether the process is starved of CPU.
+        public boolean lacksCpu() {
             return throttledMillis >= LOST_MILLIS_MIN || lateTicks >= LATE_TICKS_MIN && lateMillis >= LOST_MILLIS_MIN;
         }
     }
 
     /// State of the log writer and the disk.
     ///
-    /// @param full          whether entries wait for disk space
+    /// @param full          whether entries are waiting for disk space
     /// @param queued        pending storage operations
     /// @param stalledMillis duration of the current write, measured in ticks of the raft loop
     public record Writer(boolean full, long freeBytes, int queued, long stalledMillis, RecentSyncs syncs) {}
 
-    /// Durations of the log's syncs in the last ten seconds.
+    /// Log sync durations in the last ten seconds.
     ///
     /// @param lastMillis     duration of the last sync, even if it is older
-    /// @param repeatedMillis duration that a sync reached in both five-second halves, so that a single slow sync does not count
+    /// @param repeatedMillis the smaller of the maximums of the two five-second halves, so that a single slow sync does not count
     /// @param steadyMillis   the shortest of the last five syncs
     public record RecentSyncs(long lastMillis, long repeatedMillis, long steadyMillis) {}
 
     /// When the last message from a member arrived.
-    public record Heard(long peer, long agoMillis) {}
+    public record LastHeard(long peer, long agoMillis) {}
 
     /// Connection to another member.
     ///
     /// @param sinceMillis      how long it has been connected or disconnected
     /// @param breaks           how often the connection broke in the last minute
-    /// @param cause            code of the reason why it is disconnected; empty if it is connected
+    /// @param cause            reason code if it is disconnected; otherwise empty
     /// @param queued           messages in the send queue
-    /// @param droppedAgoMillis time since a message was dropped because the queue was full or the link down
-    /// @param connectMillis    time to open a TCP connection to it: the second longest of the last five, at most [#CONNECT_MILLIS_MAX]; -1
-    ///                         if unknown
+    /// @param droppedAgoMillis time since a message was dropped because the queue was full or the link was down
+    /// @param connectMillis    time to open a TCP connection to the peer: the second longest of the last five, at most
+    ///                         [#CONNECT_MILLIS_MAX]; -1 if unknown
     /// @param lossPercent      share of recent connection attempts that lost a packet
     /// @param snapshot         the snapshot being sent; null for none
     /// @param exit             why the peer's process ended; null if the peer reported no exit or has reconnected since
@@ -182,17 +182,17 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
         public static final long CONNECT_MILLIS_MAX = 2_000;
     }
 
-    /// The reason that a process reported when it ended.
+    /// The reason that a process reported when it exited.
     ///
     /// @param status  its exit status
-    /// @param code    code of the reason, such as `corrupt`
+    /// @param code    reason code, such as `corrupt`
     /// @param message one sentence and the next step
     public record Exit(int status, String code, String message, long agoMillis) {}
 
     /// A lack of CPU or memory that a running member reported to its peers, because it may be too slow to answer `raftctl` itself.
     ///
     /// @param code    `cpu_starved` or `memory_short`
-    /// @param message describes the last ten seconds, as part of a sentence
+    /// @param message a sentence fragment that describes the last ten seconds
     public record Shortage(String code, String message, long agoMillis) {}
 
     /// Progress of a snapshot transfer.

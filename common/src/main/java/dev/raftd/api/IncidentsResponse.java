@@ -10,10 +10,10 @@ public record IncidentsResponse(long id, List<Incident> incidents, List<LoadSamp
         samples = List.copyOf(samples);
     }
 
-    /// The start of a member, a change of leader, or the beginning or end of a problem.
+    /// A member startup, a leader change, or the beginning or end of a problem.
     ///
     /// @param atMillis milliseconds since 1970 by the member's clock
-    /// @param code     a code of `raftctl why`, the code of an alarm, `started`, `leader_changed`, `no_leader`, or `why` for
+    /// @param code     a `raftctl why` cause code, an alarm code, `started`, `leader_changed`, `no_leader`, or `why` for
     ///                 the most urgent cause that the leader found
     /// @param member   the member concerned, 0 for the whole cluster
     /// @param detail   a description; at the end of a problem, it starts with `ended after`
@@ -37,7 +37,7 @@ public record IncidentsResponse(long id, List<Incident> incidents, List<LoadSamp
 
     /// Measurements over ten seconds.
     ///
-    /// @param syncMillis the longest sync of the log
+    /// @param syncMillis the longest log sync
     public record LoadSample(long atMillis, long syncMillis, List<LinkSample> links) {
         public LoadSample {
             links = List.copyOf(links);

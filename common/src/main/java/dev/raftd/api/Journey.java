@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The path of one entry through the cluster, on a single time axis: the leader's clock.
 ///
-/// All nanosecond values count from the first stage.
+/// All nanosecond values are relative to the first stage.
 ///
 /// @param type        EntryNormal, EntryConfChange or EntryConfChangeV2
 /// @param text        description of the entry; null if no log contains it any more
@@ -31,7 +31,7 @@ public record Journey(long index, long term, String type, @Nullable String text,
         notes = List.copyOf(notes);
     }
 
-    /// Without the description of the entry, which contains a key and a value.
+    /// A copy without the entry's description, which contains a key and a value.
     public Journey withoutText() {
         return new Journey(index, term, type, null, leader, startMicros, totalNanos, members, critical, quorum, missing, notes);
     }
@@ -46,7 +46,7 @@ public record Journey(long index, long term, String type, @Nullable String text,
     /// One member's stages of a journey.
     ///
     /// @param role   `leader` for the member that replicated the entry, otherwise `follower` or `learner`
-    /// @param clock  offset from the leader's clock; null for the leader itself, and if no messages allow an estimate
+    /// @param clock  offset from the leader's clock; null for the leader itself, or if there are too few messages for an estimate
     /// @param stages in chronological order
     public record JourneyMember(long id, String role, @Nullable JourneyClock clock, List<JourneyStage> stages) {
         public JourneyMember {
@@ -61,7 +61,7 @@ public record Journey(long index, long term, String type, @Nullable String text,
 
     /// How an entry was committed.
     ///
-    /// @param closedBy     the member whose acknowledgement completed the quorum: the leader itself if its own disk was last, 0 if a
+    /// @param closedBy     the member whose acknowledgement completed the quorum: the leader itself if its own sync finished last, 0 if a
     ///                     configuration change made the existing acknowledgements sufficient
     /// @param acknowledged the voters that had the entry on disk at that time, as far as the leader knew
     /// @param voters       the voters at that time

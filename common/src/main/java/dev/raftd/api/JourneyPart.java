@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What one member recorded about an entry's journey, by its own clock.
+/// What one member recorded about an entry's journey, timed with its own clock.
 ///
 /// @param role             `leader`, `follower` or `learner`, at the time of the request
 /// @param type             EntryNormal, EntryConfChange or EntryConfChangeV2

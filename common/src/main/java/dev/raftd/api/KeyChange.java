@@ -3,10 +3,10 @@ package dev.raftd.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
-/// A change of a key.
+/// A change to a key.
 ///
 /// @param value    null for a delete
-/// @param revision the store's revision of the change
+/// @param revision the store revision at which the change was made
 /// @param version  number of puts since the key was created; 0 for a delete
 /// @param lease    the lease that the key is attached to, null for none
 /// @param previous the value before the change, if it was requested and is not compacted

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
 import java.util.Objects;
 
-/// One member at one moment, with the messages it sent and received since the previous frame. The stream [Paths#LIVE] has two kinds of
-/// events:
+/// A member's state at one moment, with the messages it sent and received since the previous frame. The stream [Paths#LIVE] has two kinds
+/// of events:
 ///
 ///     event: frame      data: LiveFrame
 ///     event: dropped    data: {"frames":N}     N frames were skipped because the client reads too slowly

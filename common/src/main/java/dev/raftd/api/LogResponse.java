@@ -9,7 +9,7 @@ public record LogResponse(long node, RaftLogStatus log, List<LogEntry> entries) 
     ///
     /// @param type      EntryNormal, EntryConfChange or EntryConfChangeV2
     /// @param sizeBytes size of its data
-    /// @param text      description of its data: a command of the store, a configuration change, or quoted bytes
+    /// @param text      description of its data: a key-value command, a configuration change, or quoted bytes
     /// @param place     `stable`, `in-progress` (being written) or `unstable`
     public record LogEntry(long index, long term, String type, int sizeBytes, String text, String place, boolean committed,
             boolean applied) {}

@@ -24,12 +24,12 @@ public record Member(long id, String peerUrl, @Nullable String clientUrl, boolea
         this(id, peerUrl, clientUrl, learner, leader, null, null, List.of());
     }
 
-    /// A pending change of a member's role that the leader completes automatically.
+    /// A pending role change that the leader completes automatically.
     ///
     /// @param becomes    `voter` for a learner that is catching up, `removed` for a member that is being replaced or removed
     /// @param replaces   the member that the new voter replaces, 0 for none
     /// @param replacedBy the member that replaces it, 0 for none
-    /// @param waitsFor   why the learner has no vote yet, such as `120 entries behind`; null for `removed`, and if the responding member
+    /// @param waitsFor   why the learner has no vote yet, such as `120 entries behind`; null for `removed`, or if the responding member
     ///                   does not know
     public record PendingRole(String becomes, long replaces, long replacedBy, @Nullable String waitsFor) {
         public static final String VOTER = "voter";

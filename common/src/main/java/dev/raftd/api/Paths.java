@@ -43,8 +43,8 @@ package dev.raftd.api;
 ///     GET    /v1/process-log            text/plain: the last lines that the process logged
 ///     GET    /metrics                   Prometheus text
 ///
-/// Keys in paths and queries are percent-encoded bytes. Requests from web pages of another origin are rejected, except that pages of other
-/// members may GET `/v1/live`, `/v1/status`, `/v1/incidents`, `/v1/journey` and `/v1/journey/*`.
+/// Keys in paths and queries are percent-encoded bytes. Requests from web pages of another origin are rejected, except that pages served by
+/// other members may GET `/v1/live`, `/v1/status`, `/v1/incidents`, `/v1/journey` and `/v1/journey/*`.
 public final class Paths {
     public static final String KV = "/v1/kv";
     public static final String HISTORY = "/v1/history";

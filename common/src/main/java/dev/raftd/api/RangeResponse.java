@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param index    the applied index at which the store was read
 /// @param revision the revision at which the store was read
-/// @param next     token of the next page, for the parameter `page` of a request with the same prefix; null on the last page
+/// @param next     token for the next page; pass it as `page` in a request with the same prefix. Null on the last page.
 public record RangeResponse(long index, long revision, List<KeyValue> kvs, @Nullable String next) {
     /// Maximum number of keys per page, and the largest allowed `limit`.
     public static final int KEYS_MAX = 1_000;

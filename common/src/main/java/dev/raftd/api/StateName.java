@@ -2,7 +2,7 @@ package dev.raftd.api;
 
 import java.util.Locale;
 
-/// The names of roles and replication states: etcd's in JSON, such as `StateLeader`, and short ones on screen, such as `Leader`.
+/// The names of roles and replication states: etcd's names in JSON, such as `StateLeader`, and short names on screen, such as `Leader`.
 public final class StateName {
     public static final String LEADER = "StateLeader";
     public static final String FOLLOWER = "StateFollower";

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The status of one member, from its own point of view. In JSON, the fields of unwrapped records are fields of the enclosing object.
 ///
-/// @param peers    replication progress of each member; empty unless it leads
+/// @param peers    replication progress of each member; empty unless this member is the leader
 /// @param alarms   conditions that need an operator
 /// @param readySeq sequence number of the last Ready
 public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped RaftState raft, RaftLogStatus log, ConfigStatus config,
@@ -34,28 +34,28 @@ public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped 
     ///
     /// @param role           StateFollower, StateCandidate, StateLeader or StatePreCandidate
     /// @param vote           the candidate it voted for in this term, 0 for none
-    /// @param lead           the leader it knows, 0 for none
-    /// @param leadTransferee the target of a running leadership transfer, 0 for none
+    /// @param lead           the leader it knows of, 0 for none
+    /// @param leadTransferee the target of the current leadership transfer, 0 for none
     public record RaftState(String role, long term, long vote, long lead, long leadTransferee) {}
 
     /// Counters since the member started, and the current lengths of its queues. A counter that decreased means that the member restarted.
     ///
-    /// @param uncommittedBytes a leader's estimate of the payload of its entries that are not applied yet; 0 on other members
+    /// @param uncommittedBytes a leader's estimate of the payload size of its unapplied entries; 0 on other members
     /// @param lastCommit       null if this member has not committed an entry as the leader
     public record ActivityStatus(@JsonUnwrapped Totals totals, @JsonUnwrapped DiskTotals disk, @JsonUnwrapped MessageTotals messages,
             @JsonUnwrapped Queues queues, long uncommittedBytes, @Nullable LastCommit lastCommit) {}
 
     /// The last entry that this member committed as the leader.
     ///
-    /// @param nanos time from appending it to its commit
+    /// @param nanos time from append to commit
     public record LastCommit(long index, long nanos) {}
 
     /// What a member did since it started.
     ///
     /// @param entriesAppended entries appended to its log
-    /// @param writes          client writes answered as applied
+    /// @param writes          client writes reported as applied
     /// @param reads           client reads answered
-    /// @param elections       observed changes of leader
+    /// @param elections       leader changes observed
     public record Totals(long entriesAppended, long entriesApplied, long writes, long reads, long elections) {}
 
     /// Log writes since the member started.
@@ -75,7 +75,7 @@ public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped 
     /// @param logWriterQueued storage operations queued for the log writer
     public record Queues(int writesWaiting, int readsWaiting, int mailboxQueued, int logWriterQueued) {}
 
-    /// The configuration in force. It is joint if and only if `votersOutgoing` is not empty.
+    /// The active configuration. It is joint if and only if `votersOutgoing` is not empty.
     public record ConfigStatus(List<Long> voters, List<Long> votersOutgoing, List<Long> learners, List<Long> learnersNext,
             boolean autoLeave) {}
 
@@ -83,7 +83,7 @@ public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped 
     ///
     /// @param full         whether writes are rejected until there is free space again
     /// @param freeBytes    usable free space, -1 if unknown
-    /// @param reserveBytes space reserved for votes and snapshots on a full disk; 0 while it is in use
+    /// @param reserveBytes space reserved for votes and snapshots on a full disk; 0 while the reserve is in use
     public record DiskStatus(boolean full, long freeBytes, long reserveBytes, ScrubStatus scrub) {}
 
     /// Progress of the background scrub, which rereads durable data and verifies its checksums.
@@ -144,13 +144,13 @@ public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped 
     /// @param compactedRevision the oldest revision that can be read, 0 before the first compaction
     public record StoreSize(long bytes, long quotaBytes, long oldVersions, long compactedRevision) {}
 
-    /// Watches of this member's clients.
+    /// The watches on this member.
     ///
     /// @param count          number of watches
     /// @param behind         number of watches whose clients have not accepted all changes yet
-    /// @param oldestRevision the first revision that one of these clients has not received, 0 if none is behind
-    /// @param oldestKeys     the keys of that watch, empty if none is behind
-    /// @param compacted      number of watches since the member started that ended because their unsent changes were compacted
+    /// @param oldestRevision the oldest revision that one of these clients has not received yet, 0 if none is behind
+    /// @param oldestKeys     the keys of the watch that is furthest behind, empty if none is behind
+    /// @param compacted      number of watches that ended because their unsent changes were compacted, since the member started
     public record WatchStatus(int count, int behind, long oldestRevision, String oldestKeys, long compacted) {
         public static final WatchStatus NONE = new WatchStatus(0, 0, 0, "", 0);
     }

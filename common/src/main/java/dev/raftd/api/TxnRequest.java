@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 public record TxnRequest(@JsonProperty("if") @Nullable List<TxnCondition> conditions,
         @Nullable List<TxnOperation> then, @JsonProperty("else") @Nullable List<TxnOperation> otherwise) {
 
-    /// A condition on a key. Exactly one field besides the key and the relation is set. A key that does not exist has version, revisions
-    /// and lease 0.
+    /// A condition on a key. Exactly one field besides the key and the relation is set. For a key that does not exist, the version,
+    /// revisions and lease are 0.
     ///
     /// @param exists         whether the key exists
     /// @param modRevision    the revision of its last change
@@ -46,7 +46,7 @@ public record TxnRequest(@JsonProperty("if") @Nullable List<TxnCondition> condit
         /// Puts a key unless it already has this value and lease.
         ///
         /// @param lease hexadecimal, `0` for none
-        public static TxnOperation change(Bytes key, Bytes value, String lease) {
+        public static TxnOperation putIfChanged(Bytes key, Bytes value, String lease) {
             TxnCondition sameValue = new TxnCondition(key, null, null, null, null, null, value, null);
             TxnCondition sameLease = new TxnCondition(key, null, null, null, null, lease, null, null);
             TxnOperation put = put(key, value, lease.equals("0") ? null : lease);

@@ -6,7 +6,7 @@
 /// 1. Record components have the names of the JSON fields. Indexes, terms, revisions and ids are JSON integers. A field named `time`
 ///    is ISO-8601 with offset Z; other times are integers with their unit in the name, such as `startMicros`.
 /// 2. Bytes (keys, values) are a JSON string if they are valid UTF-8, else `{"base64": "..."}`: see [Bytes].
-/// 3. Every failed request has a stable [ErrorCode], and a failed write an [Outcome].
+/// 3. Every failed request has a stable [ErrorCode], and a failed write also has an [Outcome].
 ///
 /// This package does no IO; [NoDelaySocketFactory] only creates unconnected sockets.
 ///

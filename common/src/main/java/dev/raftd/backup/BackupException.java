@@ -2,7 +2,7 @@ package dev.raftd.backup;
 
 import java.util.Locale;
 
-/// A file that cannot be used as a snapshot. The message is a sentence without the file's name.
+/// A file that cannot be used as a snapshot. The message does not include the file name.
 public final class BackupException extends Exception {
     private static final long serialVersionUID = 1L;
 

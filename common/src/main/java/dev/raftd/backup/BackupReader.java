@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 ///     header    magic 8, version 4, checksum 4, cluster 8, metadata length 4, metadata
 ///     chunk     length 4, checksum 4, content                     any number of chunks
-///     trailer   length 4 (zero), checksum 4, content's length 8, checksum 4 (of all bytes before the trailer)
+///     trailer   length 4 (zero), checksum 4, content length 8, checksum 4 (of all bytes before the trailer)
 ///
 /// Each chunk's checksum and the trailer's first checksum also cover the cluster id, the snapshot's index and the position in the file.
 public final class BackupReader {

@@ -2,7 +2,7 @@ package dev.raftd.backup;
 
 import java.util.Arrays;
 
-/// Extracts the revision and the number of keys from a store's content while it is streamed, without buffering it.
+/// Extracts the revision and the number of keys from a stream of store content, without buffering it.
 ///
 ///     content = record*
 ///     record  = length (varint), kind (1 byte), fields

@@ -94,8 +94,8 @@ public final class Changer {
         return new Draft(from, this::newProgress);
     }
 
-    /// The new member counts as active from the start. Otherwise a quorum check could make the leader step down before it has had a chance
-    /// to hear from the member.
+    /// The new member counts as active from the start. Otherwise a quorum check could make the leader step down before hearing from the
+    /// member.
     private Progress newProgress() {
         Progress progress = new Progress(0, Math.max(lastIndex, 1), tracker.newInflights(), false);
         progress.recentActive(true);

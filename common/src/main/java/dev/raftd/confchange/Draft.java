@@ -47,7 +47,7 @@ final class Draft {
 
     static void check(Changed changed) {
         NodeIds members = changed.config().voters().ids().union(changed.config().learners());
-        Invariant.check(changed.progress().size() == members.size(), "%d nodes have a progress, but the configuration has %d members",
+        Invariant.check(changed.progress().size() == members.size(), "%d nodes have a Progress, but the configuration has %d members",
                 changed.progress().size(), members.size());
         for (int i = 0; i < members.size(); i++) {
             long id = members.at(i);

@@ -9,10 +9,10 @@ import dev.raftd.tracker.ProgressTracker;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Rebuilds the configuration of a snapshot by applying changes to an empty one.
+/// Rebuilds the configuration of a snapshot by applying changes to an empty configuration.
 ///
 /// For `voters=(1 2 3) learners=(5) outgoing=(1 2 4 6) learners_next=(4)` it first adds 1, 2, 4 and 6 one by one. Then it enters the joint
-/// configuration by removing these, adding 1, 2 and 3, and making 4 and 5 learners; 4 is an outgoing voter, so it ends up in
+/// configuration by removing those four, adding 1, 2 and 3, and making 4 and 5 learners; 4 is an outgoing voter, so it ends up in
 /// `learners_next`.
 public final class Restore {
     private Restore() {}

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 ///     member                 └──> received … sent ┘                    <= received − sent of every message to the member
 ///                                                                      >= sent − received of every message from the member
 ///
-/// The offset is the midpoint between the tightest upper and lower bound, and the error is half their distance. The two bounds may come
-/// from different exchanges, which makes the estimate better than that of the best single exchange. Clocks drift, so messages long before
-/// or after the entry give weaker bounds. If a clock was adjusted in between, the bounds may contradict each other; then the exchange with
-/// the smallest error is used.
+/// The offset is the midpoint between the tightest upper and lower bound, and the error is half the distance between them. The two bounds
+/// may come from different exchanges, which makes the estimate better than that of the best single exchange. Clocks drift, so messages long
+/// before or after the entry give weaker bounds. If a clock was adjusted in between, the bounds may contradict each other; then the
+/// exchange with the smallest error is used.
 final class ClockOffsets {
     /// Assumed maximum clock drift: one part in 10,000, that is 100 ppm.
     private static final long DRIFT_DIVISOR = 10_000;
@@ -49,13 +49,13 @@ final class ClockOffsets {
             JourneyExchange memberSide = leaderSide.peer() == member.member() ? counterpart(leaderSide) : null;
             if (memberSide != null) {
                 long drift = Math.abs(leaderSide.sentNanos() - appendedNanos) / DRIFT_DIVISOR;
-                long above = epochNanos(member, memberSide.receivedNanos()) - epochNanos(leader, leaderSide.sentNanos()) + drift;
-                long below = epochNanos(member, memberSide.sentNanos()) - epochNanos(leader, leaderSide.receivedNanos()) - drift;
-                bound(below, above);
+                long high = epochNanos(member, memberSide.receivedNanos()) - epochNanos(leader, leaderSide.sentNanos()) + drift;
+                long low = epochNanos(member, memberSide.sentNanos()) - epochNanos(leader, leaderSide.receivedNanos()) - drift;
+                tighten(low, high);
                 exchanges++;
-                if (above >= below && above - below < bestExchangeWidth) {
-                    bestExchangeWidth = above - below;
-                    bestExchangeOffset = middle(below, above);
+                if (high >= low && high - low < bestExchangeWidth) {
+                    bestExchangeWidth = high - low;
+                    bestExchangeOffset = midpoint(low, high);
                 }
             }
         }
@@ -85,7 +85,7 @@ final class ClockOffsets {
         long from = stageNanos(leader, sent, sent == Stage.SENT ? member.member() : 0, NONE);
         long to = stageNanos(member, received, received == Stage.APPEND_RECEIVED ? leader.member() : 0, NONE);
         if (from != NONE && to != NONE) {
-            bound(-UNBOUNDED, epochNanos(member, to) - epochNanos(leader, from));
+            tighten(-UNBOUNDED, epochNanos(member, to) - epochNanos(leader, from));
         }
     }
 
@@ -93,7 +93,7 @@ final class ClockOffsets {
         long from = stageNanos(member, sent, sent == Stage.ACK_SENT ? leader.member() : 0, NONE);
         long to = stageNanos(leader, received, member.member(), NONE);
         if (from != NONE && to != NONE) {
-            bound(epochNanos(member, from) - epochNanos(leader, to), UNBOUNDED);
+            tighten(epochNanos(member, from) - epochNanos(leader, to), UNBOUNDED);
         }
     }
 
@@ -111,20 +111,20 @@ final class ClockOffsets {
         return part.stages().stream().filter(s -> s.stage().equals(stage.toString())).mapToLong(JourneyStage::peer).findFirst().orElse(0);
     }
 
-    private void bound(long below, long above) {
-        lower = Math.max(lower, below);
-        upper = Math.min(upper, above);
+    private void tighten(long low, long high) {
+        lower = Math.max(lower, low);
+        upper = Math.min(upper, high);
     }
 
     private @Nullable JourneyClock result() {
         boolean bounded = lower > -UNBOUNDED && upper < UNBOUNDED;
         if (bounded && lower <= upper) {
-            return clock(middle(lower, upper), halfRoundedUp(upper - lower));
+            return clock(midpoint(lower, upper), halfRoundedUp(upper - lower));
         }
         return bestExchangeWidth < UNBOUNDED ? clock(bestExchangeOffset, halfRoundedUp(bestExchangeWidth)) : null;
     }
 
-    /// Adds the uncertainty of each member's own clock to the error.
+    /// Adds each member's own clock uncertainty to the error.
     private JourneyClock clock(long offsetNanos, long errorNanos) {
         return new JourneyClock(offsetNanos, errorNanos + leader.originErrorNanos() + member.originErrorNanos(), exchanges);
     }
@@ -134,7 +134,7 @@ final class ClockOffsets {
         return part.originMicros() * 1_000 + nanos;
     }
 
-    private static long middle(long low, long high) {
+    private static long midpoint(long low, long high) {
         return low + (high - low) / 2;
     }
 

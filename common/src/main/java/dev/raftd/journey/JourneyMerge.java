@@ -40,7 +40,7 @@ public final class JourneyMerge {
         leaderPart = parts.stream().filter(p -> p.member() == leader).findFirst().orElse(null);
     }
 
-    /// Parts whose term is not that of the committed entry count as missing.
+    /// A part counts as missing if its term differs from the committed entry's.
     ///
     /// @param parts   parts for one index, at least one
     /// @param missing members that returned no part
@@ -121,7 +121,7 @@ public final class JourneyMerge {
         }
     }
 
-    /// Moves each stage that precedes its cause to the time of that cause. The class comment shows the causal order.
+    /// If a stage appears to precede its cause, moves it to the time of the cause. The class comment shows the causal order.
     private void putInOrder() {
         for (JourneyPart p : parts) {
             timeline.putInOrder(timeline.find(p.member(), Stage.FORWARDED), timeline.find(leader, Stage.PROPOSAL_RECEIVED, p.member()));
@@ -146,9 +146,9 @@ public final class JourneyMerge {
             orderStages(p.member(), Stage.COMMITTED, Stage.APPLIED, Stage.ANSWERED);
             orderStages(p.member(), Stage.APPLIED, Stage.REPORTED);
         }
-        if (timeline.movedNanos() > 0) {
-            notes.add("stages were moved by up to " + timeline.movedNanos() + " ns so that no stage precedes its cause"
-                    + (timeline.movedNanos() <= maxClockErrorNanos()
+        if (timeline.maxMovedNanos() > 0) {
+            notes.add("stages were moved by up to " + timeline.maxMovedNanos() + " ns so that no stage precedes its cause"
+                    + (timeline.maxMovedNanos() <= maxClockErrorNanos()
                             ? ", which is within the error of the clock offsets"
                             : ", which is more than the error of the clock offsets"));
         }
@@ -187,7 +187,7 @@ public final class JourneyMerge {
         voters.addAll(leaderPart.voters());
         voters.addAll(leaderPart.votersOutgoing());
         TreeSet<Long> acknowledged = new TreeSet<>(Long::compareUnsigned);
-        acknowledged.addAll(timeline.acknowledgedBy(leader, committed.nanos));
+        acknowledged.addAll(timeline.acknowledgingPeers(leader, committed.nanos));
         StagePoint synced = timeline.find(leader, Stage.SYNCED);
         if (synced != null && synced.nanos <= committed.nanos) {
             acknowledged.add(leader);
@@ -261,7 +261,8 @@ public final class JourneyMerge {
         add(path, timeline.find(receiver, Stage.ANSWERED));
     }
 
-    /// Skips stages that precede the previous one: the entry was sent or written again, and only the first time is recorded.
+    /// Skips a stage that is earlier than the previous one. This happens when the entry was sent or written again, because only the first
+    /// attempt is recorded.
     private static void add(List<StagePoint> path, @Nullable StagePoint next) {
         if (next != null && (path.isEmpty() || path.getLast().nanos <= next.nanos)) {
             path.add(next);

@@ -24,8 +24,8 @@ final class JourneyTimeline {
     }
 
     private final List<StagePoint> points = new ArrayList<>();
-    /// The longest time by which an effect seemed to precede its cause.
-    private long movedNanos;
+    /// The largest amount by which a stage was moved because it appeared to precede its cause.
+    private long maxMovedNanos;
 
     /// @param shift offset to add to the stage's time
     void add(long member, JourneyStage stage, long shift) {
@@ -50,13 +50,13 @@ final class JourneyTimeline {
     /// If the effect precedes its cause, moves it to the time of the cause.
     void putInOrder(@Nullable StagePoint cause, @Nullable StagePoint effect) {
         if (cause != null && effect != null && effect.nanos < cause.nanos) {
-            movedNanos = Math.max(movedNanos, cause.nanos - effect.nanos);
+            maxMovedNanos = Math.max(maxMovedNanos, cause.nanos - effect.nanos);
             effect.nanos = cause.nanos;
         }
     }
 
-    long movedNanos() {
-        return movedNanos;
+    long maxMovedNanos() {
+        return maxMovedNanos;
     }
 
     long first() {
@@ -76,7 +76,7 @@ final class JourneyTimeline {
     }
 
     /// The peers whose acknowledgements the member had received by the given time.
-    List<Long> acknowledgedBy(long member, long nanos) {
+    List<Long> acknowledgingPeers(long member, long nanos) {
         return points.stream().filter(p -> p.member == member && p.stage == Stage.ACK_RECEIVED && p.nanos <= nanos).map(p -> p.peer)
                 .toList();
     }

@@ -18,21 +18,21 @@ public enum Stage {
     APPENDED,
     /// The leader sent a MsgApp to a peer.
     SENT,
-    /// The log writer started to write it.
+    /// The log writer started to write the entry.
     WRITE_BEGUN,
-    /// It is durable.
+    /// The entry is durable.
     SYNCED,
     /// A follower sent its MsgAppResp.
     ACK_SENT,
     /// The leader received a peer's MsgAppResp.
     ACK_RECEIVED,
-    /// This member knows that it is committed.
+    /// This member knows that the entry is committed.
     COMMITTED,
-    /// The store has applied it.
+    /// The store has applied the entry.
     APPLIED,
     /// The request was answered.
     ANSWERED,
-    /// The watches of the member have reported the changes.
+    /// The member's watches have reported the changes.
     REPORTED;
 
     private final String text = name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -15,7 +15,7 @@ final class ConfChangeProposal {
 
     private ConfChangeProposal() {}
 
-    /// Carries an error text that data files expect.
+    /// The message is the error that data files expect.
     private static final class ProposalRefusedException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -24,7 +24,7 @@ final class ConfChangeProposal {
         }
     }
 
-    /// @return an error text, empty if there is none
+    /// @return an error message, empty if there is none
     static String propose(Directive d, LabNode node) throws TestFailureException {
         try {
             return LabGroup.error(node.rawNode().proposeConfChange(change(d)));

@@ -16,7 +16,7 @@ final class ConfChangeSuite implements Suite {
     private static final int INFLIGHT_MAX = 10;
 
     private final ProgressTracker tracker = new ProgressTracker(INFLIGHT_MAX, 0);
-    /// Incremented by each directive, so that the `next` of a progress shows which directive created it.
+    /// Incremented by each directive, so that a Progress's `next` shows which directive created that Progress.
     private long lastIndex;
 
     @Override

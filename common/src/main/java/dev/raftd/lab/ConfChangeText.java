@@ -11,7 +11,7 @@ import java.util.List;
 final class ConfChangeText {
     private ConfChangeText() {}
 
-    /// Carries an error text that data files expect.
+    /// The message is the error that data files expect.
     static final class MalformedException extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -10,7 +10,7 @@ public final class DataDriven {
     /// The result of a data file.
     public sealed interface FileResult {
         /// All output was as expected.
-        record FilePassed() implements FileResult {}
+        record Passed() implements FileResult {}
 
         /// The output of a directive differed; the following directives were not run.
         record Mismatched(DataFile.Block block, String actual) implements FileResult {}
@@ -46,7 +46,7 @@ public final class DataDriven {
                 return new FileResult.Aborted(e.getMessage());
             }
         }
-        return new FileResult.FilePassed();
+        return new FileResult.Passed();
     }
 
     /// Returns the file's text with the actual output in place of the expected one.

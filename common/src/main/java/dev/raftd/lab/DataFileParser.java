@@ -8,8 +8,8 @@ import java.util.List;
 
 /// Parses data files in the format of cockroachdb/datadriven v1.0.2.
 ///
-/// A block is a directive, its input, `----`, the expected output and a blank line. If the output contains blank lines, `----` is written
-/// twice before and twice after it. `subtest NAME` and `subtest end` only group directives.
+/// A block is a directive, its input, `----`, the expected output and a blank line. Output that contains blank lines is enclosed in two
+/// `----` lines on each side. `subtest NAME` and `subtest end` only group directives.
 final class DataFileParser {
     private static final String SEPARATOR = "----";
     private static final String SUBTEST = "subtest";

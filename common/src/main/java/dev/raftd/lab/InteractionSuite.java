@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Set;
 
 /// Runs a Raft group in one thread, driven by commands: campaign, propose, process a Ready, deliver messages … In addition to etcd's
-/// commands, it has those of [LabFaults] and `read-index`.
+/// commands, it supports `read-index` and the commands in [LabFaults].
 final class InteractionSuite implements Suite {
     static final Set<String> COMMANDS = Set.of("_breakpoint", "add-nodes", "campaign", "compact", "deliver-msgs", "forget-leader",
             "log-level", "process-ready", "process-append-thread", "process-apply-thread", "propose", "propose-conf-change", "raft-log",
@@ -53,7 +53,7 @@ final class InteractionSuite implements Suite {
         }
     }
 
-    /// @return an error text, empty if there is none
+    /// @return an error message, empty if there is none
     private String command(Directive d) throws TestFailureException {
         return switch (d.command()) {
             case "_breakpoint" -> "";

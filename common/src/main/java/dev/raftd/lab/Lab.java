@@ -2,8 +2,8 @@ package dev.raftd.lab;
 
 import dev.raftd.InvariantError;
 import dev.raftd.lab.DataFile.DataFileException;
+import dev.raftd.lab.Lab.LabEvent.MessageEvent;
 import dev.raftd.lab.Lab.LabEvent.MessageFate;
-import dev.raftd.lab.Lab.LabEvent.MessagePassed;
 import dev.raftd.raftpb.Message;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,10 +13,10 @@ import java.util.Set;
 
 /// An interactive Raft group: runs directives one at a time, and supports undo and branches.
 ///
-/// The state is fully determined by its directives. Undo therefore runs the remaining ones again from the start, and a saved scenario
-/// always gives the same result.
+/// The state is fully determined by the directives that were run. Undo therefore replays the remaining directives from the start, and a
+/// saved scenario always gives the same result.
 public final class Lab {
-    /// An event for diagrams of a run: a message between nodes, or a change of one node.
+    /// An event for diagrams of a run: a message between nodes, or a state change on one node.
     public sealed interface LabEvent {
         /// What happened to a message.
         enum MessageFate {
@@ -28,7 +28,7 @@ public final class Lab {
             IN_FLIGHT
         }
 
-        record MessagePassed(Message message, MessageFate fate) implements LabEvent {}
+        record MessageEvent(Message message, MessageFate fate) implements LabEvent {}
 
         /// @param text such as `leader of term 2`, `commits 5`
         record Note(long node, String text) implements LabEvent {}
@@ -52,9 +52,9 @@ public final class Lab {
 
     /// The result of a line.
     ///
-    /// @param done whether it was executed, regardless of its output; if not, the state is unchanged
-    /// @param text its output, or why it was not executed
-    public record LineResult(boolean done, String text) {}
+    /// @param executed whether the line was executed, regardless of its output; if not, the state is unchanged
+    /// @param text     its output, or why it was not executed
+    public record LineResult(boolean executed, String text) {}
 
     /// @param steps number of directives in the branch
     public record Branch(String name, int steps, boolean isCurrent) {}
@@ -70,7 +70,7 @@ public final class Lab {
 
     // lines
 
-    /// Whether the directive in this line takes input from the next one.
+    /// Whether the directive in this line takes its input from the next line.
     public static boolean takesInput(String line) {
         return line.strip().equals("propose-conf-change") || line.strip().startsWith("propose-conf-change ");
     }
@@ -121,7 +121,7 @@ public final class Lab {
 
     /// Runs a file's directives.
     ///
-    /// @return an error text, empty if there is none. Loading stops at a directive that fails, but continues after unexpected output;
+    /// @return an error message, empty if there is none. Loading stops at a directive that fails, but continues after unexpected output;
     ///         only the first mismatch is reported.
     public String load(String path, String text) throws DataFileException, TestFailureException {
         DataFile file = DataDriven.parse(path, text);
@@ -130,12 +130,12 @@ public final class Lab {
         }
         String mismatch = "";
         for (DataFile.Block block : file.blocks()) {
-            LineResult answer = run(block);
+            LineResult result = run(block);
             String position = block.directive().position() + ": ";
-            if (!answer.done) {
-                return position + answer.text;
+            if (!result.executed) {
+                return position + result.text;
             }
-            if (mismatch.isEmpty() && !DataDriven.withFinalNewline(answer.text).equals(block.expected())) {
+            if (mismatch.isEmpty() && !DataDriven.withFinalNewline(result.text).equals(block.expected())) {
                 mismatch = position + block.directive().command() + " printed something other than the file expects";
             }
         }
@@ -230,7 +230,7 @@ public final class Lab {
         return suite.group.network.inFlight().stream().filter(m -> !LabNetwork.isLocal(m)).toList();
     }
 
-    /// Such as `1 2 | 3`; empty if there is no partition.
+    /// For example, `1 2 | 3`; empty if there is no partition.
     public String partition() {
         return suite.group.network.partition();
     }
@@ -238,7 +238,7 @@ public final class Lab {
     /// The events since the last stable state, followed by the messages in transit.
     public List<LabEvent> events() {
         List<LabEvent> events = new ArrayList<>(suite.group.history.events());
-        messages().forEach(m -> events.add(new MessagePassed(m, MessageFate.IN_FLIGHT)));
+        messages().forEach(m -> events.add(new MessageEvent(m, MessageFate.IN_FLIGHT)));
         return List.copyOf(events);
     }
 }

@@ -11,8 +11,9 @@ import java.util.stream.Collectors;
 
 /// Simulates partitions and crashes, which etcd's test script language does not have.
 ///
-/// A message across a partition or to a crashed node is lost on delivery; the output marks it with `lost: `. A crash loses everything that
-/// is not in the node's storage. The state machine restarts from its last durable state and applies the following entries again.
+/// A message across a partition or to a crashed node is lost when it would be delivered; the output marks it with `lost: `. A crash loses
+/// everything that is not in the node's storage. The state machine restarts from its last durable state and applies the following entries
+/// again.
 final class LabFaults {
     private final LabGroup group;
 
@@ -20,7 +21,7 @@ final class LabFaults {
         this.group = group;
     }
 
-    /// `partition 1,2|3`: the nodes that are not listed form another part.
+    /// `partition 1,2|3`: the nodes that are not listed form one more part.
     String partition(Directive d) throws TestFailureException {
         String text = d.arguments().stream().map(Argument::key).collect(Collectors.joining());
         Set<Long> unlisted = group.nodes.stream().map(LabNode::id).collect(Collectors.toCollection(TreeSet::new));

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///       ├── appendWork ── append thread ──> network      with asynchronous storage writes
 ///       └── applyWork ─── apply thread ───> network
 final class LabGroup {
-    /// A directive addressed a crashed node. The message becomes the directive's output.
+    /// Thrown when a directive refers to a crashed node. The message becomes the directive's output.
     static final class NodeDownException extends TestFailureException {
         private static final long serialVersionUID = 1L;
 
@@ -31,7 +31,7 @@ final class LabGroup {
     }
 
     private static final EntryFormatter FORMATTER = EntryFormatter.QUOTED;
-    /// Limit for groups that never become stable because their nodes keep responding to each other.
+    /// Stops `stabilize` if the nodes keep responding to each other forever.
     private static final int ROUNDS_MAX = 10_000;
 
     final List<LabNode> nodes = new ArrayList<>();
@@ -64,7 +64,7 @@ final class LabGroup {
         return nodes.stream().allMatch(node -> node.isIdle() && !network.hasMessagesTo(node.id()));
     }
 
-    /// etcd's error text for this result; empty if etcd reports no error.
+    /// etcd's error message for this result; empty if etcd reports no error.
     static String error(StepResult result) {
         if (!(result instanceof Refused refused)) {
             return "";
@@ -77,7 +77,7 @@ final class LabGroup {
 
     /// Takes one Ready and handles it.
     ///
-    /// @return an error text, empty if there is none
+    /// @return an error message, empty if there is none
     String processReady(LabNode node) {
         Ready rd = node.rawNode().ready();
         out.print(Describe.ready(rd, FORMATTER));
@@ -194,7 +194,7 @@ final class LabGroup {
 
     /// Lets the nodes handle Readys, receive messages and do storage work until nothing is left to do.
     ///
-    /// @return an error text, empty if there is none
+    /// @return an error message, empty if there is none
     String stabilize(List<LabNode> selected) throws TestFailureException {
         boolean done = false;
         for (int round = 0; !done; round++) {

@@ -1,8 +1,8 @@
 package dev.raftd.lab;
 
 import dev.raftd.api.StateName;
+import dev.raftd.lab.Lab.LabEvent.MessageEvent;
 import dev.raftd.lab.Lab.LabEvent.MessageFate;
-import dev.raftd.lab.Lab.LabEvent.MessagePassed;
 import dev.raftd.lab.Lab.LabEvent.Note;
 import dev.raftd.lab.Lab.LabEvent;
 import dev.raftd.raft.BasicStatus;
@@ -26,7 +26,7 @@ final class LabHistory {
 
     void recordMessage(Message m, MessageFate fate) {
         if (!LabNetwork.isLocal(m)) {
-            add(new MessagePassed(m, fate));
+            add(new MessageEvent(m, fate));
         }
     }
 
@@ -34,7 +34,7 @@ final class LabHistory {
         add(new Note(node, text));
     }
 
-    /// Records changes of a node's role and commit index since the last call.
+    /// Records changes in a node's role and commit index since the last call.
     void observe(LabNode node) {
         if (!node.isUp()) {
             lastStatus.remove(node.id());

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// The messages in transit, in order, and the current partition.
 final class LabNetwork {
     private final List<Message> messages = new ArrayList<>();
-    /// The parts of the partition: nodes reach only the nodes of their own part. Empty if there is no partition.
-    private List<Set<Long>> parts = List.of();
+    /// The sides of the network partition; a node can reach only the nodes on its own side. Empty if there is no partition.
+    private List<Set<Long>> sides = List.of();
 
     void send(Message m) {
         messages.add(m);
@@ -30,7 +30,7 @@ final class LabNetwork {
 
     /// Removes and returns the messages to a node. Messages from a node to itself are never dropped.
     ///
-    /// @param type only messages of this type, null for all
+    /// @param type the message type to take, null for all types
     List<Message> take(LabGroup.Recipient recipient, @Nullable MessageType type) {
         List<Message> taken = new ArrayList<>();
         Iterator<Message> all = messages.iterator();
@@ -53,17 +53,17 @@ final class LabNetwork {
         messages.removeIf(m -> isLocal(m) && m.to() == id);
     }
 
-    void partition(List<Set<Long>> newParts) {
-        parts = List.copyOf(newParts);
+    void partition(List<Set<Long>> newSides) {
+        sides = List.copyOf(newSides);
     }
 
     boolean crossesPartition(Message m) {
-        return !isLocal(m) && parts.stream().anyMatch(part -> part.contains(m.from()) != part.contains(m.to()));
+        return !isLocal(m) && sides.stream().anyMatch(side -> side.contains(m.from()) != side.contains(m.to()));
     }
 
-    /// Such as `1 2 | 3`; empty if there is no partition.
+    /// The partition as text, such as `1 2 | 3`; empty if there is no partition.
     String partition() {
-        return parts.stream().map(part -> part.stream().map(Long::toUnsignedString).collect(Collectors.joining(" ")))
+        return sides.stream().map(side -> side.stream().map(Long::toUnsignedString).collect(Collectors.joining(" ")))
                 .collect(Collectors.joining(" | "));
     }
 }

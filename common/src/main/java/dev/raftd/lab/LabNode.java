@@ -43,7 +43,7 @@ final class LabNode {
     /// Null while the node is down.
     private @Nullable RawNode rawNode;
     private Snapshot state;
-    /// The durable state, from which a restart continues.
+    /// The durable state, which a restart restores.
     private Snapshot checkpoint;
     final List<ReadState> reads = new ArrayList<>();
     private int readsRequested;
@@ -67,8 +67,8 @@ final class LabNode {
         public InitialState initialState() {
             HardState stored = storage.initialState().hardState();
             // Applied entries are committed, even if the stored commit index is older.
-            boolean behind = !stored.isEmpty() && stored.commit() < state.metadata().index();
-            HardState hardState = behind ? new HardState(stored.term(), stored.vote(), state.metadata().index()) : stored;
+            boolean isCommitStale = !stored.isEmpty() && stored.commit() < state.metadata().index();
+            HardState hardState = isCommitStale ? new HardState(stored.term(), stored.vote(), state.metadata().index()) : stored;
             return new InitialState(hardState, state.metadata().confState());
         }
 
@@ -120,7 +120,7 @@ final class LabNode {
         return rawNode == null || !rawNode.hasReady() && appendWork.isEmpty() && applyWork.isEmpty();
     }
 
-    /// Stops the process; the storage remains.
+    /// Stops the node; its storage survives.
     void crash() {
         rawNode = null;
         appendWork.clear();
@@ -134,7 +134,7 @@ final class LabNode {
         return rawNode().readIndex(context);
     }
 
-    /// Starts the process from the storage.
+    /// Restarts the node from its storage.
     void restart() {
         state = checkpoint;
         config = builder.applied(checkpoint.metadata().index()).build();
@@ -156,7 +156,7 @@ final class LabNode {
 
     /// Stores the data of a Ready or of a message to the append thread.
     ///
-    /// @return an error text, empty if there is none
+    /// @return an error message, empty on success
     String append(HardState hardState, List<Entry> entries, Snapshot snapshot) {
         if (!hardState.isEmpty()) {
             storage.setHardState(hardState);
@@ -179,7 +179,7 @@ final class LabNode {
 
     /// Applies committed entries.
     ///
-    /// @return an error text, empty if there is none
+    /// @return an error message, empty on success
     String apply(List<Entry> entries) {
         for (Entry e : entries) {
             try {
@@ -208,7 +208,7 @@ final class LabNode {
 
     NodeState view() {
         if (rawNode == null) {
-            return downView();
+            return viewWhileDown();
         }
         Status status = rawNode.status();
         LogState log = status.log();
@@ -218,7 +218,7 @@ final class LabNode {
                 new NodeState.PendingWork(rawNode.hasReady(), appendWork.size(), applyWork.size()));
     }
 
-    private NodeState downView() {
+    private NodeState viewWhileDown() {
         HardState hardState = storage.initialState().hardState();
         long first = storage.firstIndex();
         long last = storage.lastIndex();

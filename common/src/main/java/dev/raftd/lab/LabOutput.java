@@ -21,13 +21,13 @@ final class LabOutput implements Logger {
         level = newLevel;
     }
 
-    /// @return an error text, empty if the name is valid
+    /// @return an error message, empty if the name is valid
     String level(String name) {
-        int named = LEVELS.indexOf(name.toUpperCase(Locale.ROOT));
-        if (named < 0) {
+        int index = LEVELS.indexOf(name.toUpperCase(Locale.ROOT));
+        if (index < 0) {
             return "log levels must be either of [" + String.join(" ", LEVELS) + "]";
         }
-        level = named;
+        level = index;
         return "";
     }
 
@@ -36,14 +36,14 @@ final class LabOutput implements Logger {
     }
 
     @Override
-    public boolean enabled(Level logged) {
-        return logged.ordinal() >= level;
+    public boolean enabled(Level lineLevel) {
+        return lineLevel.ordinal() >= level;
     }
 
     @Override
-    public void log(Level logged, String message) {
-        if (enabled(logged)) {
-            text.append(logged).append(' ').append(message).append(message.endsWith("\n") ? "" : "\n");
+    public void log(Level lineLevel, String message) {
+        if (enabled(lineLevel)) {
+            text.append(lineLevel).append(' ').append(message).append(message.endsWith("\n") ? "" : "\n");
         }
     }
 
@@ -58,10 +58,10 @@ final class LabOutput implements Logger {
         print("\n");
     }
 
-    /// A part of a command.
+    /// One step of a command.
     @FunctionalInterface
     interface OutputStep {
-        /// @return an error text, empty if there is none
+        /// @return an error message, empty on success
         String run() throws TestFailureException;
     }
 
@@ -77,7 +77,7 @@ final class LabOutput implements Logger {
         }
     }
 
-    /// The output since the last call.
+    /// Returns and clears the output since the last call.
     String take() {
         String taken = text.toString();
         text = new StringBuilder();

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Runs data files and directories of them, and reports differences.
+/// Runs data files, given individually or by directory, and reports differences from the expected output.
 public final class LabRunner {
     /// The number of files in a run, and their results.
     public record LabSummary(int files, int passed, int failed) {
@@ -56,7 +56,8 @@ public final class LabRunner {
         return summary;
     }
 
-    /// The path itself, or the files below it. A directory that cannot be listed is returned as a file, which then fails to be read.
+    /// The path itself, or the files below it. A directory that cannot be listed is returned as a file, so that reading it reports the
+    /// error.
     private static List<Path> files(Path path) {
         if (!Files.isDirectory(path)) {
             return List.of(path);
@@ -113,7 +114,7 @@ public final class LabRunner {
 
     private static String compareOutput(DataFile file, Suite suite) {
         return switch (DataDriven.run(file, suite)) {
-            case FileResult.FilePassed passed -> "";
+            case FileResult.Passed passed -> "";
             case FileResult.Aborted aborted -> aborted.message() + "\n";
             case FileResult.Mismatched mismatched -> describe(file, mismatched);
         };

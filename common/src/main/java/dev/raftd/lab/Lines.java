@@ -52,7 +52,7 @@ final class Lines {
         return hasNext() ? lines.get(next) : null;
     }
 
-    /// The line number of the last result of [#next], starting at 1.
+    /// The number of the line that [#next] last returned, starting at 1.
     int number() {
         return next;
     }

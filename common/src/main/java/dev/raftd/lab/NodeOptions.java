@@ -27,7 +27,7 @@ final class NodeOptions {
     private boolean disableConfChangeValidation;
     private boolean stepDownOnRemoval;
     private ReadOnlyOption readOnly = ReadOnlyOption.SAFE;
-    /// The error text for an invalid value, which becomes the directive's output; empty if there is none.
+    /// The error message for an invalid value, which becomes the directive's output; empty if there is none.
     private String error = "";
 
     private NodeOptions() {}
@@ -75,7 +75,7 @@ final class NodeOptions {
         }
     }
 
-    /// @return an error text, empty if there is none
+    /// @return an error message, empty on success
     String addTo(LabGroup group, int count) throws TestFailureException {
         boolean bootstrap = index != 0 || !voters.isEmpty() || !learners.isEmpty();
         for (int i = 0; i < count && error.isEmpty(); i++) {

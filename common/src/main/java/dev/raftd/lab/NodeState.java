@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// @param config         the configuration in force; empty for a crashed node
 /// @param progress       the leader's view of its peers; empty on other nodes
 /// @param reads          the results of `read-index`, in order
-/// @param readsRequested the number of `read-index` requests
+/// @param readsRequested the number of `read-index` requests made
 public record NodeState(boolean isUp, BasicStatus basic, LogState log, long snapshotTerm, List<Entry> entries, TrackerConfig config,
         ProgressMap progress, List<ReadState> reads, int readsRequested, PendingWork work) {
 
-    /// The node's pending work: a Ready, and operations of its storage threads.
+    /// The node's pending work: whether it has a Ready, and how many operations are queued for each storage thread.
     public record PendingWork(boolean hasReady, int append, int apply) {
         public static final PendingWork NONE = new PendingWork(false, 0, 0);
     }

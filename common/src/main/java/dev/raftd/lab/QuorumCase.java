@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
 
 /// The arguments of a quorum directive: `cfg=(ID,...) [cfgj=(ID,...)|zero] idx=(N|_,...)` or `votes=(y|n|_,...)`.
 ///
-/// The values of `idx` and `votes` belong to the distinct ids in the order in which they first occur in `cfg` and then in `cfgj`.
+/// The values of `idx` and `votes` are assigned to the distinct ids in order of first appearance, `cfg` before `cfgj`.
 final class QuorumCase {
-    /// Represents a voter without a response. An index of 0 is therefore not allowed in files.
+    /// Marks a voter that has not responded. An index of 0 is therefore not allowed in files.
     private static final long NO_RESPONSE = 0;
     private static final long NO = 1;
     private static final long YES = 2;

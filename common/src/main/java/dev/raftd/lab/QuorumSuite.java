@@ -8,7 +8,7 @@ import java.util.Set;
 
 /// Tests quorum arithmetic: `committed` prints the voters and the committed index, `vote` the result of a vote.
 ///
-/// Each result is also computed in alternative ways. A differing result is printed, which makes the file fail.
+/// Each result is cross-checked by computing it in other ways. Any mismatch is printed, which fails the file.
 final class QuorumSuite implements Suite {
     static final Set<String> COMMANDS = Set.of("committed", "vote");
 
@@ -68,12 +68,12 @@ final class QuorumSuite implements Suite {
                 continue;
             }
             String name = "overlaying " + Long.toUnsignedString(id) + "->";
-            compare(text, committed, config.committedIndex(overlaid(acked, id, index - 1)), name + (index - 1));
-            compare(text, committed, config.committedIndex(overlaid(acked, id, 0)), name + "0");
+            compare(text, committed, config.committedIndex(withAckedIndex(acked, id, index - 1)), name + (index - 1));
+            compare(text, committed, config.committedIndex(withAckedIndex(acked, id, 0)), name + "0");
         }
     }
 
-    private static AckedIndexer overlaid(AckedIndexer acked, long id, long index) {
+    private static AckedIndexer withAckedIndex(AckedIndexer acked, long id, long index) {
         return other -> other == id ? index : acked.ackedIndex(other);
     }
 
@@ -85,14 +85,14 @@ final class QuorumSuite implements Suite {
         long best = 0;
         for (int i = 0; i < config.size(); i++) {
             long candidate = acked.ackedIndex(config.ids().at(i));
-            if (candidate > best && 2 * countReached(config, acked, candidate) > config.size()) {
+            if (candidate > best && 2 * countVotersAtOrAbove(config, acked, candidate) > config.size()) {
                 best = candidate;
             }
         }
         return best;
     }
 
-    private static int countReached(MajorityConfig config, AckedIndexer acked, long index) {
+    private static int countVotersAtOrAbove(MajorityConfig config, AckedIndexer acked, long index) {
         int count = 0;
         for (int i = 0; i < config.size(); i++) {
             if (acked.ackedIndex(config.ids().at(i)) >= index) {

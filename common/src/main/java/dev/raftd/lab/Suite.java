@@ -1,6 +1,6 @@
 package dev.raftd.lab;
 
-/// Runs the directives of one file and keeps their state.
+/// Runs the directives of one file and keeps the state between them.
 @FunctionalInterface
 public interface Suite {
     /// Runs a directive.

@@ -3,7 +3,7 @@ package dev.raftd.lab;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// The kinds of suites. The commands of a file determine its suite, because each command belongs to only one.
+/// The kinds of suites. Each command belongs to exactly one suite, so a file's commands determine its suite.
 public enum SuiteKind {
     QUORUM(QuorumSuite.COMMANDS, QuorumSuite::new),
     CONFCHANGE(ConfChangeSuite.COMMANDS,

@@ -2,7 +2,8 @@ package dev.raftd.lab;
 
 import dev.raftd.lab.LabGroup.NodeDownException;
 
-/// An invalid directive, for example with a wrong number or an unknown flag. It aborts the file instead of becoming the directive's output.
+/// An invalid directive, for example with a malformed number or an unknown flag. It aborts the file instead of becoming the directive's
+/// output.
 public sealed class TestFailureException extends Exception permits NodeDownException {
     private static final long serialVersionUID = 1L;
 

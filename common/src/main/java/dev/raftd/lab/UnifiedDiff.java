@@ -3,7 +3,7 @@ package dev.raftd.lab;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The difference between two texts in unified format, with three lines of context.
+/// A unified diff of two strings, with three lines of context.
 final class UnifiedDiff {
     private static final int CONTEXT_LINES = 3;
 
@@ -11,15 +11,15 @@ final class UnifiedDiff {
     private final List<String> after;
     private final int firstLine;
 
-    /// @param firstLine line number of the first line of both texts, starting at 1
+    /// @param firstLine the line number (1-based) at which both inputs start
     private UnifiedDiff(String before, String after, int firstLine) {
         this.before = before.lines().toList();
         this.after = after.lines().toList();
         this.firstLine = firstLine;
     }
 
-    /// One line of the difference: unchanged (` `), removed (`-`) or added (`+`), with its position in both texts.
-    private record Edit(char kind, String line, int beforeAt, int afterAt) {}
+    /// One line of the diff: unchanged (` `), removed (`-`) or added (`+`), with its position in both inputs.
+    private record Edit(char kind, String line, int beforeIndex, int afterIndex) {}
 
     static String of(String path, String before, String after, int firstLine) {
         return "--- " + path + " expected\n+++ " + path + " actual\n" + new UnifiedDiff(before, after, firstLine).hunks();
@@ -67,8 +67,8 @@ final class UnifiedDiff {
         long removed = hunk.stream().filter(edit -> edit.kind != '+').count();
         long added = hunk.stream().filter(edit -> edit.kind != '-').count();
         Edit first = hunk.getFirst();
-        text.append("@@ -").append(first.beforeAt + firstLine).append(',').append(removed);
-        text.append(" +").append(first.afterAt + firstLine).append(',').append(added).append(" @@\n");
+        text.append("@@ -").append(first.beforeIndex + firstLine).append(',').append(removed);
+        text.append(" +").append(first.afterIndex + firstLine).append(',').append(added).append(" @@\n");
         hunk.forEach(edit -> text.append(edit.kind).append(edit.line).append('\n'));
     }
 

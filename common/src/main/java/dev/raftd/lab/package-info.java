@@ -1,4 +1,4 @@
-/// Runs a Raft group in one thread, driven by data files in etcd-io/raft's test language, which list commands and their expected output.
+/// Runs a Raft group in one thread, driven by data files. The files list commands and expected output in etcd-io/raft's test language.
 ///
 ///     file ── DataDriven ──> Directive ──> Suite (interaction, quorum, confchange) ──> text
 ///                                └── expected text ──────────────────────────────────── = ? ──> FileResult
@@ -6,9 +6,9 @@
 ///     Lab: runs single directives with undo; NodeState and LabEvent describe the state for diagrams
 ///
 /// 1. Each file runs in a new suite, whose state lasts for all its directives.
-/// 2. Unexpected output aborts the file, because later directives would run in a wrong state.
-/// 3. Partitions, crashes and reads are this project's own commands (`LabFaults`); all other commands print the same as etcd's runner.
-/// 4. Errors of commands are part of the output. A [TestFailureException] or a broken invariant aborts the file instead.
+/// 2. Unexpected output aborts the file, because later directives would start from the wrong state.
+/// 3. Partitions, crashes and reads are this project's own commands (`LabFaults`); all others print the same output as etcd's runner.
+/// 4. Command errors are part of the output. A [TestFailureException] or a broken invariant aborts the file instead.
 ///
 /// The lab uses no threads, clocks or randomness. Only `LabRunner` reads and writes files.
 ///

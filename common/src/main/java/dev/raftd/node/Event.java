@@ -14,7 +14,7 @@ public sealed interface Event {
 
     /// A message from another node.
     ///
-    /// @param nanos when it was received, by a monotonic clock; 0 if unknown
+    /// @param nanos receive time on a monotonic clock; 0 if unknown
     record Receive(Message message, long nanos) implements Event {
         public Receive(Message message) {
             this(message, 0);
@@ -23,7 +23,7 @@ public sealed interface Event {
 
     /// A storage operation has finished.
     ///
-    /// @param responses the responses of its MsgStorageAppend that are addressed to this node
+    /// @param responses the responses attached to its MsgStorageAppend that are addressed to this node
     record StorageDone(List<Message> responses) implements Event {}
 
     /// Messages to a peer were dropped.

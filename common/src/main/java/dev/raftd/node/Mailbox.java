@@ -16,7 +16,7 @@ final class Mailbox {
     private static final class MailboxQueue {
         private List<Event> events = new ArrayList<>();
         private long bytes;
-        /// Whether an event did not fit since the queue was last drained.
+        /// Whether an event has been rejected since the queue was last drained.
         private boolean hasRejected;
 
         void add(Event event, long size) {

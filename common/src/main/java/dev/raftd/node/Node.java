@@ -40,19 +40,19 @@ public final class Node {
         return mailbox.size();
     }
 
-    /// Whether peers' messages or requests are being rejected because a queue is full. Any thread.
+    /// Whether peer messages or requests are being rejected because a queue is full. Any thread.
     public boolean isFull() {
         return mailbox.isFull();
     }
 
-    /// Time of the next tick, by the clock that is passed to [#runOnce].
+    /// Time of the next tick, on the same clock as the argument of [#runOnce].
     public long nextTickNanos() {
         return nextTickNanos;
     }
 
     /// Runs one turn, that is, one iteration of the loop.
     ///
-    /// @param nowNanos the time by a monotonic clock, read once per turn
+    /// @param nowNanos the current time on a monotonic clock, read once per turn
     /// @return whether there is more work to do without waiting for an event or a tick
     public boolean runOnce(long nowNanos) {
         if (!started) {

@@ -14,7 +14,7 @@ public record NodeConfig(long tickNanos, int catchUpTicksMax, int queuedEventsMa
     public NodeConfig {
         if (tickNanos <= 0 || catchUpTicksMax <= 0 || queuedEventsMax <= 0 || queuedBytesMax <= 0
                 || readysPerTurnMax <= 0) {
-            throw new IllegalArgumentException("the limits of a node must be greater than 0");
+            throw new IllegalArgumentException("node limits must be greater than 0");
         }
     }
 

@@ -5,7 +5,7 @@ import dev.raftd.raft.StepResult;
 import dev.raftd.raftpb.Message;
 import java.util.List;
 
-/// Handles a node's output. Called on the node's thread, which it must not block.
+/// Handles a node's output. Methods run on the node's thread and must not block.
 public interface ReadyHandler {
     /// Called after each tick.
     void ticked();
@@ -24,6 +24,6 @@ public interface ReadyHandler {
 
     /// Handles a Ready: stores, sends and applies, or schedules this work.
     ///
-    /// @return responses of the work that is already done, to be stepped immediately; later responses are passed to [Node#post]
+    /// @return responses for work that is already done, which are stepped immediately; later responses are passed to [Node#post]
     List<Message> ready(Ready ready);
 }

@@ -13,7 +13,7 @@
 ///
 /// This package starts no threads, reads no clock, does no IO and never waits.
 ///
-/// Threads: [Node#offer] and [Node#post] are thread-safe. Everything else, including the actions of events and the handlers, runs on the
+/// Threads: [Node#offer] and [Node#post] are thread-safe. Everything else, including event actions and handlers, runs on the
 /// thread that calls [Node#runOnce] and must not block it.
 @NullMarked
 package dev.raftd.node;

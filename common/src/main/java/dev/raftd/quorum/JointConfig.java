@@ -2,8 +2,8 @@ package dev.raftd.quorum;
 
 /// Two majorities that must both agree (thesis, section 4.3). With an empty outgoing half, this is a simple majority.
 ///
-/// @param incoming the voters after the joint configuration is left
-/// @param outgoing the voters before the joint configuration was entered; empty if the configuration is not joint
+/// @param incoming the new voters, which remain after leaving the joint configuration
+/// @param outgoing the old voters, from before entering the joint configuration; empty if the configuration is not joint
 public record JointConfig(MajorityConfig incoming, MajorityConfig outgoing) {
     public static final JointConfig EMPTY = new JointConfig(MajorityConfig.EMPTY, MajorityConfig.EMPTY);
 
@@ -26,12 +26,12 @@ public record JointConfig(MajorityConfig incoming, MajorityConfig outgoing) {
         return incoming.contains(id) || outgoing.contains(id);
     }
 
-    /// The highest index that a quorum of each half has acknowledged; `Long.MAX_VALUE` without voters.
+    /// The highest index that a quorum of each half has acknowledged; `Long.MAX_VALUE` if there are no voters.
     public long committedIndex(AckedIndexer acked) {
         return Math.min(incoming.committedIndex(acked), outgoing.committedIndex(acked));
     }
 
-    /// Won if both halves are won; lost if either half is lost.
+    /// The vote is won if it is won in both halves, and lost if it is lost in either.
     public VoteResult voteResult(Votes votes) {
         VoteResult in = incoming.voteResult(votes);
         VoteResult out = outgoing.voteResult(votes);

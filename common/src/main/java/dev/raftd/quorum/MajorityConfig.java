@@ -34,7 +34,7 @@ public record MajorityConfig(NodeIds ids) {
         return quorum(size());
     }
 
-    /// The highest index that a quorum has acknowledged, 0 if there is none; `Long.MAX_VALUE` without voters.
+    /// The highest index that a quorum has acknowledged, 0 if there is none; `Long.MAX_VALUE` if there are no voters.
     public long committedIndex(AckedIndexer acked) {
         if (isEmpty()) {
             return Long.MAX_VALUE;
@@ -42,8 +42,8 @@ public record MajorityConfig(NodeIds ids) {
         return size() <= SMALL_SIZE_MAX ? committedIndexOfFew(acked) : committedIndexOfMany(acked);
     }
 
-    /// Finds the quorum-th largest index without allocating an array. `a >= b >= c >= d` are the four largest indexes so far, enough for
-    /// seven voters, whose quorum is four. Each value is inserted with min and max, without branches.
+    /// Finds the k-th largest index, where k is the quorum size, without allocating an array. `a >= b >= c >= d` are the four largest
+    /// indexes so far, enough for seven voters, whose quorum is four. Each value is inserted with min and max, without branches.
     private long committedIndexOfFew(AckedIndexer acked) {
         long a = 0;
         long b = 0;

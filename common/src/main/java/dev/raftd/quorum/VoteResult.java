@@ -6,7 +6,7 @@ public enum VoteResult {
     PENDING("VotePending"),
     /// A quorum can no longer be reached.
     LOST("VoteLost"),
-    /// A quorum has granted its votes.
+    /// A quorum has voted yes.
     WON("VoteWon");
 
     private final String text;

@@ -3,7 +3,7 @@ package dev.raftd.raft;
 import dev.raftd.raftpb.Message;
 import java.util.Arrays;
 
-/// The kind of a campaign.
+/// The kind of campaign.
 enum CampaignType {
     /// Pre-vote: finds out whether an election could be won (thesis, section 9.6).
     PRE_ELECTION,

@@ -56,7 +56,7 @@ final class Candidate implements Role {
             case MSG_STORAGE_APPEND_RESP -> raft.storageAppended(m.term(), m.logTerm(), m.index(), m.snapshot());
             case MSG_STORAGE_APPLY_RESP -> raft.storageApplied(m.entries());
             case MSG_BEAT, MSG_CHECK_QUORUM, MSG_UNREACHABLE, MSG_SNAP_STATUS -> StepResult.DONE; // only for leaders
-            case MSG_APP_RESP, MSG_HEARTBEAT_RESP, MSG_READ_INDEX_RESP -> StepResult.DONE; // late responses to an earlier role
+            case MSG_APP_RESP, MSG_HEARTBEAT_RESP, MSG_READ_INDEX_RESP -> StepResult.DONE; // late responses meant for an earlier role
             case MSG_FORGET_LEADER -> StepResult.DONE; // no leader to forget
             case MSG_STORAGE_APPEND, MSG_STORAGE_APPLY -> StepResult.DONE; // only for storage threads
         };
@@ -84,7 +84,7 @@ final class Candidate implements Role {
         raft.tracker.recordVote(m.from(), !m.reject());
         hasOwnVote |= m.from() == raft.id && !m.reject();
         VoteTally tally = raft.tracker.tallyVotes();
-        raft.log.hasVotes(m.type(), tally);
+        raft.log.voteTally(m.type(), tally);
         switch (tally.result()) {
             case WON -> {
                 if (mayWin()) {
@@ -97,7 +97,7 @@ final class Candidate implements Role {
         return StepResult.DONE;
     }
 
-    /// The node's own vote counts only once it is durable. Otherwise the node could become leader, lose the term in a crash, and win the
+    /// The node's own vote counts only once it is durable. Otherwise the node could become leader, forget the term in a crash, and win the
     /// same term again with a different log.
     private boolean mayWin() {
         return state == StateType.PRE_CANDIDATE || hasOwnVote;

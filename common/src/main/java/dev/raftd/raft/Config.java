@@ -53,18 +53,19 @@ public record Config(long id, int electionTick, int heartbeatTick, Storage stora
         maxInflightBytes = maxInflightBytes == 0 ? NO_LIMIT : maxInflightBytes;
     }
 
-    private static void require(boolean holds, String message) {
-        if (!holds) {
+    private static void require(boolean condition, String message) {
+        if (!condition) {
             throw new IllegalArgumentException(message);
         }
     }
 
-    /// Creates a builder. Ticks and `maxInflightMsgs` must be set; the other values default to zero, false, `SAFE` and a silent logger.
+    /// Creates a builder. Both tick counts and `maxInflightMsgs` must be set; the other values default to zero, false, `SAFE` and a silent
+    /// logger.
     public static ConfigBuilder builder(long id, Storage storage, ElectionTimeouts electionTimeouts) {
         return new ConfigBuilder(id, storage, electionTimeouts);
     }
 
-    /// Builds a configuration, which [#build] validates.
+    /// Builds a configuration; [#build] validates it.
     public static final class ConfigBuilder {
         private final long id;
         private Storage storage;

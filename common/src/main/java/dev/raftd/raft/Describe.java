@@ -15,7 +15,8 @@ import dev.raftd.raftpb.SnapshotMetadata;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/// etcd's printed forms, which its data files expect byte for byte. Node ids are hexadecimal in messages and decimal elsewhere.
+/// Formats values exactly as etcd does, because its data files expect the same bytes. Node ids are hexadecimal in messages and decimal
+/// elsewhere.
 public final class Describe {
     private static final String INDENT = "  ";
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
 
-/// An unmodifiable view of a part of an append-only array. Slots of a view are never overwritten, so the view stays valid when the log
+/// An unmodifiable view of a range of an append-only array. Slots of a view are never overwritten, so the view stays valid when the log
 /// changes.
 final class Entries extends AbstractList<Entry> implements RandomAccess {
     final Entry[] array;

@@ -56,7 +56,7 @@ final class Follower implements Role {
             case MSG_STORAGE_APPEND_RESP -> raft.storageAppended(m.term(), m.logTerm(), m.index(), m.snapshot());
             case MSG_STORAGE_APPLY_RESP -> raft.storageApplied(m.entries());
             case MSG_BEAT, MSG_CHECK_QUORUM, MSG_UNREACHABLE, MSG_SNAP_STATUS -> StepResult.DONE; // only for leaders
-            case MSG_APP_RESP, MSG_HEARTBEAT_RESP, MSG_VOTE_RESP, MSG_PRE_VOTE_RESP -> StepResult.DONE; // late responses to an earlier role
+            case MSG_APP_RESP, MSG_HEARTBEAT_RESP, MSG_VOTE_RESP, MSG_PRE_VOTE_RESP -> StepResult.DONE; // meant for an earlier role
             case MSG_STORAGE_APPEND, MSG_STORAGE_APPLY -> StepResult.DONE; // only for storage threads
         };
     }
@@ -114,7 +114,7 @@ final class Follower implements Role {
         return StepResult.DONE;
     }
 
-    /// Lease-based reads rely on followers that honour the leader's lease, so they must not forget the leader.
+    /// With lease-based reads, a follower must honour the leader's lease, so it must not forget the leader.
     private StepResult forgetLeader() {
         if (raft.config.readOnlyOption() == ReadOnlyOption.LEASE_BASED) {
             log.doesNotForgetLeader();

@@ -5,7 +5,7 @@ import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.Message;
 import java.util.List;
 
-/// Observes each input of a node before it takes effect, and each Ready. The inputs, together with the results of [Storage] and
+/// Observes a node's inputs before they take effect, and each Ready it returns. The inputs, together with the results of [Storage] and
 /// [ElectionTimeouts], fully determine the node's behaviour. Called on the node's thread; must not call the node.
 ///
 /// The node reads from storage only between an input and the matching [#done].
@@ -48,7 +48,7 @@ public interface InputObserver {
     /// A message from a peer or a storage thread.
     void step(Message m);
 
-    /// A request of the application, passed as a local message: campaign, transfer leadership, read, forget the leader, or report a lost
+    /// A request from the application, passed as a local message: campaign, transfer leadership, read, forget the leader, or report a lost
     /// message.
     void request(Message m);
 

@@ -35,7 +35,7 @@ final class Leader implements Role {
     /// An upper bound for the index of the last configuration change in the log.
     private long pendingConfIndex;
     private long transferee = LocalNodes.NONE;
-    /// Payload of this leader's unapplied entries; an estimate that is never too high.
+    /// Estimated payload size of this leader's unapplied entries; never an overestimate.
     private long uncommittedBytes;
     private int heartbeatElapsed;
     private long firstIndexOfTerm;
@@ -91,10 +91,10 @@ final class Leader implements Role {
 
     /// Appends an empty entry. A leader can commit entries of earlier terms only by committing one of its own (Raft paper, section 5.4.2).
     void start() {
-        Progress own = raft.tracker.progress(raft.id);
-        Invariant.check(own != null, "%x won an election without being a member", raft.id);
-        own.becomeReplicate();
-        own.recentActive(true);
+        Progress self = raft.tracker.progress(raft.id);
+        Invariant.check(self != null, "%x won an election without being a member", raft.id);
+        self.becomeReplicate();
+        self.recentActive(true);
         // The unapplied tail may contain a configuration change; waiting for all of it is cheaper than reading it.
         pendingConfIndex = raftLog.lastIndex();
         firstIndexOfTerm = raftLog.lastIndex() + 1;
@@ -118,7 +118,7 @@ final class Leader implements Role {
             case MSG_STORAGE_APPEND_RESP -> raft.storageAppended(m.term(), m.logTerm(), m.index(), m.snapshot());
             case MSG_STORAGE_APPLY_RESP -> raft.storageApplied(m.entries());
             case MSG_APP, MSG_HEARTBEAT, MSG_SNAP, MSG_TIMEOUT_NOW -> ignore(m); // this node is the only leader of the term
-            case MSG_VOTE_RESP, MSG_PRE_VOTE_RESP, MSG_READ_INDEX_RESP -> ignore(m); // late responses to an earlier role
+            case MSG_VOTE_RESP, MSG_PRE_VOTE_RESP, MSG_READ_INDEX_RESP -> ignore(m); // late responses meant for an earlier role
             case MSG_FORGET_LEADER -> StepResult.DONE; // this node is the leader
             case MSG_STORAGE_APPEND, MSG_STORAGE_APPLY -> StepResult.DONE; // only for storage threads
         };
@@ -161,7 +161,7 @@ final class Leader implements Role {
         return StepResult.DONE;
     }
 
-    /// Steps down if it has not heard from a quorum since the last check: it can no longer commit, and may already have been replaced.
+    /// Steps down if no quorum has responded since the last check: this leader can no longer commit, and may already have been replaced.
     private StepResult checkQuorum() {
         if (!raft.tracker.quorumActive()) {
             log.quorumInactive();
@@ -197,7 +197,7 @@ final class Leader implements Role {
     private StepResult appendProposals(List<Entry> proposals) throws CodecException {
         long first = raftLog.lastIndex() + 1;
         Entry[] entries = new Entry[proposals.size()];
-        String refused = null;
+        String refusalReason = null;
         for (int i = 0; i < entries.length; i++) {
             Entry e = proposals.get(i);
             entries[i] = e.at(raft.term, first + i);
@@ -208,7 +208,7 @@ final class Leader implements Role {
                     raft.trace.confChangeProposed(Codec.decodeConfChange(e).asV2());
                 } else {
                     entries[i] = new Entry(raft.term, first + i);
-                    refused = reason;
+                    refusalReason = reason;
                 }
             }
         }
@@ -218,11 +218,11 @@ final class Leader implements Role {
             return raft.dropped("the size limit of uncommitted entries is reached");
         }
         replication.broadcastAppend();
-        return new Appended(first, raft.term, refused);
+        return new Appended(first, raft.term, refusalReason);
     }
 
-    /// Why a configuration change is rejected, null if it is accepted. Changes are checked against the configuration in force, so the
-    /// previous change must be applied first.
+    /// Returns the reason for rejecting a configuration change, or null to accept it. Changes are checked against the configuration in
+    /// force, so the previous change must be applied first.
     private @Nullable String validateConfChange(ConfChangeV2 change) {
         if (raft.config.disableConfChangeValidation()) {
             return null;
@@ -236,14 +236,14 @@ final class Leader implements Role {
 
     private @Nullable String confChangeError(ConfChangeV2 change) {
         boolean joint = raft.tracker.config().isJoint();
-        boolean leaves = change.changes().isEmpty();
+        boolean isLeaveJoint = change.changes().isEmpty();
         if (pendingConfIndex > raftLog.applied()) {
             return "possible unapplied conf change at index " + pendingConfIndex + " (applied to " + raftLog.applied() + ")";
         }
-        if (joint && !leaves) {
+        if (joint && !isLeaveJoint) {
             return "must transition out of joint config first";
         }
-        if (!joint && leaves) {
+        if (!joint && isLeaveJoint) {
             return "not in joint state; refusing empty conf change";
         }
         // Reject changes that cannot be applied. etcd appends them, and panics on every node when they are applied.
@@ -256,7 +256,7 @@ final class Leader implements Role {
     }
 
     /// Appends to the leader's own log; the leader counts as a replica once the entries are stable. Returns false if this would exceed the
-    /// limit of uncommitted payload. Entries without data are always accepted, and so is any entry while nothing is uncommitted.
+    /// uncommitted size limit. Entries without data are always accepted, and so is any entry while nothing is uncommitted.
     private boolean append(Entry[] entries) {
         Entries appended = new Entries(entries, 0, entries.length);
         long payload = Entries.payloadBytes(appended);
@@ -264,7 +264,7 @@ final class Leader implements Role {
             return false;
         }
         uncommittedBytes += payload;
-        raft.trace.replicates(appended);
+        raft.trace.replicating(appended);
         raftLog.append(appended);
         raft.send(raft.messageTo(raft.id, MessageType.MSG_APP_RESP).index(raftLog.lastIndex()));
         return true;
@@ -274,8 +274,8 @@ final class Leader implements Role {
         uncommittedBytes = Math.max(0, uncommittedBytes - payloadBytes);
     }
 
-    /// Proposes to leave a joint configuration with `autoLeave` once it is applied. During a leadership transfer the proposal is dropped;
-    /// the next leader repeats it, or this leader does when it applies the next entry.
+    /// Once a joint configuration with `autoLeave` is applied, proposes leaving it. During a leadership transfer the proposal is dropped;
+    /// it is retried by the next leader, or by this leader when it applies the next entry.
     void leaveJointIfDue() {
         if (!raft.tracker.config().autoLeave() || raftLog.applied() < pendingConfIndex) {
             return;
@@ -291,8 +291,8 @@ final class Leader implements Role {
     /// Handles a new configuration. There may be new members to replicate to, a smaller quorum may commit more entries, and the leader or
     /// its transferee may have been removed.
     void configChanged() {
-        Progress own = raft.tracker.progress(raft.id);
-        if (own == null || own.isLearner()) {
+        Progress self = raft.tracker.progress(raft.id);
+        if (self == null || self.isLearner()) {
             if (raft.config.stepDownOnRemoval()) {
                 raft.becomeFollower(raft.term, LocalNodes.NONE);
             }
@@ -308,7 +308,7 @@ final class Leader implements Role {
         }
     }
 
-    // responses of followers
+    // follower responses
 
     private @Nullable Progress progress(Message m) {
         Progress pr = raft.tracker.progress(m.from());
@@ -328,8 +328,8 @@ final class Leader implements Role {
         }
         pr.recentActive(true);
         if (m.reject()) {
-            replication.rejected(m, pr);
-        } else if (replication.accepted(m, pr)) {
+            replication.handleAppendRejected(m, pr);
+        } else if (replication.handleAppendAccepted(m, pr)) {
             handleMatchAdvanced(m, pr);
         }
         return StepResult.DONE;
@@ -356,9 +356,9 @@ final class Leader implements Role {
             return false;
         }
         raft.trace.committed();
-        List<Message> early = earlyReads;
+        List<Message> deferredReads = earlyReads;
         earlyReads = List.of();
-        early.forEach(this::confirm);
+        deferredReads.forEach(this::confirm);
         return true;
     }
 
@@ -381,7 +381,7 @@ final class Leader implements Role {
     private StepResult handleSnapStatus(Message m) {
         Progress pr = progress(m);
         if (pr != null) {
-            replication.snapshotSent(m, pr);
+            replication.handleSnapshotStatus(m, pr);
         }
         return StepResult.DONE;
     }
@@ -389,7 +389,7 @@ final class Leader implements Role {
     private StepResult handleUnreachable(Message m) {
         Progress pr = progress(m);
         if (pr != null) {
-            replication.unreachable(m, pr);
+            replication.handleUnreachable(m, pr);
         }
         return StepResult.DONE;
     }

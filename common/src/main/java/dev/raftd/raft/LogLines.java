@@ -11,7 +11,7 @@ import static dev.raftd.raft.Logger.Level.ERROR;
 import static dev.raftd.raft.Logger.Level.INFO;
 import static dev.raftd.raft.Logger.Level.WARN;
 
-/// All log lines of the core. The texts are etcd's, and its data files expect them. Lines are formatted only if their level is enabled.
+/// All log lines of the core. The wording is etcd's, because its data files expect it. Lines are formatted only if their level is enabled.
 /// Node ids are hexadecimal, terms and indexes decimal.
 final class LogLines {
     private final Logger logger;
@@ -126,7 +126,7 @@ final class LogLines {
         }
     }
 
-    void hasVotes(MessageType type, VoteTally tally) {
+    void voteTally(MessageType type, VoteTally tally) {
         if (enabled(INFO)) {
             logger.log(INFO,
                     self + " has received " + tally.granted() + " " + type + " votes and " + tally.rejected() + " vote rejections");

@@ -5,14 +5,14 @@ import dev.raftd.raftpb.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Consecutive entries after `prev` from the log of the leader of `term`. A slice is valid iff
+/// Consecutive entries that follow `prev`, taken from the leader's log in `term`. A slice is valid iff
 ///
 /// 1. `entries[i].index == prev.index + 1 + i`,
 /// 2. `prev.term <= entries[0].term`,
 /// 3. `entries[i-1].term <= entries[i].term`,
 /// 4. `entries[last].term <= term` (`prev.term <= term` if there are none).
 ///
-/// Slices of one term never conflict. Slices of different terms share a prefix and differ after it.
+/// Slices from the same term never conflict. Slices from different terms share a prefix and differ after it.
 ///
 /// Example: after `prev` 2/5 in term 3, the entries `2/6 3/7` are valid; `2/7` (a gap), `1/6` (the term decreases) and `4/6` (newer than
 /// the leader) are not.

@@ -1,6 +1,6 @@
 package dev.raftd.raft;
 
-/// The positions of a node's log:
+/// The key positions in a node's log:
 ///
 ///     snapshot | firstIndex .. applied .. applying .. committed .. lastIndex
 ///                       stable | unstable.offset .. unstable.offsetInProgress ..   <- unstable.length entries from unstable.offset
@@ -8,7 +8,7 @@ package dev.raftd.raft;
 /// @param firstIndex the first readable index
 /// @param lastIndex  the last index, stable or not
 /// @param committed  the last index known to be committed
-/// @param applying   the last index returned for applying
+/// @param applying   the last index returned to the application to be applied
 /// @param applied    the last index known to be applied
 public record LogState(long firstIndex, long lastIndex, long committed, long applying, long applied, UnstableState unstable) {
     /// The part that is not stable yet.

@@ -9,7 +9,7 @@ import dev.raftd.raftpb.SnapshotMetadata;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A [Storage] in memory, for tests, the lab, and programs that need no durability.
+/// An in-memory [Storage], for tests, the lab, and programs that need no durability.
 ///
 ///     lastCompacted | firstIndex ... lastIndex        the snapshot may be newer than lastCompacted
 ///
@@ -29,7 +29,7 @@ public final class MemoryStorage implements Storage {
             this.text = text;
         }
 
-        /// etcd's text of the error.
+        /// etcd's error message.
         @Override
         public String toString() {
             return text;
@@ -38,7 +38,7 @@ public final class MemoryStorage implements Storage {
 
     private HardState hardState = HardState.EMPTY;
     private Snapshot snapshot = Snapshot.EMPTY;
-    /// The entry before the first one, of which only the term is known.
+    /// The entry before the first one; only its term and index are kept.
     private EntryId lastCompacted = new EntryId(0, 0);
     /// Slots are written only once, so that views of the array stay valid.
     private Entry[] array = new Entry[CAPACITY_MIN];
@@ -92,7 +92,7 @@ public final class MemoryStorage implements Storage {
         return snapshot;
     }
 
-    /// Replaces everything except the hard state by a snapshot. A snapshot with index 0 only carries a configuration.
+    /// Replaces everything except the hard state with a snapshot. A snapshot with index 0 only carries a configuration.
     public AppendOutcome applySnapshot(Snapshot s) {
         long current = snapshot.metadata().index();
         if (current != 0 && current >= s.metadata().index()) {
@@ -104,7 +104,7 @@ public final class MemoryStorage implements Storage {
         return AppendOutcome.DONE;
     }
 
-    /// Replaces the snapshot by the state machine's data as of `index`; the log does not change. See [#snapshot].
+    /// Replaces the snapshot with the state machine's data as of `index`; the log does not change. See [#snapshot].
     ///
     /// @param confState the configuration at `index`, null if unchanged since the previous snapshot
     public AppendOutcome createSnapshot(long index, @Nullable ConfState confState, byte[] data) {

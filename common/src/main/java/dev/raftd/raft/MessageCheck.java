@@ -5,7 +5,7 @@ import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.Snapshot;
 import org.jspecify.annotations.Nullable;
 
-/// Validates a message before it may change anything, so that no peer can break an invariant. Checks that depend on the node's state are
+/// Validates a message before it can change any state, so that no peer can break an invariant. Checks that depend on the node's state are
 /// made where the message is handled.
 final class MessageCheck {
     /// Upper bound for terms and indexes, so that adding to them never overflows.
@@ -48,7 +48,7 @@ final class MessageCheck {
         return termFlaw(m, self);
     }
 
-    /// Messages of leaders and candidates must have a term: term 0 would be treated as the current term.
+    /// Messages from leaders and candidates must have a term: term 0 would be treated as the current term.
     private static @Nullable String termFlaw(Message m, long self) {
         return m.term() == 0 ? "the term is missing" : senderFlaw(m, self);
     }

@@ -30,8 +30,8 @@ public record NodeImage(long term, long vote, long lead, int electionElapsed, in
 
     /// Reads waiting for a quorum.
     ///
-    /// @param confirmed the number of the last confirmed read
-    /// @param acks      the highest read number that each node has acknowledged
+    /// @param confirmed sequence number of the last confirmed read
+    /// @param acks      the highest read sequence number that each node has acknowledged
     public record Reads(List<WaitingRead> waiting, SortedMap<Long, Long> acks, long confirmed) {}
 
     /// @param index the commit index when the read was received

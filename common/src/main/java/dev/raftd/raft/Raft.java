@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// One node: the state that survives a change of role, the behaviour common to all roles (terms, votes, elections, configurations), and the
-/// changes of role. [Role] has the behaviour of each role.
+/// One node: the state that survives a change of role, the behaviour common to all roles (terms, votes, elections, configurations), and
+/// role transitions. Each [Role] implements its own behaviour.
 ///
 /// 1. `term` never decreases; `vote` changes at most once per term, from none to a candidate.
 /// 2. `lead` is the leader of `term`, or 0.
@@ -164,13 +164,13 @@ final class Raft {
         return Message.builder(type).from(id).to(to).term(term);
     }
 
-    void send(Message.MessageBuilder built) {
-        Message m = built.build();
+    void send(Message.MessageBuilder builder) {
+        Message m = builder.build();
         out.send(m);
         trace.sent(m);
     }
 
-    /// The sender, or this node if a local input has none.
+    /// Returns `from`, or this node's id for a local input that has no sender.
     long orSelf(long from) {
         return from == LocalNodes.NONE ? id : from;
     }
@@ -209,8 +209,8 @@ final class Raft {
         return role.step(m);
     }
 
-    /// Whether the node heard from a leader recently, so that it must not help to elect another one (Raft paper, section 6; thesis, section
-    /// 4.2.3).
+    /// Whether the node heard from a leader recently, in which case it must not help to elect another one (Raft paper, section 6; thesis,
+    /// section 4.2.3).
     private boolean inLease() {
         return config.checkQuorum() && lead != LocalNodes.NONE && electionElapsed < config.electionTick();
     }
@@ -219,10 +219,10 @@ final class Raft {
         return m.type() == MessageType.MSG_APP || m.type() == MessageType.MSG_HEARTBEAT || m.type() == MessageType.MSG_SNAP;
     }
 
-    /// Handles a message of a lower term. If this node raised its term while it was partitioned, it rejects the old leader's messages, and
-    /// with CheckQuorum or PreVote its own vote requests may be ignored. It therefore responds to the old leader: the response carries the
-    /// higher term and makes that leader step down. A pre-candidate of a lower term gets a rejection, because a cluster with PreVote on
-    /// only some nodes could deadlock otherwise.
+    /// Handles a message from a lower term. If this node raised its term while it was partitioned, it rejects the old leader's messages,
+    /// and with CheckQuorum or PreVote its own vote requests may be ignored. It therefore responds to the old leader: the response carries
+    /// the higher term and makes that leader step down. A pre-candidate with a lower term gets a rejection, because a cluster with PreVote
+    /// on only some nodes could otherwise deadlock.
     private StepResult stepLowerTerm(Message m) {
         boolean fromOldLeader = m.type() == MessageType.MSG_HEARTBEAT || m.type() == MessageType.MSG_APP;
         if (fromOldLeader && (config.checkQuorum() || config.preVote())) {
@@ -240,20 +240,20 @@ final class Raft {
     // votes and elections
 
     /// Grants at most one vote per term (Raft paper, section 5.2), and only if the candidate's log is at least as up to date (section
-    /// 5.4.1). Pre-votes are not votes: any number may be granted. Learners vote, too, because one may have been promoted without knowing
-    /// it yet.
+    /// 5.4.1). Pre-votes are not votes: any number may be granted. Learners vote, too, because a learner may have been promoted without
+    /// knowing it yet.
     StepResult handleVote(Message m) {
-        boolean pre = m.type() == MessageType.MSG_PRE_VOTE;
+        boolean isPreVote = m.type() == MessageType.MSG_PRE_VOTE;
         boolean noVoteOrLeader = vote == LocalNodes.NONE && lead == LocalNodes.NONE;
-        boolean canVote = vote == m.from() || noVoteOrLeader || pre && m.term() > term;
+        boolean canVote = vote == m.from() || noVoteOrLeader || isPreVote && m.term() > term;
         if (!canVote || !raftLog.isUpToDate(m.logTerm(), m.index())) {
             rejectVote(m, canVote ? VoteRefusal.Reason.LOG_OLDER : VoteRefusal.Reason.GIVEN);
             return StepResult.DONE;
         }
         log.castVote(raftLog.lastEntryId(), vote, m, term);
-        // Responds in the requested term: a pre-candidate would ignore a response of a lower term.
+        // Responds in the requested term: a pre-candidate would ignore a response with a lower term.
         send(messageTo(m.from(), responseTo(m.type())).term(m.term()));
-        if (!pre) {
+        if (!isPreVote) {
             electionElapsed = 0;
             vote = m.from();
         }
@@ -282,10 +282,10 @@ final class Raft {
         randomizedElectionTimeout = ticks;
     }
 
-    /// Whether it is a voter and has no snapshot waiting to be installed.
+    /// Whether this node is a voter and has no snapshot waiting to be installed.
     private boolean promotable() {
-        Progress own = tracker.progress(id);
-        return own != null && !own.isLearner() && raftLog.unstable.snapshot() == null;
+        Progress self = tracker.progress(id);
+        return self != null && !self.isLearner() && raftLog.unstable.snapshot() == null;
     }
 
     StepResult hup() {
@@ -309,14 +309,14 @@ final class Raft {
     }
 
     void campaign(CampaignType type) {
-        boolean pre = type == CampaignType.PRE_ELECTION;
-        if (pre) {
+        boolean isPreVote = type == CampaignType.PRE_ELECTION;
+        if (isPreVote) {
             becomePreCandidate();
         } else {
             becomeCandidate();
         }
-        MessageType request = pre ? MessageType.MSG_PRE_VOTE : MessageType.MSG_VOTE;
-        long electionTerm = pre ? term + 1 : term;
+        MessageType request = isPreVote ? MessageType.MSG_PRE_VOTE : MessageType.MSG_VOTE;
+        long electionTerm = isPreVote ? term + 1 : term;
         EntryId last = raftLog.lastEntryId();
         NodeIds voters = tracker.voterNodes();
         for (int i = 0; i < voters.size(); i++) {
@@ -331,7 +331,7 @@ final class Raft {
         }
     }
 
-    // changes of role
+    // role transitions
 
     private void reset(long newTerm) {
         if (term != newTerm) {
@@ -462,7 +462,7 @@ final class Raft {
         }
     }
 
-    /// The configuration of a snapshot or storage; null if it is inconsistent.
+    /// Rebuilds the configuration from a snapshot or from storage; returns null if it is inconsistent.
     @Nullable
     Changed restoreConfig(ConfState confState, long lastIndex) {
         ProgressTracker empty = new ProgressTracker(config.maxInflightMsgs(), config.maxInflightBytes());
@@ -487,7 +487,7 @@ final class Raft {
 
     ConfState switchTo(Changed changed) {
         tracker.adopt(changed.config(), changed.progress());
-        trace.configured();
+        trace.confChangeApplied();
         log.switchedConfig(changed.config());
         ConfState confState = changed.config().confState();
         if (role instanceof Leader leader) {

@@ -85,7 +85,7 @@ final class RaftLog {
         return new EntryId(lastTerm(), lastIndex());
     }
 
-    /// The term of an entry, including the one before the first; [Storage#COMPACTED] or [Storage#UNAVAILABLE] if unknown.
+    /// The term of an entry (also works for `firstIndex - 1`); [Storage#COMPACTED] or [Storage#UNAVAILABLE] if unknown.
     long term(long index) {
         // Check the unstable part first: it is in memory and overrides storage.
         long term = unstable.term(index);
@@ -122,8 +122,8 @@ final class RaftLog {
         long firstNew = findConflict(entries);
         if (firstNew != 0) {
             Invariant.check(firstNew > committed, "entry %d conflict with committed entry [committed(%d)]", firstNew, committed);
-            int known = (int) (firstNew - slice.prev().index() - 1);
-            unstable.truncateAndAppend(known == 0 ? entries : entries.subList(known, entries.size()));
+            int existingCount = (int) (firstNew - slice.prev().index() - 1);
+            unstable.truncateAndAppend(existingCount == 0 ? entries : entries.subList(existingCount, entries.size()));
         }
         commitTo(Math.min(leaderCommit, slice.lastIndex()));
     }
@@ -149,8 +149,8 @@ final class RaftLog {
         return 0;
     }
 
-    /// Estimates where this log matches another one that has an entry of `term` at `index`: the highest index up to `index` whose term here
-    /// is at most `term` or unknown.
+    /// Estimates where this log matches another log whose entry at `index` has `term`. Returns the highest index up to `index` whose term
+    /// in this log is at most `term` or unknown.
     long findConflictByTerm(long index, long term) {
         long guess = index;
         while (guess > 0 && term(guess) > term) {
@@ -185,7 +185,7 @@ final class RaftLog {
         committed = storedCommit;
     }
 
-    /// Appends the first entries of a bootstrapped group, which are committed although not stable yet.
+    /// Appends the first entries of a bootstrapped group, which count as committed even though they are not stable yet.
     void bootstrap(Entries entries) {
         append(entries);
         committed = entries.size();
@@ -218,7 +218,7 @@ final class RaftLog {
         applyingPaused = applyingBytes >= maxApplyingBytes || index < maxAppliableIndex(allowUnstable);
     }
 
-    /// Returns false while a snapshot is pending, which must be installed first.
+    /// Returns false while a snapshot is pending, because the snapshot must be installed first.
     boolean hasNextCommitted(boolean allowUnstable) {
         return !applyingPaused && unstable.snapshot() == null && applying < maxAppliableIndex(allowUnstable);
     }

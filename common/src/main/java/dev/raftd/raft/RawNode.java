@@ -153,7 +153,7 @@ public final class RawNode {
         return result;
     }
 
-    /// Replays a recorded local message, such as that of [#campaign] or [#readIndex].
+    /// Replays a recorded local message, such as one created by [#campaign] or [#readIndex].
     public StepResult replayRequest(Message recorded) {
         return request(recorded.toBuilder());
     }
@@ -173,12 +173,12 @@ public final class RawNode {
         return done(raft.role().propose(proposals, raft.id));
     }
 
-    /// Proposes a configuration change. A leader replaces a rejected change by an empty entry, and the result contains the reason.
+    /// Proposes a configuration change. A leader replaces a rejected change with an empty entry, and the result contains the reason.
     public StepResult proposeConfChange(ConfChangeI change) {
         return propose(List.of(Entry.proposal(change.entryType(), Codec.encode(change))));
     }
 
-    /// Puts a committed configuration change in force. Call it when applying the entry, unless the application rejects the change.
+    /// Makes a committed configuration change take effect. Call it when applying the entry, unless the application rejects the change.
     ///
     /// @return the new configuration, for the next snapshot
     public ConfState applyConfChange(ConfChangeI change) {
@@ -222,7 +222,8 @@ public final class RawNode {
         return request(Message.builder(MessageType.MSG_UNREACHABLE).from(id));
     }
 
-    /// Reports the result of sending a MsgSnap. Must be called for each, otherwise the leader never resumes replication to that node.
+    /// Reports the result of sending a MsgSnap. Must be called for every MsgSnap; otherwise the leader never resumes replication to that
+    /// node.
     public StepResult reportSnapshot(long id, SnapshotStatus status) {
         return request(Message.builder(MessageType.MSG_SNAP_STATUS).from(id).reject(status == SnapshotStatus.FAILURE));
     }
@@ -232,7 +233,7 @@ public final class RawNode {
         return request(Message.builder(MessageType.MSG_TRANSFER_LEADER).from(transferee));
     }
 
-    /// Requests a [ReadState], which a later Ready contains. Requests may get lost without notice, so the caller must retry.
+    /// Requests a [ReadState], which is returned in a later Ready. Requests may be dropped silently, so the caller must retry.
     public StepResult readIndex(byte[] requestContext) {
         Entry context = Entry.proposal(EntryType.NORMAL, requestContext);
         return request(Message.builder(MessageType.MSG_READ_INDEX).entries(List.of(context)));
@@ -312,16 +313,16 @@ public final class RawNode {
     }
 
     private void reportHandled() {
-        List<Message> own = ownMessages;
+        List<Message> toSelf = ownMessages;
         List<Entry> committed = committedEntries;
-        boolean append = appended;
+        boolean reportAppend = appended;
         ownMessages = List.of();
         committedEntries = List.of();
         appended = false;
-        for (int i = 0; i < own.size(); i++) {
-            raft.step(own.get(i));
+        for (int i = 0; i < toSelf.size(); i++) {
+            raft.step(toSelf.get(i));
         }
-        if (append) {
+        if (reportAppend) {
             raft.storageAppended(nodeTermAtReady, lastEntryTerm, lastEntryIndex, appendedSnapshot);
         }
         raft.storageApplied(committed);
@@ -343,17 +344,17 @@ public final class RawNode {
 
     private List<Message> withHeldBack(List<Message> messages, List<Message> held) {
         List<Message> all = messages;
-        List<Message> own = List.of();
+        List<Message> toSelf = List.of();
         for (int i = 0; i < held.size(); i++) {
             if (held.get(i).to() != raft.id) {
                 all = with(all, held.get(i));
             } else if (held.size() == 1) {
-                own = held; // the common case: a leader's acknowledgement of its own append
+                toSelf = held; // the common case: a leader's acknowledgement of its own append
             } else {
-                own = with(own, held.get(i));
+                toSelf = with(toSelf, held.get(i));
             }
         }
-        ownMessages = own;
+        ownMessages = toSelf;
         return all;
     }
 
@@ -363,8 +364,8 @@ public final class RawNode {
         return grown;
     }
 
-    /// Whether the core must get a report that everything so far is stable. This may be necessary without new entries: an earlier report
-    /// may have been ignored because of a change of term, and this one replaces it.
+    /// Whether the core needs a report that everything so far is stable. It may need one even without new entries: an earlier report may
+    /// have been ignored after a term change, and this one replaces it.
     private boolean mustReportAppend(@Nullable Snapshot snapshot) {
         return raftLog.unstable.length() > 0 || snapshot != null;
     }

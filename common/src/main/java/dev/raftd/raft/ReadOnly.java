@@ -12,10 +12,10 @@ import java.util.TreeMap;
 
 /// Reads that wait for a quorum to confirm the leadership (thesis, section 6.4).
 ///
-///     reads of this leadership, in order:   1 2 3 | 4 5 6        confirmed = 3, waiting = 4, 5, 6
+///     reads in this term, in order:   1 2 3 | 4 5 6        confirmed = 3, waiting = 4, 5, 6
 ///
-/// A heartbeat carries the number of the last read at that time (here 6), and the response returns it: the responder has then confirmed all
-/// reads up to that number. The leader assigns the numbers, so two requests with the same context cannot be confused.
+/// Each heartbeat carries the sequence number of the latest read (here 6). A follower echoes that number in its response, which confirms
+/// all reads up to it. The leader assigns the numbers, so two requests with the same context cannot be confused.
 final class ReadOnly {
     private static final byte[] NO_CONTEXT = {};
 

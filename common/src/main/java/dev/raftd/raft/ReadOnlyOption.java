@@ -2,8 +2,8 @@ package dev.raftd.raft;
 
 /// How a leader confirms its leadership before it answers a read (thesis, section 6.4).
 public enum ReadOnlyOption {
-    /// By a round of heartbeats to a quorum.
+    /// Exchanges a round of heartbeats with a quorum.
     SAFE,
-    /// By the lease that CheckQuorum implies. Saves the round trip, but relies on bounded clock drift.
+    /// Uses the leader lease that CheckQuorum provides. Saves the round trip, but relies on bounded clock drift.
     LEASE_BASED
 }

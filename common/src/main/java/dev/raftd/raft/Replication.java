@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Sends a leader's log to its peers by appends, snapshots and heartbeats, as each peer's [Progress] allows.
+/// Replicates the leader's log: sends appends, snapshots and heartbeats as each peer's [Progress] allows.
 final class Replication {
     private final Raft raft;
     private final RaftLog raftLog;
@@ -63,7 +63,7 @@ final class Replication {
         }
     }
 
-    /// Sends the entries from `next` on, as many as fit into a message, or a snapshot if they are compacted.
+    /// Sends as many entries as fit in one message, starting at `next`. Sends a snapshot instead if they have been compacted.
     private boolean maybeSendAppend(long peer, Progress pr, boolean sendIfEmpty) {
         if (pr.isPaused()) {
             return false;
@@ -118,7 +118,7 @@ final class Replication {
         }
     }
 
-    /// Limits the commit index to the peer's known match index, because later entries of its log may conflict with the leader's.
+    /// Limits the commit index to the peer's match index, because the peer's later entries may conflict with the leader's.
     private void sendHeartbeat(long peer, Progress pr, byte[] context) {
         long commit = Math.min(pr.match(), raftLog.committed());
         raft.send(raft.messageTo(peer, MessageType.MSG_HEARTBEAT).commit(commit).context(context));
@@ -126,7 +126,7 @@ final class Replication {
     }
 
     /// Handles an acknowledgement. Returns true if it advances the peer's match index or ends probing.
-    boolean accepted(Message m, Progress pr) {
+    boolean handleAppendAccepted(Message m, Progress pr) {
         if (!pr.maybeUpdate(m.index()) && !(pr.match() == m.index() && pr.state() == ProgressState.PROBE)) {
             return false;
         }
@@ -148,7 +148,7 @@ final class Replication {
     }
 
     /// Handles a rejected append by probing an earlier entry.
-    void rejected(Message m, Progress pr) {
+    void handleAppendRejected(Message m, Progress pr) {
         log.appendWasRejected(m);
         rejections.put(m.from(), new AppendRejection(m.from(), m.index(), m.rejectHint(), raft.ticks()));
         if (!pr.maybeDecrTo(m.index(), nextProbe(m))) {
@@ -161,8 +161,8 @@ final class Replication {
         sendAppend(m.from(), pr);
     }
 
-    /// The next index to probe, given the peer's hint that it has `logTerm` at `rejectHint`. Later entries of the leader have higher terms
-    /// than any entry of the peer up to the hint, so they cannot match. Example:
+    /// The next index to probe, given the peer's hint that it has `logTerm` at `rejectHint`. Skips the leader's entries with a term above
+    /// `logTerm`: the peer has no such term up to the hint, so they cannot match. Example:
     ///
     ///     index      1 2 3 4 5 6 7 8 9
     ///     leader     1 3 3 3 5 5 5 5 5
@@ -175,7 +175,7 @@ final class Replication {
 
     /// Handles the result of sending a snapshot. The leader then sends nothing more until the peer acknowledges the snapshot or responds to
     /// a heartbeat.
-    void snapshotSent(Message m, Progress pr) {
+    void handleSnapshotStatus(Message m, Progress pr) {
         if (pr.state() != ProgressState.SNAPSHOT) {
             return;
         }
@@ -190,7 +190,7 @@ final class Replication {
     }
 
     /// Handles a report that a peer is unreachable: appends in flight are probably lost.
-    void unreachable(Message m, Progress pr) {
+    void handleUnreachable(Message m, Progress pr) {
         if (pr.state() == ProgressState.REPLICATE) {
             pr.becomeProbe();
         }

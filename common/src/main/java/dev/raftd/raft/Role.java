@@ -10,13 +10,13 @@ import java.util.List;
 ///     Candidate ── lost, leader of its term, higher term ──> Follower
 ///     Leader ── higher term, no quorum heard, removed ──> Follower
 ///
-/// Each change of role or term creates a new object, which holds the state that belongs to the role.
+/// Each change of role or term creates a new object, which holds the role-specific state.
 sealed interface Role permits Follower, Candidate, Leader {
     StateType state();
 
     NodeImage.RoleImage image();
 
-    /// Handles a message of the current term, or without a term.
+    /// Handles a message that has the current term or no term.
     StepResult step(Message m);
 
     /// @param from the proposing node: this one, or one that forwarded the proposal

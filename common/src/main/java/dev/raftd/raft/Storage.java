@@ -23,11 +23,11 @@ public interface Storage {
     /// The state that a node starts from.
     record InitialState(HardState hardState, ConfState confState) {}
 
-    /// The stored state and configuration; both empty at the first start.
+    /// The stored state and configuration; both are empty when the node starts for the first time.
     InitialState initialState();
 
-    /// The entries `lo <= index < hi`, limited to `sizeBytesMax` encoded bytes but at least one. Null if `lo` was compacted. `hi` must not
-    /// exceed `lastIndex + 1`.
+    /// The entries `lo <= index < hi`, limited to `sizeBytesMax` encoded bytes, but always at least one entry. Null if `lo` was compacted.
+    /// `hi` must not exceed `lastIndex + 1`.
     @Nullable
     List<Entry> entries(long lo, long hi, long sizeBytesMax);
 

@@ -5,8 +5,8 @@ import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.Message;
 import java.util.List;
 
-/// Receives one event for each action of etcd's TLA+ specification. Unless noted otherwise, the action has just happened. Must not call
-/// the node.
+/// Receives one event for each action of etcd's TLA+ specification. Unless noted otherwise, the action has just happened. Implementations
+/// must not call back into the node.
 public interface TraceSink {
     /// Ignores everything.
     TraceSink NONE = new TraceSink() {
@@ -23,19 +23,19 @@ public interface TraceSink {
         public void committed() {}
 
         @Override
-        public void replicates(List<Entry> entries) {}
+        public void replicating(List<Entry> entries) {}
 
         @Override
         public void confChangeProposed(ConfChangeV2 change) {}
 
         @Override
-        public void configured() {}
+        public void confChangeApplied() {}
 
         @Override
         public void ready() {}
     };
 
-    /// A message was received, but is not handled yet.
+    /// A message was received, but has not been handled yet.
     void received(Message m);
 
     void sent(Message m);
@@ -46,11 +46,11 @@ public interface TraceSink {
     void committed();
 
     /// A leader is about to append entries.
-    void replicates(List<Entry> entries);
+    void replicating(List<Entry> entries);
 
     void confChangeProposed(ConfChangeV2 change);
 
-    void configured();
+    void confChangeApplied();
 
     void ready();
 }

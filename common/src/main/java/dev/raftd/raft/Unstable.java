@@ -6,7 +6,7 @@ import dev.raftd.raftpb.Snapshot;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Entries, and possibly a snapshot, that were accepted but are not reported as stored yet.
+/// Entries, and possibly a snapshot, that were accepted but have not yet been reported as stored.
 ///
 ///     index       offset     offsetInProgress      offset + length
 ///                 |  being written  |  to be written  |
@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// 1. `offset <= offsetInProgress <= offset + length`.
 /// 2. With a snapshot, `offset > snapshot.index`. If `offset` is at or before the last index of [Storage], the next write truncates the
 ///    stored log there.
-/// 3. Slots that are visible in a returned view are never overwritten (see [Entries]): appending uses the slots from `end` to `limit`,
-///    truncating copies.
+/// 3. Slots that are visible in a returned view are never overwritten (see [Entries]): appending uses the slots from `end` to `limit`, and
+///    truncation makes a copy.
 final class Unstable {
     private static final Entry[] NO_ENTRIES = {};
     private static final Entries EMPTY_VIEW = new Entries(NO_ENTRIES, 0, 0);
@@ -143,7 +143,7 @@ final class Unstable {
         }
     }
 
-    /// Replaces the entries by a snapshot; the log continues after it.
+    /// Replaces the entries with a snapshot; the log continues after the snapshot.
     void restore(Snapshot s) {
         offset = s.metadata().index() + 1;
         offsetInProgress = offset;
@@ -152,8 +152,8 @@ final class Unstable {
         snapshotInProgress = false;
     }
 
-    /// Appends entries and replaces all existing ones from the first new index on. For instance, with entries 5 to 8 of which 5 to 7 are
-    /// being written, appending 7 keeps 5 and 6 (being written) and adds 7 (to be written).
+    /// Appends entries, discarding existing ones at or after the first new index. For example, suppose entries 5 to 8 are unstable and 5 to
+    /// 7 are being written. Appending 7 keeps 5 and 6 (being written) and adds 7 (to be written).
     void truncateAndAppend(List<Entry> entries) {
         long from = entries.get(0).index();
         if (from == offset + length()) {

@@ -6,7 +6,7 @@ package dev.raftd.raft;
 /// @param term    the requested term
 /// @param logTerm term of the candidate's last entry
 /// @param index   index of the candidate's last entry
-/// @param tick    time of the refusal, in this node's ticks since it started
+/// @param tick    time of the refusal, in ticks since this node started
 public record VoteRefusal(long candidate, boolean pre, long term, Reason reason, long logTerm, long index, long tick) {
     /// Why the vote was refused.
     public enum Reason {

@@ -5,7 +5,7 @@ import dev.raftd.raftpb.MessageType;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The last vote refused to each candidate. For diagnostics only.
+/// The most recent vote refusal for each candidate. For diagnostics only.
 final class VoteRefusals {
     /// Bounds the list, because nodes outside the cluster may ask for votes, too.
     private static final int REFUSALS_MAX = 16;

@@ -4,7 +4,7 @@
 ///                                        │         └─> RaftLog = Storage (stable) + Unstable
 ///     Ready{state, entries, messages} <──┘
 ///
-/// 1. A run is a function of its inputs. The core has no clock, threads, IO or randomness; election timeouts come from [Config].
+/// 1. A run is fully determined by its inputs. The core has no clock, threads, IO or randomness; election timeouts come from [Config].
 /// 2. `snapshot <= applied <= applying <= committed <= last`, and `first <= unstable.offset <= last + 1`.
 /// 3. Term and commit index never decrease. A node votes at most once per term.
 /// 4. [Ready] contains a message only together with, or after, the state that the message depends on.

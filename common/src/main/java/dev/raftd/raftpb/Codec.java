@@ -7,21 +7,21 @@ import java.util.Objects;
 
 /// Encodes and decodes all types as `raft.proto` defines them, byte-compatible with etcd.
 ///
-/// **Encoding** writes fields in ascending order of their numbers. Scalars, and messages embedded in snapshots, are always written, even if
+/// **Encoding** writes fields in field number order. Scalars, and messages embedded in snapshots, are always written, even if
 /// zero; bytes and lists only if not empty; [Message#snapshot] only if not null. Each value therefore has exactly one encoding: an all-zero
-/// [Entry] is `08 00 10 00 18 00`. (etcd distinguishes nil from empty bytes and writes the latter as a field of length 0. Here both are one
-/// value, written like nil; either form can be read.)
+/// [Entry] is `08 00 10 00 18 00`. (etcd distinguishes nil from empty bytes and writes the latter as a field of length 0. Here the two are
+/// the same value, written like nil; either form can be read.)
 ///
 /// **Decoding** accepts the output of any protobuf writer: fields in any order, missing fields (zero), unknown fields (skipped), repeated
-/// ids packed or not. If a scalar occurs twice, the last value counts; if an embedded message occurs twice, the two are merged. Decoding is
+/// ids packed or not. If a scalar occurs twice, the last value wins; if an embedded message occurs twice, the two are merged. Decoding is
 /// stricter than protobuf in four cases where guessing could put a wrong value into the log:
 /// - a known field with an unexpected wire type is rejected, not treated as an unknown field;
-/// - an unknown enum number is rejected, not replaced by the default: an entry of an unknown type must not be applied as a normal entry;
+/// - an unknown enum number is rejected, not replaced with the default: an entry of an unknown type must not be applied as a normal entry;
 /// - a term or index of 2^63 or more is rejected (invariant 2 of this package);
 /// - responses may nest at most [#RESPONSES_DEPTH_MAX] levels.
 ///
-/// Any input yields a value or a [CodecException], and allocates at most a fixed multiple of the input's size. Decoded values share no
-/// memory with the input array.
+/// Decoding always yields a value or a [CodecException], and allocates at most a fixed multiple of the input's size. Decoded values share
+/// no memory with the input array.
 public final class Codec {
     /// Maximum nesting of [Message#responses]. The protocol uses one level; the limit prevents malicious input from overflowing the stack.
     public static final int RESPONSES_DEPTH_MAX = 8;
@@ -72,7 +72,7 @@ public final class Codec {
         };
     }
 
-    /// Size of [#encode(Entry)] in bytes, which is also the size that Raft's byte limits count. Allocates nothing.
+    /// Size of [#encode(Entry)] in bytes. Raft's byte limits use this size. Allocates nothing.
     public static int sizeOf(Entry e) {
         return Encoder.sizeOf(e);
     }
@@ -109,12 +109,12 @@ public final class Codec {
         return Encoder.sizeOf(c);
     }
 
-    /// Writes the message in [#sizeOf(Message)] bytes, without a length prefix and without flushing.
+    /// Writes the message as exactly [#sizeOf(Message)] bytes, without a length prefix and without flushing.
     public static void write(Message m, CodedOutputStream out) throws IOException {
         Encoder.write(m, out);
     }
 
-    /// Writes the entry in [#sizeOf(Entry)] bytes, without a length prefix and without flushing.
+    /// Writes the entry as exactly [#sizeOf(Entry)] bytes, without a length prefix and without flushing.
     public static void write(Entry e, CodedOutputStream out) throws IOException {
         Encoder.write(e, out);
     }
@@ -179,7 +179,7 @@ public final class Codec {
         return decode("ConfChangeSingle", bytes, 0, bytes.length, Decoder::confChangeSingle);
     }
 
-    /// Decodes the configuration change of an entry, in the form that the entry's type names. Empty data decodes to the zero value: "leave
+    /// Decodes an entry's configuration change as V1 or V2, depending on the entry type. Empty data decodes to the zero value: "leave
     /// the joint configuration" for V2, and "add node 0", which changes nothing, for V1.
     public static ConfChangeI decodeConfChange(Entry e) throws CodecException {
         return switch (e.type()) {

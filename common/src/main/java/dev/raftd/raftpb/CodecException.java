@@ -1,6 +1,6 @@
 package dev.raftd.raftpb;
 
-/// Bytes that are not a valid encoding of the requested type.
+/// Thrown when bytes are not a valid encoding of the requested type.
 public final class CodecException extends Exception {
     private static final long serialVersionUID = 1L;
 

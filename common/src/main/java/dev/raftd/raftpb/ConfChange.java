@@ -3,7 +3,7 @@ package dev.raftd.raftpb;
 import java.util.Arrays;
 import java.util.List;
 
-/// A change of one node in the V1 form.
+/// A single-node configuration change (the V1 form).
 ///
 /// @param id      chosen by the application; Raft ignores it
 /// @param context opaque application data

@@ -1,4 +1,4 @@
 package dev.raftd.raftpb;
 
-/// One change of a [ConfChangeV2]. A change of node id 0 is ignored.
+/// A single change within a [ConfChangeV2]. Ignored if the node id is 0.
 public record ConfChangeSingle(ConfChangeType type, long nodeId) {}

@@ -3,7 +3,7 @@ package dev.raftd.raftpb;
 import java.util.Arrays;
 import java.util.List;
 
-/// A change of any number of nodes (thesis, section 4.3: arbitrary changes by joint consensus).
+/// A configuration change that affects any number of nodes (thesis, section 4.3: arbitrary changes by joint consensus).
 ///
 /// @param changes if empty, the change leaves the joint configuration
 /// @param context opaque application data
@@ -22,7 +22,7 @@ public record ConfChangeV2(ConfChangeTransition transition, List<ConfChangeSingl
         return transition == ConfChangeTransition.AUTO && changes.isEmpty();
     }
 
-    /// Whether this change needs a joint configuration: because it was requested, or because there is more than one change.
+    /// Whether this change needs a joint configuration: either the transition requests one, or there is more than one change.
     public boolean isEnterJoint() {
         return transition != ConfChangeTransition.AUTO || changes.size() > 1;
     }

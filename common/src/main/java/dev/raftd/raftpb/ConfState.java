@@ -5,7 +5,7 @@ import java.util.List;
 /// The configuration as of an applied index.
 ///
 /// @param votersOutgoing the outgoing voters of a joint configuration; empty otherwise
-/// @param learnersNext   outgoing voters that become learners when the joint configuration is left
+/// @param learnersNext   outgoing voters that become learners on leaving the joint configuration
 /// @param autoLeave      whether the leader leaves the joint configuration automatically
 public record ConfState(List<Long> voters, List<Long> learners, List<Long> votersOutgoing, List<Long> learnersNext, boolean autoLeave) {
     public static final ConfState EMPTY = new ConfState(List.of(), List.of(), List.of(), List.of(), false);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads each type up to the end of the input or the current limit. [Codec] describes the rules for invalid, repeated, missing and unknown
 /// fields. Every rejection is an [IOException] whose message completes "not a valid X: …".
 ///
-/// Embedded messages that are not repeated are read on top of a base value. Protobuf merges such a field if it occurs twice, so the second
+/// A non-repeated embedded message is merged into a base value. Protobuf merges such a field if it occurs twice, so the second
 /// occurrence starts from the result of the first.
 final class Decoder {
     private static final int VARINT = WIRETYPE_VARINT;
@@ -229,7 +229,7 @@ final class Decoder {
         in.popLimit(outerLimit);
     }
 
-    /// Adds an element to the list. The first call gets the immutable empty list and returns a new mutable one.
+    /// Adds an element to the list. If the list is empty, it may be immutable, so a new list is returned.
     private static <T> List<T> append(List<T> list, CodedInputStream in, FieldReader<T> read) throws IOException {
         List<T> grown = list.isEmpty() ? new ArrayList<>() : list;
         int outer = enter(in);

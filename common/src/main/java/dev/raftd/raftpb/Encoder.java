@@ -4,8 +4,8 @@ import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
 import java.util.List;
 
-/// Sizes and encodings of all types. `sizeOf` and `write` of a type list the same fields in the order of their numbers, so that `sizeOf`
-/// returns exactly what `write` writes.
+/// Computes sizes and encodes all types. For each type, `sizeOf` and `write` cover the same fields in field number order, so `sizeOf`
+/// returns exactly the number of bytes that `write` produces.
 ///
 /// A size above [Integer#MAX_VALUE] throws an [ArithmeticException]; Raft's limits keep messages far below it.
 final class Encoder {

@@ -20,7 +20,7 @@ public record Entry(long term, long index, EntryType type, byte[] data) {
         return new Entry(0, 0, type, data);
     }
 
-    /// A copy with another term and index.
+    /// A copy with a different term and index.
     public Entry at(long newTerm, long newIndex) {
         return new Entry(newTerm, newIndex, type, data);
     }

@@ -2,7 +2,8 @@ package dev.raftd.raftpb;
 
 /// The meaning of an [Entry]'s data. The ordinal is the number on the wire.
 public enum EntryType {
-    /// Application data. Empty data is a leader's first entry of its term, or a rejected configuration change.
+    /// Application data. The data is empty in a leader's first entry of a term, and in an entry that replaces a rejected configuration
+    /// change.
     NORMAL("EntryNormal"),
     /// Data is an encoded [ConfChange].
     CONF_CHANGE("EntryConfChange"),

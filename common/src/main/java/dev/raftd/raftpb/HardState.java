@@ -5,7 +5,7 @@ package dev.raftd.raftpb;
 /// @param vote   the node voted for in `term`, 0 for none
 /// @param commit the highest index known to be committed; may lag behind
 public record HardState(long term, long vote, long commit) {
-    /// No stored state; in a [dev.raftd.raft.Ready], an unchanged state.
+    /// Means that no state is stored or, in a [dev.raftd.raft.Ready], that the state is unchanged.
     public static final HardState EMPTY = new HardState(0, 0, 0);
 
     public boolean isEmpty() {

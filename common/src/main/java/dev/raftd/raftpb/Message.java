@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param index      MsgApp: index before the first entry; MsgAppResp: the index matched or rejected
 /// @param commit     the sender's commit index, limited to what the receiver may use
 /// @param snapshot   MsgSnap, and MsgStorageAppend with a snapshot to install
-/// @param rejectHint MsgAppResp: the index that the follower suggests to probe next (with `logTerm`)
+/// @param rejectHint MsgAppResp: the index that the follower suggests probing next (with `logTerm`)
 /// @param context    opaque application data (ReadIndex), or the marker of a forced campaign in vote requests
 /// @param vote       MsgStorageAppend: the vote to store
 /// @param responses  MsgStorageAppend and MsgStorageApply: messages to send once the work is done

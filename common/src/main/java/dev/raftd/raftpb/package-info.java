@@ -16,7 +16,7 @@
 /// ## Decisions
 ///
 /// - *Handwritten codec on protobuf's coded streams.* Records with a codec allocate half as much per acknowledgement as generated classes,
-///   and keep builders out of the core. Tests compare with the generated classes.
+///   and keep builders out of the core. Tests check the codec against the generated classes.
 @NullMarked
 package dev.raftd.raftpb;
 

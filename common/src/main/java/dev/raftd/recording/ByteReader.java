@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Reads the output of a [ByteWriter]. Invalid input is rejected with its offset.
+/// Reads the output of a [ByteWriter]. Errors report the offset of the invalid input.
 final class ByteReader {
     private static final EntryType[] ENTRY_TYPES = EntryType.values();
 
@@ -44,8 +44,8 @@ final class ByteReader {
         return offset == end;
     }
 
-    RecordingException invalid(String what) {
-        return new RecordingException(what, offset);
+    RecordingException invalid(String message) {
+        return new RecordingException(message, offset);
     }
 
     private void requireBytes(int count) throws RecordingException {
@@ -79,7 +79,7 @@ final class ByteReader {
         throw invalid("a number is too long");
     }
 
-    /// Reads the number of elements of a list. Each element takes at least one byte, which limits the number.
+    /// Reads the length of a list. Each element takes at least one byte, so the length cannot exceed the remaining bytes.
     int count() throws RecordingException {
         long n = number();
         if (n < 0 || n > remaining()) {

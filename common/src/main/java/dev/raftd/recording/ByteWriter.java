@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Writes a recording into a growing array. Numbers are little-endian or variable-length with seven bits per byte, lowest first.
+/// Writes a recording into a growing array. Numbers are either fixed-width little-endian or varints (seven bits per byte, low bits first).
 class ByteWriter {
     private byte[] array;
     private int size;
@@ -41,9 +41,10 @@ class ByteWriter {
         return copy(0, size);
     }
 
-    private void ensureCapacity(int more) {
-        if (array.length - size < more) {
-            array = Arrays.copyOf(array, Math.max(Math.addExact(size, more), (int) Math.min(2L * array.length, Integer.MAX_VALUE - 8)));
+    private void ensureCapacity(int extraBytes) {
+        if (array.length - size < extraBytes) {
+            array = Arrays.copyOf(array,
+                    Math.max(Math.addExact(size, extraBytes), (int) Math.min(2L * array.length, Integer.MAX_VALUE - 8)));
         }
     }
 

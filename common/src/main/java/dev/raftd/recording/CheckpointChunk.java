@@ -11,7 +11,7 @@ final class CheckpointChunk {
     /// End of the part that was flushed to the sink.
     int flushedBytes;
     int flushedEvents;
-    /// Another thread may read the array, so it must not be reused.
+    /// Whether another thread may be reading the array. If so, the array must not be reused.
     boolean shared;
 
     /// @param out contains the checkpoint

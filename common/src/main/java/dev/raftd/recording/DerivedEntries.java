@@ -3,7 +3,7 @@ package dev.raftd.recording;
 import dev.raftd.raftpb.Entry;
 import java.util.List;
 
-/// The index range `from .. to` of the stable entries that a replay can derive from the last checkpoint and the Readys produced since.
+/// The index range `from .. to` of the stable entries that a replay can derive from the last checkpoint and the Readys after it.
 /// The recorder and the replay both track this range.
 ///
 /// Reads of these entries need not be recorded. The core reads from storage only below the unstable part, where no write is in progress, so

@@ -7,8 +7,8 @@ import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.Message;
 import java.util.List;
 
-/// Lets a trace sink read the node's state during an event without affecting the replay: the sink's storage reads are not counted as reads
-/// of the node.
+/// Lets a trace sink read the node's state during an event without affecting the replay: the sink's storage reads are not attributed to the
+/// node.
 final class DetachedSink implements TraceSink {
     private final TraceSink sink;
     private final ReplayStorage storage;
@@ -39,8 +39,8 @@ final class DetachedSink implements TraceSink {
     }
 
     @Override
-    public void replicates(List<Entry> entries) {
-        storage.inspect(() -> sink.replicates(entries));
+    public void replicating(List<Entry> entries) {
+        storage.inspect(() -> sink.replicating(entries));
     }
 
     @Override
@@ -49,8 +49,8 @@ final class DetachedSink implements TraceSink {
     }
 
     @Override
-    public void configured() {
-        storage.inspect(sink::configured);
+    public void confChangeApplied() {
+        storage.inspect(sink::confChangeApplied);
     }
 
     @Override

@@ -51,7 +51,7 @@ final class EventReader {
                 pending = null;
                 return;
             }
-            Recording.FrameRecords r = section.events().get(range);
+            Recording.ByteRange r = section.events().get(range);
             in = new ByteReader(bytes, r.from(), r.to());
         }
         pending = in.slice(in.fixed32());
@@ -78,21 +78,23 @@ final class EventReader {
 
     private RecordedEvent readResults(RecordedInput input) throws RecordingException {
         List<Integer> timeouts = List.of();
-        List<RecordedResults.Stored> stored = List.of();
+        List<RecordedResults.StorageCall> storageCalls = List.of();
         byte[] ready = null;
         while (pending != null && pendingKind != null && !pendingKind.isInput()) {
             switch (pendingKind) {
-                case TIMEOUT_DRAWN -> timeouts = with(timeouts, pending.intNumber());
+                case TIMEOUT_DRAWN -> timeouts = append(timeouts, pending.intNumber());
                 case READY -> ready = pending.raw(pending.remaining());
-                default -> stored = with(stored, stored(pendingKind, pending));
+                default -> storageCalls = append(storageCalls, storageCall(pendingKind, pending));
             }
             nextRecord();
         }
-        RecordedResults results = timeouts.isEmpty() && stored.isEmpty() ? RecordedResults.NONE : new RecordedResults(timeouts, stored);
+        RecordedResults results = timeouts.isEmpty() && storageCalls.isEmpty()
+                ? RecordedResults.NONE
+                : new RecordedResults(timeouts, storageCalls);
         return new RecordedEvent(seq, timeMicros, input, results, ready);
     }
 
-    private static <T> List<T> with(List<T> list, T element) {
+    private static <T> List<T> append(List<T> list, T element) {
         List<T> grown = list.isEmpty() ? new ArrayList<>(2) : list;
         grown.add(element);
         return grown;
@@ -109,7 +111,7 @@ final class EventReader {
             case SET_TIMEOUT -> new RecordedInput.SetTimeout(in.intNumber());
             case TAKE_READY -> new RecordedInput.TakeReady();
             case ADVANCE -> new RecordedInput.Advance();
-            case TIMEOUT_DRAWN, FIRST_INDEX, LAST_INDEX, SNAPSHOT, TERM, ENTRIES, ENTRIES_CUT, READY ->
+            case TIMEOUT_DRAWN, FIRST_INDEX, LAST_INDEX, SNAPSHOT, TERM, ENTRIES, ENTRY_COUNT, READY ->
                 throw in.invalid("the record is not an input");
         };
     }
@@ -122,15 +124,15 @@ final class EventReader {
         }
     }
 
-    private static RecordedResults.Stored stored(RecordKind kind, ByteReader in) throws RecordingException {
+    private static RecordedResults.StorageCall storageCall(RecordKind kind, ByteReader in) throws RecordingException {
         int call = in.intNumber();
-        return new RecordedResults.Stored(call, switch (kind) {
+        return new RecordedResults.StorageCall(call, switch (kind) {
             case FIRST_INDEX -> new RecordedResults.FirstIndex(in.number());
             case LAST_INDEX -> new RecordedResults.LastIndex(in.number());
             case SNAPSHOT -> new RecordedResults.SnapshotResult(ImageCodec.snapshot(in));
             case TERM -> new RecordedResults.Term(in.number() + Storage.UNAVAILABLE);
             case ENTRIES -> new RecordedResults.EntryList(in.list(in::entry));
-            case ENTRIES_CUT -> new RecordedResults.EntryCount(in.intNumber());
+            case ENTRY_COUNT -> new RecordedResults.EntryCount(in.intNumber());
             case TICK, STEP, APPLIED, LOCAL_REQUEST, PROPOSE, APPLY_CONF_CHANGE, SET_TIMEOUT, TAKE_READY, ADVANCE, TIMEOUT_DRAWN, READY ->
                 throw in.invalid("the record is not a storage result");
         });

@@ -18,15 +18,15 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Records a node's inputs, the results of its storage and election timeouts, and its Readys. Keeps the most recent events in a ring
+/// Records a node's inputs, storage results, election timeouts and Readys. Keeps the most recent events in a ring
 /// buffer, and sends all events to a sink.
 ///
 /// The recorder wraps the storage and the election timeouts of the node's [Config], and [#attach] makes it the node's observer.
 ///
 /// Confined to the node's thread, except for [#lostEvents].
 public final class FlightRecorder implements InputObserver {
-    /// Number of buffered bytes at which the recorder flushes them to the sink; it also flushes at each tick.
-    private static final int PIECE_BYTES = 64 << 10;
+    /// The recorder flushes to the sink once this many bytes are buffered, and on every tick.
+    private static final int FLUSH_THRESHOLD_BYTES = 64 << 10;
     /// Maximum number of pending apply responses that are tracked; other responses are recorded in full.
     static final int APPLYING_MAX = 16;
     private static final RecordingSink DISCARD = piece -> true;
@@ -37,7 +37,7 @@ public final class FlightRecorder implements InputObserver {
     private final int chunkEvents;
     private final ArrayDeque<CheckpointChunk> chunks = new ArrayDeque<>();
     private final ArrayDeque<Message> applying = new ArrayDeque<>();
-    private final ReadyCodec readys = new ReadyCodec();
+    private final ReadyCodec readyCodec = new ReadyCodec();
     private final ObservedStorage storage = new ObservedStorage(this);
     private @Nullable RawNode node;
     private byte @Nullable [] preamble;
@@ -80,17 +80,17 @@ public final class FlightRecorder implements InputObserver {
     /// Starts recording the node.
     public void attach(RawNode recorded, Config nodeConfig) {
         node = recorded;
-        preamble = RecordingFormat.preamble(config.about(), nodeConfig);
+        preamble = RecordingFormat.preamble(config.origin(), nodeConfig);
         recorded.observe(this);
         startChunk();
     }
 
-    /// Number of events missing from the recording because they were too large or the sink was too slow. Any thread.
+    /// Number of events missing from the recording because they were too large or the sink was too slow. Thread-safe.
     public long lostEvents() {
         return lostEvents + sink.lostEvents();
     }
 
-    /// Flushes the events that led to the failure of the node.
+    /// Flushes the events that led up to the node's failure.
     public void crashed() {
         flush();
         sink.crashed();
@@ -104,7 +104,7 @@ public final class FlightRecorder implements InputObserver {
         return preamble;
     }
 
-    /// A snapshot of the ring as parts of a file, in order. The parts are immutable; checksums are computed on demand.
+    /// Returns an immutable snapshot of the ring, ready to be written to a file. Checksums are computed on demand.
     public SavedRing save() {
         List<SavedRing.SavedChunk> parts = new ArrayList<>();
         long events = 0;
@@ -188,7 +188,7 @@ public final class FlightRecorder implements InputObserver {
         storage.readyReturned(ready);
         if (isRecording()) {
             int at = begin(RecordKind.READY);
-            readys.write(ready, out());
+            readyCodec.write(ready, out());
             end(at);
             trackApplyResponses(ready.messages(), applying);
         }
@@ -211,7 +211,7 @@ public final class FlightRecorder implements InputObserver {
     public void done() {
         inEvent = false;
         CheckpointChunk c = chunk;
-        if (c != null && (flushDue || c.out.size() - c.flushedBytes >= PIECE_BYTES)) {
+        if (c != null && (flushDue || c.out.size() - c.flushedBytes >= FLUSH_THRESHOLD_BYTES)) {
             flushDue = false;
             flush();
         }
@@ -269,7 +269,7 @@ public final class FlightRecorder implements InputObserver {
         }
     }
 
-    /// Whether the current event is recorded, so that results of storage and timeouts must be recorded, too.
+    /// Whether the current event is being recorded. If so, its storage results and election timeouts must be recorded too.
     boolean isRecording() {
         return inEvent && chunk != null;
     }
@@ -278,7 +278,7 @@ public final class FlightRecorder implements InputObserver {
         return Objects.requireNonNull(chunk).out;
     }
 
-    /// Starts a record of the current event.
+    /// Starts a record within the current event.
     int begin(RecordKind kind) {
         int at = out().reserve32();
         out().put(kind.ordinal());

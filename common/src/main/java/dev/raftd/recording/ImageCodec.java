@@ -34,7 +34,7 @@ final class ImageCodec {
 
     private ImageCodec() {}
 
-    /// Approximate encoded size: the size of the image's payload.
+    /// Estimates the encoded size by adding up the entry payloads.
     static long payloadBytes(NodeImage image) {
         long sum = 0;
         for (Entry e : image.log().unstable().entries()) {
@@ -264,7 +264,7 @@ final class ImageCodec {
         }
         Progress pr = new Progress(match, next, inflights, learner);
         pr.sentCommit(sentCommit);
-        pr.resumeState(state, pendingSnapshot);
+        pr.restoreState(state, pendingSnapshot);
         pr.recentActive(recentActive);
         pr.msgAppFlowPaused(paused);
         return pr;

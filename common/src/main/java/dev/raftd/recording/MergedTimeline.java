@@ -9,20 +9,20 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The events of several members' recordings in one order, in which every message is sent before it is received.
+/// Merges several members' recordings into a single timeline in which every message is sent before it is received.
 ///
-/// Messages are matched by content: a received message is matched with the first unmatched message of the same content that was sent.
+/// Messages are matched by content: each received message is paired with the earliest unmatched sent message that has the same content.
 /// Frequent messages, such as heartbeats, are also matched by time; the offset between the clocks is derived from messages with unique
-/// content. Events that are not ordered by messages are ordered by their recorded times, and so are events whose messages contradict each
-/// other, which can happen at the start of a recording. Immutable.
+/// content. Recorded timestamps decide the order when messages do not, or when messages imply conflicting orders, which can happen at the
+/// start of a recording. Immutable.
 public final class MergedTimeline {
     /// Tolerance for clock error when a frequent message is matched by time.
     private static final long SLACK_MICROS = 1_000_000;
 
     private record Direction(long from, long to) {}
 
-    /// @param recording its index in the list of recordings
-    /// @param sentAt    the timeline position at which the received message was sent; -1 if there is no message or its sending is not
+    /// @param recording index of the event's recording in the list
+    /// @param sentAt    the timeline position at which the received message was sent; -1 if there is no message or the send was not
     ///                  recorded
     public record TimelineEvent(int recording, long seq, int sentAt) {}
 
@@ -38,20 +38,20 @@ public final class MergedTimeline {
         this.sentAt = sentAt;
     }
 
-    /// @throws IllegalArgumentException if two recordings are of the same member, or the recordings are of different clusters
+    /// @throws IllegalArgumentException if two recordings are from the same member, or the recordings are from different clusters
     public static MergedTimeline of(List<Recording> recordings) throws RecordingException {
         for (int i = 0; i < recordings.size(); i++) {
             for (int j = 0; j < i; j++) {
-                requireCompatible(recordings.get(j).about(), recordings.get(i).about());
+                requireCompatible(recordings.get(j).origin(), recordings.get(i).origin());
             }
         }
         return new Merge(recordings).merged();
     }
 
-    private static void requireCompatible(RecorderConfig.About a, RecorderConfig.About b) {
+    private static void requireCompatible(RecorderConfig.Origin a, RecorderConfig.Origin b) {
         if (a.node() == b.node()) {
             throw new IllegalArgumentException(
-                    "two recordings are of " + MemberIds.member(a.node()) + "; pass one recording per member");
+                    "two recordings are from " + MemberIds.member(a.node()) + "; pass one recording per member");
         }
         if (!a.cluster().equals(b.cluster())) {
             throw new IllegalArgumentException("the recordings are from different clusters, " + a.cluster() + " and " + b.cluster());
@@ -96,14 +96,14 @@ public final class MergedTimeline {
 
         List<MessageSummary> sent() throws RecordingException {
             RecordedEvent event = head;
-            return event == null || event.ready() == null ? List.of() : MessageSummary.sent(event.ready(), recording.about().node());
+            return event == null || event.ready() == null ? List.of() : MessageSummary.sent(event.ready(), recording.origin().node());
         }
     }
 
     private static final class Merge {
         private final List<Recording> recordings;
         private final Map<Long, ArrayDeque<Long>> pendingSends = new HashMap<>();
-        /// The shortest time from sending to receipt, where each time is from the member's own clock.
+        /// The smallest receive time minus send time. Each member uses its own clock, so this includes the clock offset.
         private final Map<Direction, Long> minTransitMicros = new HashMap<>();
         private final Map<Long, ArrayDeque<Integer>> inFlight = new HashMap<>();
         private final List<RecordingCursor> cursors = new ArrayList<>();
@@ -164,7 +164,7 @@ public final class MergedTimeline {
             return new MergedTimeline(recordings, recording, seq, sentAt);
         }
 
-        /// The cursor with the earliest event that does not wait for a message to be sent; if all wait, the earliest cursor.
+        /// The cursor with the earliest event that is not waiting for a message to be sent. If all are waiting, returns the earliest one.
         private @Nullable RecordingCursor next() {
             RecordingCursor unblocked = null;
             RecordingCursor earliest = null;

@@ -20,7 +20,7 @@ public record MessageSummary(MessageType type, long from, long to, int entries, 
     private static final MessageType[] TYPES = MessageType.values();
     private static final int RESPONSES_DEPTH_MAX = 2;
 
-    /// The messages to other members in a recorded Ready, including those that are sent after it is durable.
+    /// The messages to other members in a recorded Ready, including those that are sent once the Ready is durable.
     static List<MessageSummary> sent(byte[] ready, long self) throws RecordingException {
         ByteReader in = new ByteReader(ready);
         EntryLists lists = new EntryLists();
@@ -77,7 +77,7 @@ public record MessageSummary(MessageType type, long from, long to, int entries, 
         messages(in, lists, self, sent, depth - 1);
     }
 
-    /// The summary of a stepped message.
+    /// Summarizes a message that was passed to `step`.
     static MessageSummary of(Message m) {
         Snapshot s = m.snapshot();
         long snapshot = s == null ? 0 : hash(s);

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Records those results of a node's storage that a replay cannot derive. A result is recorded with the number of the call within the
-/// event, unless it equals the previous result or follows from the Readys. [ReplayStorage] is the counterpart.
+/// Records the storage results that a replay cannot derive, each with the position of its call within the event. A result is skipped if it
+/// equals the previous one or can be derived from the Readys. [ReplayStorage] is the counterpart.
 ///
 /// Calls between two events do not come from the node and are ignored.
 final class ObservedStorage implements Storage {
     private final FlightRecorder recorder;
-    private final DerivedEntries known = new DerivedEntries();
+    private final DerivedEntries derived = new DerivedEntries();
     private @Nullable Storage delegate;
     private int callCount;
     private long firstIndex;
@@ -38,9 +38,9 @@ final class ObservedStorage implements Storage {
     ///
     /// @param unstable the checkpoint's unstable entries, which will be stored
     void startSection(List<Entry> unstable) {
-        known.clear();
+        derived.clear();
         if (!unstable.isEmpty()) {
-            known.append(unstable);
+            derived.append(unstable);
         }
         firstIndex = delegate().firstIndex();
         lastIndex = delegate().lastIndex();
@@ -61,12 +61,12 @@ final class ObservedStorage implements Storage {
 
     void readyReturned(Ready ready) {
         if (!ready.snapshot().isEmpty()) {
-            known.clear();
+            derived.clear();
             lastIndex = ready.snapshot().metadata().index();
         }
         if (!ready.entries().isEmpty()) {
-            known.append(ready.entries());
-            lastIndex = known.to();
+            derived.append(ready.entries());
+            lastIndex = derived.to();
         }
     }
 
@@ -81,7 +81,7 @@ final class ObservedStorage implements Storage {
         recorder.end(at);
     }
 
-    /// Counts a call of the node. Returns false for calls between two events.
+    /// Counts a storage call made by the node. Returns false for calls between two events.
     private boolean countCall() {
         if (recorder.isRecording()) {
             callCount++;
@@ -118,7 +118,7 @@ final class ObservedStorage implements Storage {
     @Override
     public long term(long index) {
         long result = delegate().term(index);
-        if (countCall() && (result < 0 || !known.has(index))) {
+        if (countCall() && (result < 0 || !derived.has(index))) {
             recordResult(RecordKind.TERM, out -> out.number(result - UNAVAILABLE));
         }
         return result;
@@ -129,11 +129,11 @@ final class ObservedStorage implements Storage {
         List<Entry> result = delegate().entries(lo, hi, sizeBytesMax);
         if (countCall()) {
             if (result == null) {
-                recordResult(RecordKind.ENTRIES_CUT, out -> out.number(0));
-            } else if (!known.covers(lo, hi)) {
+                recordResult(RecordKind.ENTRY_COUNT, out -> out.number(0));
+            } else if (!derived.covers(lo, hi)) {
                 recordResult(RecordKind.ENTRIES, out -> ImageCodec.entries(result, out));
             } else if (result.size() < hi - lo) {
-                recordResult(RecordKind.ENTRIES_CUT, out -> out.number(result.size()));
+                recordResult(RecordKind.ENTRY_COUNT, out -> out.number(result.size()));
             }
         }
         return result;

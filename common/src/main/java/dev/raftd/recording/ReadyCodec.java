@@ -10,9 +10,9 @@ import java.util.zip.CRC32C;
 
 /// Encodes a [Ready] such that two Readys are equal if and only if their encodings are.
 ///
-/// An entry's payload is represented by its length and CRC32C, because the recorded inputs already contain it; otherwise a Ready would
-/// contain it up to five times. A list of entries that occurs again, as in the messages to the storage threads, is replaced by a reference
-/// to its first occurrence.
+/// An entry's payload is represented by its length and CRC32C, because the recorded inputs already contain the payload, and a Ready would
+/// repeat it up to five times. A repeated entry list, as in the messages to the storage threads, is replaced with a reference to its first
+/// occurrence.
 final class ReadyCodec {
     private static final int SOFT_STATE = 1;
     private static final int MUST_SYNC = 2;

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the first field in which two Readys encoded by [ReadyCodec] differ, by reading both in parallel.
+/// Reads two [ReadyCodec] encodings side by side and finds the first field that differs.
 final class ReadyDifference {
     private static final MessageType[] MESSAGE_TYPES = MessageType.values();
 
@@ -35,10 +35,10 @@ final class ReadyDifference {
         }
         try {
             new ReadyDifference(recorded, replayed).ready();
-        } catch (DifferenceException found) {
-            return found.getMessage();
-        } catch (RecordingException broken) {
-            return "the recorded Ready cannot be read: " + broken.getMessage();
+        } catch (DifferenceException e) {
+            return e.getMessage();
+        } catch (RecordingException e) {
+            return "the recorded Ready cannot be read: " + e.getMessage();
         }
         return "the Readys have different lengths";
     }
@@ -99,7 +99,7 @@ final class ReadyDifference {
         }
     }
 
-    /// Number of lists of entries that were written in full so far.
+    /// Number of entry lists seen in full so far.
     private long listCount;
     /// The last number that was read. [#isNewList] uses it as the position of the list.
     private long lastNumber;

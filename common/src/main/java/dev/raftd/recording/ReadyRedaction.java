@@ -15,9 +15,9 @@ final class ReadyRedaction {
     private final ByteReader in;
     private final ByteWriter out;
     /// The entry lists read so far, redacted. The input refers to a repeated list by its position here, starting at 1.
-    private final List<byte[]> read = new ArrayList<>();
+    private final List<byte[]> inputLists = new ArrayList<>();
     /// The distinct lists written so far: lists that differ only in their data are equal once redacted.
-    private final List<byte[]> written = new ArrayList<>();
+    private final List<byte[]> outputLists = new ArrayList<>();
 
     private ReadyRedaction(ByteReader in, ByteWriter out) {
         this.in = in;
@@ -55,7 +55,7 @@ final class ReadyRedaction {
         MessageType type = in.constant(MESSAGE_TYPES);
         out.put(type.ordinal());
         copyNumbers(5); // to, from, term, logTerm, index
-        entries(RedactingWriter.hasKeys(type));
+        entries(RedactingWriter.mayContainKeys(type));
         copyNumbers(1);
         snapshot();
         copyByte();
@@ -71,18 +71,18 @@ final class ReadyRedaction {
             out.put(0);
             return;
         }
-        if (position > read.size()) {
-            read.add(list(redact));
+        if (position > inputLists.size()) {
+            inputLists.add(list(redact));
         }
-        byte[] list = read.get(Math.min(position, read.size()) - 1);
-        for (int i = 0; i < written.size(); i++) {
-            if (Arrays.equals(written.get(i), list)) {
+        byte[] list = inputLists.get(Math.min(position, inputLists.size()) - 1);
+        for (int i = 0; i < outputLists.size(); i++) {
+            if (Arrays.equals(outputLists.get(i), list)) {
                 out.number(i + 1);
                 return;
             }
         }
-        written.add(list);
-        out.number(written.size());
+        outputLists.add(list);
+        out.number(outputLists.size());
         out.raw(list);
     }
 

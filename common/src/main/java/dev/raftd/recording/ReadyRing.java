@@ -28,7 +28,7 @@ public final class ReadyRing {
     private long keptBytes;
     private volatile long seq;
 
-    /// @param sizeBytesMax approximate limit of the memory that the Readys reference; the last one is always kept
+    /// @param sizeBytesMax approximate limit on the memory held by the Readys; the newest Ready is always kept
     public ReadyRing(long node, int countMax, long sizeBytesMax, EntryFormatter formatter) {
         this.node = node;
         this.countMax = countMax;
@@ -38,7 +38,7 @@ public final class ReadyRing {
 
     /// Adds a Ready and passes it to the subscribers.
     ///
-    /// @param timeMillis wall-clock time since 1970
+    /// @param timeMillis wall-clock time, in milliseconds since the epoch
     public void add(Ready ready, long timeMillis) {
         RecentReady added = new RecentReady(seq + 1, timeMillis, ready, sizeBytes(ready));
         synchronized (kept) {
@@ -55,22 +55,22 @@ public final class ReadyRing {
         }
     }
 
-    /// The number of the last Ready, 0 before the first.
+    /// The sequence number of the last Ready, 0 before the first.
     public long seq() {
         return seq;
     }
 
     /// The most recent Readys, oldest first.
     public List<ReadyTrace> last(int count) {
-        List<RecentReady> chosen = new ArrayList<>();
+        List<RecentReady> newest = new ArrayList<>();
         synchronized (kept) {
             int skip = Math.max(0, kept.size() - count);
-            kept.stream().skip(skip).forEach(chosen::add);
+            kept.stream().skip(skip).forEach(newest::add);
         }
-        return chosen.stream().map(this::trace).toList();
+        return newest.stream().map(this::trace).toList();
     }
 
-    /// Passes each further Ready to the consumer, on the thread that adds it, until closed.
+    /// Passes each new Ready to the consumer, on the adding thread, until the returned subscription is closed.
     public AutoCloseable follow(Consumer<ReadyTrace> consumer) {
         // wrapped in a new object, so that the same consumer may subscribe twice
         Consumer<ReadyTrace> subscriber = consumer::accept;

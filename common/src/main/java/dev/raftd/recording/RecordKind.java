@@ -7,7 +7,7 @@ enum RecordKind {
     // inputs; each starts an event
     TICK,
     STEP,
-    /// The response to the oldest pending MsgStorageApply, which the replay knows.
+    /// The response to the oldest pending MsgStorageApply. The replay can derive the message, so it is not recorded.
     APPLIED,
     LOCAL_REQUEST,
     PROPOSE,
@@ -15,15 +15,15 @@ enum RecordKind {
     SET_TIMEOUT,
     TAKE_READY,
     ADVANCE,
-    // results of storage and timeouts during the event, and the Ready
+    // the event's election timeouts, storage results and Ready
     TIMEOUT_DRAWN,
     FIRST_INDEX,
     LAST_INDEX,
     SNAPSHOT,
     TERM,
     ENTRIES,
-    /// Storage returned fewer entries than requested; only their number is recorded.
-    ENTRIES_CUT,
+    /// Storage returned fewer entries than requested; only the count is recorded.
+    ENTRY_COUNT,
     READY;
 
     private static final RecordKind[] KINDS = values();

@@ -7,23 +7,23 @@ import org.jspecify.annotations.Nullable;
 
 /// One event of a recording.
 ///
-/// @param seq        its number, starting at 1 when the process starts
-/// @param timeMicros the recording member's wall-clock time, since 1970
-/// @param input      the input of the node
-/// @param results    results of storage and election timeouts during the event
+/// @param seq        sequence number, starting at 1 when the process starts
+/// @param timeMicros the recorded member's wall-clock time, in microseconds since the epoch
+/// @param input      the node's input
+/// @param results    the storage results and election timeouts that the node used during the event
 /// @param ready      the Ready that the node returned, in the recording's encoding
 public record RecordedEvent(long seq, long timeMicros, RecordedInput input, RecordedResults results, byte @Nullable [] ready) {
-    /// Results of storage and election timeouts during one event.
+    /// The storage results and election timeouts that the node used during one event.
     ///
-    /// @param timeouts election timeouts drawn, in ticks
-    /// @param stored   storage results, in the order of the calls
-    record RecordedResults(List<Integer> timeouts, List<Stored> stored) {
+    /// @param timeouts     election timeouts drawn, in ticks
+    /// @param storageCalls storage results, in call order
+    record RecordedResults(List<Integer> timeouts, List<StorageCall> storageCalls) {
         static final RecordedResults NONE = new RecordedResults(List.of(), List.of());
 
         /// A storage result that a replay cannot derive.
         ///
-        /// @param call number of the call within the event, starting at 1
-        record Stored(int call, StorageResult result) {}
+        /// @param call position of the call within the event, starting at 1
+        record StorageCall(int call, StorageResult result) {}
 
         sealed interface StorageResult {}
 

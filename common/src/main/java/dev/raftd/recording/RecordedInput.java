@@ -15,7 +15,7 @@ public sealed interface RecordedInput {
     /// The response to the oldest pending MsgStorageApply.
     record ApplyResponse() implements RecordedInput {}
 
-    /// A request of the application, passed as a local message.
+    /// A request from the application, passed as a local message.
     record LocalRequest(Message message) implements RecordedInput {}
 
     record Propose(List<Entry> entries) implements RecordedInput {}
@@ -30,7 +30,7 @@ public sealed interface RecordedInput {
     record Advance() implements RecordedInput {}
 
     /// The input's name in expressions and lists.
-    default String word() {
+    default String kindName() {
         return switch (this) {
             case Tick t -> "tick";
             case MessageInput s -> "step";

@@ -14,26 +14,26 @@ import org.jspecify.annotations.Nullable;
 public final class Recording {
     /// A checkpoint and the events after it.
     ///
-    /// @param previousSeq the number of the event before the first one
+    /// @param previousSeq sequence number of the event just before this section
     /// @param events      the byte ranges of the event records in the file
-    /// @param bounds      the first and last index of storage at the checkpoint
-    record Section(long previousSeq, long timeMillis, StorageBounds bounds, int imageOffset, int imageEnd, List<FrameRecords> events,
+    /// @param bounds      the storage's first and last index at the checkpoint
+    record Section(long previousSeq, long timeMillis, StorageBounds bounds, int imageOffset, int imageEnd, List<ByteRange> events,
             int count) {}
 
     record StorageBounds(long firstIndex, long lastIndex) {}
 
-    /// The byte range of a frame's records.
-    record FrameRecords(int from, int to) {}
+    /// A range of bytes in the file.
+    record ByteRange(int from, int to) {}
 
     private final byte[] bytes;
     private final RecordingFormat.Header header;
     private final List<Section> sections;
     /// The byte range of the frames between the header and the end frame.
-    private final FrameRecords content;
+    private final ByteRange content;
     private final int tornBytes;
     private final boolean isComplete;
 
-    private Recording(byte[] bytes, RecordingFormat.Header header, List<Section> sections, FrameRecords content, int tornBytes,
+    private Recording(byte[] bytes, RecordingFormat.Header header, List<Section> sections, ByteRange content, int tornBytes,
             boolean isComplete) {
         this.bytes = bytes;
         this.header = header;
@@ -43,15 +43,15 @@ public final class Recording {
         this.isComplete = isComplete;
     }
 
-    /// @throws RecordingException if the bytes are not a recording, or damaged
+    /// @throws RecordingException if the bytes are not a recording or are damaged
     public static Recording parse(byte[] bytes) throws RecordingException {
         return new RecordingParser(bytes).parse();
     }
 
-    /// Joins several files of the same run of a member.
+    /// Joins several files from the same run of one member.
     ///
     /// @throws IllegalArgumentException if the files are from different members or runs
-    public static Recording joined(List<Recording> files) throws RecordingException {
+    public static Recording join(List<Recording> files) throws RecordingException {
         List<Recording> ordered = files.stream().sorted(Comparator.comparingLong(Recording::firstSeq)).toList();
         Recording first = ordered.getFirst();
         ByteArrayOutputStream all = new ByteArrayOutputStream();
@@ -60,7 +60,7 @@ public final class Recording {
         for (Recording file : ordered) {
             if (!file.header.equals(first.header) || file.firstSeq() <= last) {
                 throw new IllegalArgumentException(
-                        "two recordings of " + MemberIds.member(file.about().node())
+                        "two recordings of " + MemberIds.member(file.origin().node())
                                 + " are from different runs or overlap");
             }
             last = file.lastSeq();
@@ -70,8 +70,8 @@ public final class Recording {
     }
 
     /// The recorded member.
-    public RecorderConfig.About about() {
-        return header.about();
+    public RecorderConfig.Origin origin() {
+        return header.origin();
     }
 
     RecordingFormat.RecordedConfig settings() {
@@ -107,7 +107,7 @@ public final class Recording {
         return tornBytes;
     }
 
-    /// Whether the file has its end frame, so that no events are missing.
+    /// Whether the file has its end frame, which shows that it was not truncated.
     public boolean isComplete() {
         return isComplete;
     }
@@ -116,12 +116,12 @@ public final class Recording {
         return sections.stream().mapToLong(Section::count).sum();
     }
 
-    /// The number of the first event.
+    /// The sequence number of the first event.
     public long firstSeq() {
         return sections.getFirst().previousSeq + 1;
     }
 
-    /// The number of the last event.
+    /// The sequence number of the last event.
     public long lastSeq() {
         return sections.getLast().previousSeq + sections.getLast().count;
     }
@@ -129,7 +129,7 @@ public final class Recording {
     private static final class RecordingParser {
         private final byte[] bytes;
         private final List<Section> sections = new ArrayList<>();
-        private final List<FrameRecords> ranges = new ArrayList<>();
+        private final List<ByteRange> ranges = new ArrayList<>();
         private int at;
         private int count;
         private int imageFrom;
@@ -169,7 +169,7 @@ public final class Recording {
             if (isComplete && at < bytes.length) {
                 throw new RecordingException("unexpected data after the end of the recording", at);
             }
-            return new Recording(bytes, header, List.copyOf(sections), new FrameRecords(from, to), bytes.length - at, isComplete);
+            return new Recording(bytes, header, List.copyOf(sections), new ByteRange(from, to), bytes.length - at, isComplete);
         }
 
         /// The type and body of the next frame; null if the file ends within it.
@@ -219,7 +219,7 @@ public final class Recording {
                     if (!inSection) {
                         throw frame.invalid("events without a preceding checkpoint");
                     }
-                    ranges.add(new FrameRecords(frame.offset(), at));
+                    ranges.add(new ByteRange(frame.offset(), at));
                     count += countInputs(frame);
                 }
                 case RecordingFormat.END -> {

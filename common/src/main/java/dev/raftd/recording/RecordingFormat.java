@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
 /// The frames and the header of a recording; the package documentation describes the format.
 public final class RecordingFormat {
     static final byte[] MAGIC = "RAFTREC1".getBytes(StandardCharsets.US_ASCII);
-    /// Version of header, checkpoints and events; incremented when any of them changes.
+    /// Format version; increment it when the encoding of the header, checkpoints or events changes.
     static final int VERSION = 1;
     static final int FRAME_HEADER_BYTES = 9;
     static final int HEADER = 'H';
@@ -30,7 +30,7 @@ public final class RecordingFormat {
         return out.array();
     }
 
-    /// Encodes a piece as frames of a file.
+    /// Encodes a piece as a frame.
     public static byte[] frame(RecordingSink.Piece piece) {
         return frame(piece.isCheckpoint() ? CHECKPOINT : EVENTS, piece.body());
     }
@@ -43,12 +43,12 @@ public final class RecordingFormat {
     }
 
     /// The start of a file: magic number and header.
-    static byte[] preamble(RecorderConfig.About about, Config config) {
+    static byte[] preamble(RecorderConfig.Origin origin, Config config) {
         ByteWriter out = new ByteWriter(256);
         out.number(VERSION);
-        out.number(about.node());
-        out.text(about.cluster());
-        out.text(about.build());
+        out.number(origin.node());
+        out.text(origin.cluster());
+        out.text(origin.build());
         write(config, out);
         byte[] frame = frame(HEADER, out.toBytes());
         ByteWriter all = new ByteWriter(MAGIC.length + frame.length);
@@ -83,7 +83,7 @@ public final class RecordingFormat {
     }
 
     /// The recorded member, and the configuration of its node.
-    record Header(RecorderConfig.About about, RecordedConfig settings) {}
+    record Header(RecorderConfig.Origin origin, RecordedConfig settings) {}
 
     /// The serializable part of a [Config].
     record RecordedConfig(long id, int electionTick, int heartbeatTick, boolean async, RecordedSizes sizes, RecordedElections elections,
@@ -110,7 +110,7 @@ public final class RecordingFormat {
         if (version != VERSION) {
             throw in.invalid("unsupported recording version " + version + "; this program supports version " + VERSION);
         }
-        RecorderConfig.About about = new RecorderConfig.About(in.number(), in.text(), in.text());
+        RecorderConfig.Origin origin = new RecorderConfig.Origin(in.number(), in.text(), in.text());
         RecordedConfig settings = new RecordedConfig(in.number(), in.intNumber(), in.intNumber(), in.flag(),
                 new RecordedSizes(in.number(), in.number(), in.number(), in.intNumber(), in.number()),
                 new RecordedElections(in.flag(), in.flag()), in.constant(ReadOnlyOption.values()),
@@ -120,6 +120,6 @@ public final class RecordingFormat {
         } catch (IllegalArgumentException e) {
             throw in.invalid("invalid configuration: " + e.getMessage());
         }
-        return new Header(about, settings);
+        return new Header(origin, settings);
     }
 }

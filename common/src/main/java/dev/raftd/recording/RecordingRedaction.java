@@ -5,7 +5,7 @@ import dev.raftd.raft.Config;
 /// Copies a recording without the keys and values, which are the data of its normal entries. A replay of the copy takes the same steps and
 /// finds the same differences.
 ///
-/// The data of snapshots is copied. In recordings of `raftd`, it is empty, because the store is in a separate file.
+/// Snapshot data is copied unchanged. In `raftd` recordings it is empty, because the store is in a separate file.
 final class RecordingRedaction {
     private final Recording recording;
     private final Config config;
@@ -22,7 +22,7 @@ final class RecordingRedaction {
         copy.out.raw(recording.bytes(), 0, recording.preambleBytes());
         for (Recording.Section section : recording.sections()) {
             copy.checkpoint(section);
-            for (Recording.FrameRecords frame : section.events()) {
+            for (Recording.ByteRange frame : section.events()) {
                 copy.events(frame);
             }
         }
@@ -42,7 +42,7 @@ final class RecordingRedaction {
         out.raw(RecordingFormat.frame(RecordingFormat.CHECKPOINT, body.toBytes()));
     }
 
-    private void events(Recording.FrameRecords frame) throws RecordingException {
+    private void events(Recording.ByteRange frame) throws RecordingException {
         ByteReader in = new ByteReader(recording.bytes(), frame.from(), frame.to());
         ByteWriter body = new RedactingWriter(in.remaining());
         while (!in.atEnd()) {
@@ -72,7 +72,7 @@ final class RecordingRedaction {
             }
             case READY -> ReadyRedaction.copy(in, body);
             case TICK, APPLIED, APPLY_CONF_CHANGE, SET_TIMEOUT, TAKE_READY, ADVANCE, TIMEOUT_DRAWN, FIRST_INDEX, LAST_INDEX, SNAPSHOT, TERM,
-                    ENTRIES_CUT ->
+                    ENTRY_COUNT ->
                 body.raw(in.raw(in.remaining()));
         }
     }

@@ -2,7 +2,7 @@ package dev.raftd.recording;
 
 import org.jspecify.annotations.Nullable;
 
-/// Receives a copy of the data that a recorder writes to its ring buffer. Called on the node's thread, which it must not block.
+/// Receives a copy of the data that a recorder writes to its ring buffer. Runs on the node's thread and must not block.
 @FunctionalInterface
 public interface RecordingSink {
     /// A piece of a recording. Pieces arrive in order.
@@ -15,10 +15,10 @@ public interface RecordingSink {
         }
     }
 
-    /// @return false if the piece was dropped; the following ones are then useless until the next checkpoint
+    /// @return false if the piece was dropped; later pieces are then useless until the next checkpoint
     boolean offer(Piece piece);
 
-    /// Number of events that were accepted but lost. Any thread.
+    /// Number of events that were accepted but later lost. Thread-safe.
     default long lostEvents() {
         return 0;
     }

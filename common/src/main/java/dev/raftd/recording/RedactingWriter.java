@@ -6,7 +6,7 @@ import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import java.util.List;
 
-/// Replaces the data of normal entries by zeros of the same length. The Raft core uses only the length, so a replay takes the same steps.
+/// Replaces the data of normal entries with zeros of the same length. The Raft core uses only the length, so a replay takes the same steps.
 final class RedactingWriter extends ByteWriter {
     RedactingWriter(int capacity) {
         super(capacity);
@@ -26,7 +26,7 @@ final class RedactingWriter extends ByteWriter {
         if (m.entries().isEmpty() && m.responses().isEmpty()) {
             return m;
         }
-        List<Entry> entries = hasKeys(m.type()) ? m.entries().stream().map(RedactingWriter::redacted).toList() : m.entries();
+        List<Entry> entries = mayContainKeys(m.type()) ? m.entries().stream().map(RedactingWriter::redacted).toList() : m.entries();
         return m.toBuilder().entries(entries).responses(m.responses().stream().map(RedactingWriter::redacted).toList()).build();
     }
 
@@ -37,7 +37,7 @@ final class RedactingWriter extends ByteWriter {
     }
 
     /// Whether a message of this type may contain keys and values. The entry of a read request only identifies the request.
-    static boolean hasKeys(MessageType type) {
+    static boolean mayContainKeys(MessageType type) {
         return type != MessageType.MSG_READ_INDEX && type != MessageType.MSG_READ_INDEX_RESP;
     }
 }

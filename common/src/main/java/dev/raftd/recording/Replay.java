@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Replays a recording: feeds the recorded inputs to a node of this build and compares each Ready with the recorded one.
+/// Replays a recording: feeds the recorded inputs to a node running this build and compares each Ready with the recorded one.
 ///
-/// The position is the number of the last replayed event. Going back restores the nearest saved state and replays from there. States are
-/// saved at each checkpoint and, within the current section, every few hundred events.
+/// The position is the sequence number of the last replayed event. Going back restores the nearest saved state and replays from there.
+/// States are saved at each checkpoint and, within the current section, every few hundred events.
 public final class Replay {
     private static final int EVENTS_BETWEEN_POSITIONS = 512;
 
@@ -61,7 +61,7 @@ public final class Replay {
         return node;
     }
 
-    /// The number of the last replayed event; `firstSeq - 1` at the start.
+    /// The sequence number of the last replayed event; `firstSeq - 1` at the start.
     public long seq() {
         return seq;
     }
@@ -90,7 +90,7 @@ public final class Replay {
         return opened;
     }
 
-    /// Passes the node's further steps to a trace sink. [#node] may return a different object later.
+    /// Passes the node's subsequent steps to a trace sink. [#node] may return a different object later.
     public void trace(TraceSink sink) {
         trace = new DetachedSink(sink, storage);
         node.trace(trace);
@@ -143,10 +143,10 @@ public final class Replay {
         boolean isContiguous = next.previousSeq() == seq;
         bytes.clear();
         ImageCodec.write(node.image(), bytes);
-        byte[] reached = bytes.toBytes();
+        byte[] replayed = bytes.toBytes();
         node = openSection(index);
         byte[] recorded = Arrays.copyOfRange(recording.bytes(), next.imageOffset(), next.imageEnd());
-        return !isContiguous || Arrays.equals(reached, recorded)
+        return !isContiguous || Arrays.equals(replayed, recorded)
                 ? null
                 : "the replayed state differs from the checkpoint before this event";
     }
@@ -158,8 +158,8 @@ public final class Replay {
         try {
             ready = feed(event.input());
             difference = difference != null ? difference : difference(event, ready);
-        } catch (InvariantError | RuntimeException broken) {
-            difference = difference != null ? difference : "the replayed member fails: " + broken.getMessage();
+        } catch (InvariantError | RuntimeException e) {
+            difference = difference != null ? difference : "the replayed member failed: " + e.getMessage();
         } finally {
             storage.end();
         }
@@ -206,14 +206,14 @@ public final class Replay {
         Message response = applying.poll();
         if (response == null) {
             throw new ReplayStorage.UnexpectedCall(
-                    "the recording contains an apply response, but the replayed member applies no entries");
+                    "the recording contains an apply response, but the replayed member is not applying any entries");
         }
         node.step(response);
     }
 
     /// Goes to the state just after an event; `firstSeq - 1` goes to the start. If the event was lost, goes to the last one before it.
     ///
-    /// @throws IllegalArgumentException if the number is outside the recording
+    /// @throws IllegalArgumentException if the target is outside the recording
     public void goTo(long target) throws RecordingException {
         if (target < recording.firstSeq() - 1 || target > recording.lastSeq()) {
             throw new IllegalArgumentException(
@@ -224,7 +224,7 @@ public final class Replay {
         if (index != section) {
             node = openSection(index);
         } else if (target < seq) {
-            backTo(target);
+            rewindTo(target);
         }
         while (seq < target && !isAtSectionEnd()) {
             next();
@@ -244,7 +244,7 @@ public final class Replay {
         return position;
     }
 
-    private void backTo(long target) throws RecordingException {
+    private void rewindTo(long target) throws RecordingException {
         var nearest = savedPositions.floorEntry(target);
         if (nearest == null) {
             node = openSection(section);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Storage and election timeouts of a replayed node: returns the recorded results, or derives them from the Readys since the checkpoint.
 /// The counterpart of [ObservedStorage].
 final class ReplayStorage implements Storage, ElectionTimeouts {
-    /// The replayed node makes a call that the recorded node did not make.
+    /// Thrown when the replayed node makes a call that the recorded node did not make.
     static final class UnexpectedCall extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -93,15 +93,15 @@ final class ReplayStorage implements Storage, ElectionTimeouts {
         return entries.isEmpty() ? 0 : entries.getLast().index();
     }
 
-    private void append(List<Entry> more) {
-        long first = more.get(0).index();
+    private void append(List<Entry> newEntries) {
+        long first = newEntries.get(0).index();
         if (first < from() || first > to() + 1) {
             entries.clear();
         }
         while (to() >= first) {
             entries.removeLast();
         }
-        entries.addAll(more);
+        entries.addAll(newEntries);
     }
 
     /// The recorded result of the current call, null if there is none.
@@ -110,14 +110,14 @@ final class ReplayStorage implements Storage, ElectionTimeouts {
             return null;
         }
         calls++;
-        if (resultsUsed < results.stored().size() && results.stored().get(resultsUsed).call() == calls) {
-            return results.stored().get(resultsUsed++).result();
+        if (resultsUsed < results.storageCalls().size() && results.storageCalls().get(resultsUsed).call() == calls) {
+            return results.storageCalls().get(resultsUsed++).result();
         }
         return null;
     }
 
     private UnexpectedCall unexpected(String call) {
-        return new UnexpectedCall("the replayed member reads " + call + ", but the recorded member did not");
+        return new UnexpectedCall("the replayed member read " + call + ", but the recorded member did not");
     }
 
     @Override

@@ -15,20 +15,20 @@ public final class SavedRing {
     }
 
     private final byte[] preamble;
-    private final List<SavedChunk> parts;
+    private final List<SavedChunk> chunks;
     private final byte[] trailer;
 
-    SavedRing(byte[] preamble, List<SavedChunk> parts, long events) {
+    SavedRing(byte[] preamble, List<SavedChunk> chunks, long events) {
         this.preamble = preamble;
-        this.parts = List.copyOf(parts);
+        this.chunks = List.copyOf(chunks);
         this.trailer = RecordingFormat.trailer(events);
     }
 
     /// Size of the file.
     public long sizeBytes() {
         long size = (long) preamble.length + trailer.length;
-        for (SavedChunk part : parts) {
-            size += part.end + (long) part.frames() * RecordingFormat.FRAME_HEADER_BYTES;
+        for (SavedChunk chunk : chunks) {
+            size += chunk.end + (long) chunk.frames() * RecordingFormat.FRAME_HEADER_BYTES;
         }
         return size;
     }
@@ -40,7 +40,7 @@ public final class SavedRing {
 
             @Override
             public boolean hasNext() {
-                return next <= parts.size();
+                return next <= chunks.size();
             }
 
             @Override
@@ -49,17 +49,17 @@ public final class SavedRing {
                     throw new NoSuchElementException();
                 }
                 int position = next++;
-                return position < 0 ? preamble : position == parts.size() ? trailer : bytes(parts.get(position));
+                return position < 0 ? preamble : position == chunks.size() ? trailer : bytes(chunks.get(position));
             }
         };
     }
 
-    private static byte[] bytes(SavedChunk part) {
-        byte[] checkpoint = RecordingFormat.frame(RecordingFormat.CHECKPOINT, Arrays.copyOfRange(part.array, 0, part.checkpointEnd));
-        if (part.frames() == 1) {
+    private static byte[] bytes(SavedChunk chunk) {
+        byte[] checkpoint = RecordingFormat.frame(RecordingFormat.CHECKPOINT, Arrays.copyOfRange(chunk.array, 0, chunk.checkpointEnd));
+        if (chunk.frames() == 1) {
             return checkpoint;
         }
-        byte[] events = RecordingFormat.frame(RecordingFormat.EVENTS, Arrays.copyOfRange(part.array, part.checkpointEnd, part.end));
+        byte[] events = RecordingFormat.frame(RecordingFormat.EVENTS, Arrays.copyOfRange(chunk.array, chunk.checkpointEnd, chunk.end));
         byte[] both = Arrays.copyOf(checkpoint, checkpoint.length + events.length);
         System.arraycopy(events, 0, both, checkpoint.length, events.length);
         return both;

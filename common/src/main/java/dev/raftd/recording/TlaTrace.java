@@ -21,13 +21,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Converts a replayed node's steps into the trace format of etcd-io/raft's TLA+ trace specification: one JSON object per line. Each
-/// contains the node's state, before the step for received messages and after it for all others. Pre-votes and reads are omitted because
+/// Converts a replayed node's steps into the trace format of etcd-io/raft's TLA+ trace specification: one JSON object per line. Each object
+/// contains the node's state: before the step for a received message, and after the step otherwise. Pre-votes and reads are omitted because
 /// the specification does not model them.
 public final class TlaTrace {
     private final Consumer<String> lines;
 
-    /// @param lines receives the lines in the order of the events
+    /// @param lines receives the lines in event order
     public TlaTrace(Consumer<String> lines) {
         this.lines = lines;
     }
@@ -35,33 +35,33 @@ public final class TlaTrace {
     /// Starts a node's trace; the node's state at this point is the specification's initial state.
     ///
     /// @param node returns the current node
-    /// @return receives the node's further steps
+    /// @return the sink for the node's subsequent steps
     public TraceSink begin(Supplier<RawNode> node) {
         TlaLines sink = new TlaLines(node, lines);
         sink.event("InitState", null, null);
         sink.event("BecomeFollower", null, null);
-        sink.configured();
+        sink.confChangeApplied();
         return sink;
     }
 
     private static final class TlaLines implements TraceSink {
-        private final Supplier<RawNode> nodes;
+        private final Supplier<RawNode> currentNode;
         private final String id;
         private final Consumer<String> lines;
 
-        TlaLines(Supplier<RawNode> nodes, Consumer<String> lines) {
-            this.nodes = nodes;
-            this.id = quoted(nodes.get().basicStatus().id());
+        TlaLines(Supplier<RawNode> currentNode, Consumer<String> lines) {
+            this.currentNode = currentNode;
+            this.id = quoted(currentNode.get().basicStatus().id());
             this.lines = lines;
         }
 
         void event(String name, @Nullable String msg, @Nullable String prop) {
-            BasicStatus s = nodes.get().basicStatus();
+            BasicStatus s = currentNode.get().basicStatus();
             StringBuilder line = new StringBuilder(256).append("{\"tag\":\"trace\",\"event\":{\"name\":\"").append(name)
                     .append("\",\"nid\":")
                     .append(id).append(",\"state\":{\"term\":").append(s.term()).append(",\"vote\":").append(quoted(s.vote()))
                     .append(",\"commit\":").append(s.commit()).append("},\"role\":\"").append(role(s.state())).append("\",\"log\":")
-                    .append(nodes.get().logState().lastIndex()).append(",\"conf\":").append(conf());
+                    .append(currentNode.get().logState().lastIndex()).append(",\"conf\":").append(conf());
             if (msg != null) {
                 line.append(",\"msg\":").append(msg);
             }
@@ -77,7 +77,7 @@ public final class TlaTrace {
         }
 
         private String conf() {
-            TrackerConfig config = nodes.get().status().config();
+            TrackerConfig config = currentNode.get().status().config();
             return "[" + ids(config.voters().incoming()) + "," + ids(config.voters().outgoing()) + "]";
         }
 
@@ -131,7 +131,7 @@ public final class TlaTrace {
 
         private @Nullable String progress(long peer) {
             List<String> found = new ArrayList<>();
-            nodes.get().withProgress((member, progress) -> {
+            currentNode.get().withProgress((member, progress) -> {
                 if (member == peer) {
                     found.add(progress(progress));
                 }
@@ -159,7 +159,7 @@ public final class TlaTrace {
         }
 
         @Override
-        public void replicates(List<Entry> entries) {
+        public void replicating(List<Entry> entries) {
             for (Entry e : entries) {
                 if (e.type() == EntryType.NORMAL) {
                     event("Replicate", null, null);
@@ -185,8 +185,8 @@ public final class TlaTrace {
         }
 
         @Override
-        public void configured() {
-            event("ApplyConfChange", null, "{\"cc\":{\"newconf\":" + ids(nodes.get().status().config().voters().incoming()) + "}}");
+        public void confChangeApplied() {
+            event("ApplyConfChange", null, "{\"cc\":{\"newconf\":" + ids(currentNode.get().status().config().voters().incoming()) + "}}");
         }
 
         @Override

@@ -8,7 +8,7 @@ import java.util.Arrays;
 /// Both the number of appends and their total size are limited. The byte limit is soft: the append that exceeds it is still accepted, so
 /// that one large entry cannot stop replication. The ring grows on demand up to `countMax`.
 public final class Inflights {
-    private static final int FIRST_CAPACITY = 4;
+    private static final int INITIAL_CAPACITY = 4;
 
     private final int countMax;
     private final long bytesMax;
@@ -62,7 +62,7 @@ public final class Inflights {
     }
 
     private void grow() {
-        int capacity = (int) Math.min(countMax, Math.max(FIRST_CAPACITY, 2L * lastIndexes.length));
+        int capacity = (int) Math.min(countMax, Math.max(INITIAL_CAPACITY, 2L * lastIndexes.length));
         lastIndexes = unrolled(lastIndexes, capacity);
         sizes = unrolled(sizes, capacity);
         start = 0;
@@ -75,7 +75,7 @@ public final class Inflights {
         return longer;
     }
 
-    /// Removes the appends up to and including an index, which are acknowledged.
+    /// Removes the acknowledged appends: those whose last index is at most `index`.
     public void freeLE(long index) {
         while (count > 0 && lastIndexes[start] <= index) {
             bytes -= sizes[start];

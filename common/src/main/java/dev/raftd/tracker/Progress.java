@@ -3,7 +3,7 @@ package dev.raftd.tracker;
 import dev.raftd.Invariant;
 import dev.raftd.InvariantError;
 
-/// A leader's view of one peer's log, and whether it may send to the peer now.
+/// A leader's view of one peer's log, including whether the leader may send to the peer now.
 ///
 /// Invariant: `0 <= match < next`. Entries up to `match` are known to be in the peer's log. The entries between `match` and `next` have
 /// been sent (StateReplicate) or are covered by the pending snapshot (StateSnapshot).
@@ -46,7 +46,7 @@ public final class Progress {
         return learner == isLearner ? this : new Progress(this, learner);
     }
 
-    /// Resets everything known about the peer, when the node's term or role changes.
+    /// Resets everything known about the peer. Called when the node's term or role changes.
     public void reset(long newMatch, long newNext) {
         Invariant.check(0 <= newMatch && newMatch < newNext, "match %d must be below next %d", newMatch, newNext);
         resetState(ProgressState.PROBE);
@@ -91,8 +91,8 @@ public final class Progress {
         sentCommit = snapshotIndex;
     }
 
-    /// Records that entries from `next` on were sent. Sending pauses if the window is full. In StateProbe it pauses after each append with
-    /// entries, until the peer responds to that append or to a heartbeat.
+    /// Records that entries starting at `next` were sent. Sending pauses if the window is full. In StateProbe it pauses after each append
+    /// with entries, until the peer responds to that append or to a heartbeat.
     ///
     /// @param sizeBytes total size of the entries
     public void sentEntries(int count, long sizeBytes) {
@@ -113,8 +113,8 @@ public final class Progress {
         }
     }
 
-    /// Whether sending this commit index could raise the peer's. It cannot if `sentCommit` has already reached this index, or the last
-    /// entry sent to the peer.
+    /// Whether sending this commit index could advance the peer's commit index. False if `sentCommit` has already reached either this index
+    /// or the last entry sent to the peer.
     public boolean canBumpCommit(long commit) {
         return commit > sentCommit && sentCommit < next - 1;
     }
@@ -127,9 +127,9 @@ public final class Progress {
         return sentCommit;
     }
 
-    /// Restores a saved state and keeps the appends in flight, unlike [#resetState].
-    public void resumeState(ProgressState resumed, long snapshotIndex) {
-        state = resumed;
+    /// Restores a saved state. Unlike [#resetState], this keeps the in-flight appends.
+    public void restoreState(ProgressState savedState, long snapshotIndex) {
+        state = savedState;
         pendingSnapshot = snapshotIndex;
     }
 
@@ -149,8 +149,8 @@ public final class Progress {
     /// Handles the rejection of an append.
     ///
     /// In StateReplicate, a rejection at or below `match` is outdated; otherwise `next` falls back to `match + 1`. In the other states only
-    /// one probe is in flight, so a current rejection is for `next - 1`, and `next` falls back to just after the hint: rejected 20, hint 12
-    /// gives next 13.
+    /// one probe is in flight, so any rejection that is not for `next - 1` is outdated. Otherwise `next` falls back to just after the hint:
+    /// with rejected 20 and hint 12, `next` becomes 13.
     ///
     /// @param rejected  the index before the rejected entries
     /// @param matchHint the highest index at which the peer's log may match
@@ -221,7 +221,7 @@ public final class Progress {
         return inflights;
     }
 
-    /// Such as `StateReplicate match=3 next=5 paused inflight=1[full]`.
+    /// For example, `StateReplicate match=3 next=5 paused inflight=1[full]`.
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder().append(state).append(" match=").append(match).append(" next=").append(next);

@@ -29,7 +29,7 @@ public final class ProgressMap {
         return progresses.length;
     }
 
-    /// The progress at a position in ascending order of ids, starting at 0; its id is `ids().at(position)`.
+    /// The progress at a zero-based position, with nodes sorted by id. The node's id is `ids().at(position)`.
     public Progress at(int position) {
         return progresses[position];
     }
@@ -47,22 +47,22 @@ public final class ProgressMap {
     }
 
     public ProgressMap with(long id, Progress progress) {
-        NodeIds more = ids.with(id);
-        Progress[] all = new Progress[more.size()];
+        NodeIds newIds = ids.with(id);
+        Progress[] all = new Progress[newIds.size()];
         for (int i = 0; i < all.length; i++) {
-            int position = ids.indexOf(more.at(i));
-            all[i] = more.at(i) == id ? progress : progresses[position];
+            int position = ids.indexOf(newIds.at(i));
+            all[i] = newIds.at(i) == id ? progress : progresses[position];
         }
-        return new ProgressMap(more, all);
+        return new ProgressMap(newIds, all);
     }
 
     public ProgressMap without(long id) {
-        NodeIds fewer = ids.without(id);
-        Progress[] rest = new Progress[fewer.size()];
-        for (int i = 0; i < rest.length; i++) {
-            rest[i] = progresses[ids.indexOf(fewer.at(i))];
+        NodeIds newIds = ids.without(id);
+        Progress[] remaining = new Progress[newIds.size()];
+        for (int i = 0; i < remaining.length; i++) {
+            remaining[i] = progresses[ids.indexOf(newIds.at(i))];
         }
-        return new ProgressMap(fewer, rest);
+        return new ProgressMap(newIds, remaining);
     }
 
     /// A deep copy.

@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The configuration in force, the progress of each member, and the votes of the current election.
+/// The current configuration, the progress of each member, and the votes of the current election.
 public final class ProgressTracker {
     /// The votes of an election so far.
     ///
@@ -20,7 +20,7 @@ public final class ProgressTracker {
 
     private final int maxInflight;
     private final long maxInflightBytes;
-    /// Includes votes of nodes that are not members yet: they may be members when the votes are counted.
+    /// Includes votes from nodes that are not members yet: they may be members when the votes are counted.
     private final Map<Long, Vote> votes = new TreeMap<>();
     /// Cached to avoid an allocation for each acknowledgement.
     private final AckedIndexer matches = this::match;
@@ -54,9 +54,9 @@ public final class ProgressTracker {
     }
 
     /// Restores the votes of an election.
-    public void adoptVotes(SortedMap<Long, Vote> counted) {
+    public void adoptVotes(SortedMap<Long, Vote> savedVotes) {
         votes.clear();
-        votes.putAll(counted);
+        votes.putAll(savedVotes);
     }
 
     public TrackerConfig config() {
@@ -76,7 +76,7 @@ public final class ProgressTracker {
         progress.visit(visitor);
     }
 
-    /// The voters; those of both configurations if the current one is joint.
+    /// The voters, including the outgoing ones in a joint configuration.
     public NodeIds voterNodes() {
         return config.voters().ids();
     }

@@ -32,7 +32,7 @@ public record TrackerConfig(JointConfig voters, boolean autoLeave, NodeIds learn
         Invariant.check(!autoLeave || !outgoing.isEmpty(), "autoLeave requires a joint configuration");
     }
 
-    /// A configuration of voters only.
+    /// A configuration without learners.
     public static TrackerConfig of(long... voters) {
         return new TrackerConfig(JointConfig.of(voters), false, NodeIds.EMPTY, NodeIds.EMPTY);
     }
@@ -50,7 +50,7 @@ public record TrackerConfig(JointConfig voters, boolean autoLeave, NodeIds learn
         return half.ids().toList();
     }
 
-    /// Such as `voters=(1 2)&&(1) learners=(3) autoleave`.
+    /// For example, `voters=(1 2)&&(1) learners=(3) autoleave`.
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder("voters=").append(voters);

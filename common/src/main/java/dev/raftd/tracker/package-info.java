@@ -2,7 +2,7 @@
 ///
 ///     ProgressTracker ── config ────> TrackerConfig   voters (joint), learners
 ///        │        └────── progress ─> ProgressMap ──> Progress ── inflights ──> Inflights
-///        └── committed(), quorumActive(), tallyVotes() by the arithmetic of dev.raftd.quorum
+///        └── committed(), quorumActive(), tallyVotes() are computed by dev.raftd.quorum
 ///
 /// State transitions of a peer:
 ///
@@ -11,7 +11,7 @@
 ///     PROBE, REPLICATE ── needed entry compacted ──> SNAPSHOT ── sent or failed ──> PROBE ; caught up ──> REPLICATE
 ///
 /// 1. `0 <= match < next` for every peer.
-/// 2. Every id of the configuration has a progress. A voter of either half is never a learner.
+/// 2. Every id in the configuration has a [Progress]. A voter of either half is never a learner.
 /// 3. Peers are visited in ascending order of ids.
 ///
 /// This package neither sends messages nor reads the log.

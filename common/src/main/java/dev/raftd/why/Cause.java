@@ -9,7 +9,7 @@ import java.util.List;
 /// @param sentence    what is wrong in this case
 /// @param next        the next safe step
 /// @param evidence    the observations behind it, one line each
-/// @param delayMillis by how much it delays an entry, 0 if unknown
+/// @param delayMillis how long it delays an entry, 0 if unknown
 public record Cause(CauseCode code, long member, String sentence, String next, List<String> evidence, long delayMillis) {
     public Cause {
         evidence = List.copyOf(evidence);
@@ -33,7 +33,7 @@ public record Cause(CauseCode code, long member, String sentence, String next, L
         private CauseOrder() {}
     }
 
-    Cause delaying(long millis) {
+    Cause withDelay(long millis) {
         return new Cause(code, member, sentence, next, evidence, millis);
     }
 }

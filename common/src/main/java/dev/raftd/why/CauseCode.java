@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Stable codes of causes, each with the next safe step. If several apply, the one declared first is reported first.
+/// Stable cause codes, each with the next safe step. If several apply, the one declared first is reported first.
 public enum CauseCode {
     // the cluster as a whole
     JOINT_CONFIGURATION("start the missing voters, or cancel the change: 'raftctl members' shows it"),
@@ -32,9 +32,10 @@ public enum CauseCode {
     MAILBOX_FULL("reduce the load, and find out what keeps that member's raft loop busy"),
     TERM_TOO_OLD("wait for it to follow the new leader, and send requests there"),
     PEER_PORT_SILENT(
-            "compare that URL with the member's --listen-peer, and check the firewalls for this port; the member runs, so do not restart it"),
+            "compare that URL with the member's --listen-peer, and check the firewalls for this port; "
+                    + "the member is running, so do not restart it"),
     ONE_WAY("repair the network: packets pass in one direction only; if only large packets are lost, correct the MTU"),
-    UNREACHABLE("check that its machine runs and that the network reaches it; start the member if it does not run"),
+    UNREACHABLE("check that its machine is up and reachable; start the member if it is not running"),
 
     // options that differ between members
     TIMING_DIFFERS("restart that member with the --heartbeat and --election of the others"),
@@ -53,7 +54,8 @@ public enum CauseCode {
             "check the network to that member for delay and packet loss; if it is meant to be slow, raise --heartbeat and --election on all members"),
     LOG_WRITER_QUEUE("wait; if it persists, that member's disk is too slow for the load"),
     CRASH_LOOP(
-            "look for the reason in 'raftctl why --since 10m' and in that member's log file; if there is none, another program kills it"),
+            "look for the reason in 'raftctl why --since 10m' and in that member's log file; "
+                    + "if there is none, another program is killing it"),
     LINK_UNSTABLE("check the network and the proxies between the two members; their logs show why each connection ended"),
     LEADER_UNSTABLE("run 'raftctl why --since 10m' to see why each leader was lost"),
     SNAPSHOT_PENDING("wait until the snapshot is installed; 'raftd start --snapshot-rate' limits its speed"),

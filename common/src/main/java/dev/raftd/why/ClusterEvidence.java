@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The responses of all members.
 ///
-/// @param foreignMembers endpoints of another cluster, given together with those of this one
+/// @param foreignMembers endpoints that were queried but belong to another cluster
 public record ClusterEvidence(List<Evidence> evidence, List<SilentMember> silent, List<ForeignMember> foreignMembers) {
     public ClusterEvidence {
         evidence = List.copyOf(evidence);
@@ -23,7 +23,7 @@ public record ClusterEvidence(List<Evidence> evidence, List<SilentMember> silent
 
     /// A member that returned no evidence.
     ///
-    /// @param id  0 if the URL's member is unknown
+    /// @param id  0 if it is unknown which member has this URL
     /// @param url null if the member has not announced one
     public record SilentMember(long id, @Nullable String url, FailureKind how, String detail) {
         /// How the request failed.

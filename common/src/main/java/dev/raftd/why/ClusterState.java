@@ -26,8 +26,8 @@ final class ClusterState {
     static final int RECENT_TIMEOUTS = 3;
     /// A leader or follower counts as silent after this many missed heartbeats.
     static final int SILENT_TICKS = 3;
-    /// Why connections to a process that ended are down: first they break, then the machine refuses new ones.
-    private static final Set<String> ENDED = Set.of("connection_broken", "connection_refused");
+    /// Link failures after a process exits: its connections break, and then its machine refuses new ones.
+    private static final Set<String> EXIT_LINK_CAUSES = Set.of("connection_broken", "connection_refused");
     static final long NEVER_MILLIS = Long.MAX_VALUE / 4;
 
     private final SortedMap<Long, Evidence> members = new TreeMap<>(Long::compareUnsigned);
@@ -39,28 +39,27 @@ final class ClusterState {
 
     ClusterState(ClusterEvidence survey) {
         foreignMembers = survey.foreignMembers();
-        String cluster = cluster(survey.evidence());
+        String cluster = mostCommonClusterId(survey.evidence());
         survey.evidence().forEach(e -> (e.clusterId().equals(cluster) ? members : foreign).put(e.id(), e));
         survey.silent().stream().filter(s -> s.id() != 0).forEach(s -> silent.put(s.id(), s));
         config = newestConfig();
         leader = acceptedLeader();
     }
 
-    /// The cluster id that most members report.
-    private static String cluster(List<Evidence> all) {
+    private static String mostCommonClusterId(List<Evidence> all) {
         SortedMap<String, Integer> counts = new TreeMap<>();
         all.forEach(e -> counts.merge(e.clusterId(), 1, Integer::sum));
-        int most = counts.values().stream().mapToInt(Integer::intValue).max().orElse(0);
-        return all.stream().map(Evidence::clusterId).filter(id -> Objects.equals(counts.get(id), most)).findFirst().orElse("");
+        int maxCount = counts.values().stream().mapToInt(Integer::intValue).max().orElse(0);
+        return all.stream().map(Evidence::clusterId).filter(id -> Objects.equals(counts.get(id), maxCount)).findFirst().orElse("");
     }
 
     private ConfigStatus newestConfig() {
         return statuses().max(Comparator.comparingLong(s -> s.log().applied())).map(StatusResponse::config)
-                .orElseGet(this::configByMembers);
+                .orElseGet(this::configFromMemberLists);
     }
 
     /// Fallback if no raft loop answers: the last published configuration.
-    private ConfigStatus configByMembers() {
+    private ConfigStatus configFromMemberLists() {
         TreeSet<Long> voters = new TreeSet<>(Long::compareUnsigned);
         TreeSet<Long> learners = new TreeSet<>(Long::compareUnsigned);
         members.values().stream().flatMap(e -> e.members().stream()).forEach(m -> (m.learner() ? learners : voters).add(m.id()));
@@ -71,31 +70,31 @@ final class ClusterState {
         return members.values().stream().map(Evidence::status).filter(Objects::nonNull);
     }
 
-    /// The leader of the highest term, unless a quorum is in a higher one.
+    /// The leader with the highest term, unless a quorum has moved on to a later term.
     private @Nullable Evidence acceptedLeader() {
         Evidence highest = leaders().max(Comparator.comparingLong(Evidence::term)).orElse(null);
         if (highest == null) {
             return null;
         }
-        boolean deposed = hasQuorum(id -> {
+        boolean isDeposed = hasQuorum(id -> {
             Evidence e = members.get(id);
             return e != null && e.term() > highest.term();
         });
-        return deposed ? null : highest;
+        return isDeposed ? null : highest;
     }
 
-    /// The silent leader of the highest term whose heartbeats members still receive.
+    /// A leader that did not answer but still sends heartbeats. If there are several, the one with the highest term.
     Optional<ReportedLeader> reportedLeader() {
         List<Evidence> followers = members.values().stream().filter(this::followsSilentLeader).toList();
         return followers.stream().max(Comparator.comparingLong(Evidence::term)).map(newest -> {
-            SilentMember asked = silent.get(newest.lead());
+            SilentMember silentLeader = silent.get(newest.lead());
             List<Long> agreeing = followers.stream().filter(e -> e.lead() == newest.lead() && e.term() == newest.term()).map(Evidence::id)
                     .toList();
-            return new ReportedLeader(newest.lead(), newest.term(), agreeing, asked == null ? null : asked.url());
+            return new ReportedLeader(newest.lead(), newest.term(), agreeing, silentLeader == null ? null : silentLeader.url());
         });
     }
 
-    /// A leader without a quorum steps down, so one follower that hears it proves that it leads.
+    /// A leader without a quorum steps down, so one follower that still receives its heartbeats proves that it is the leader.
     private boolean followsSilentLeader(Evidence e) {
         boolean holdsLease = e.election() != null && e.election().leaseHeld() && e.lead() != 0;
         return holdsLease && !members.containsKey(e.lead())
@@ -113,9 +112,9 @@ final class ClusterState {
             // A broken network looks the same, so at least one other member must be able to connect to the machine.
             case NO_ANSWER -> members.values().stream().map(e -> link(e, id)).flatMap(Optional::stream)
                     .anyMatch(link -> link.connected() || canConnect(link));
-            // The port must also be closed for the member's peers; otherwise the request went to a wrong machine.
+            // The port must also be closed for the member's peers; otherwise the request went to the wrong machine.
             case REFUSED -> members.values().stream().map(e -> link(e, id)).flatMap(Optional::stream)
-                    .allMatch(link -> link.connected() || ENDED.contains(link.cause()));
+                    .allMatch(link -> link.connected() || EXIT_LINK_CAUSES.contains(link.cause()));
             case UNREACHABLE, NO_URL, OTHER -> false;
         };
     }
@@ -128,7 +127,7 @@ final class ClusterState {
         return members.values().stream().filter(e -> e.role().equals(StateName.LEADER));
     }
 
-    /// Members that still claim to lead an old term.
+    /// Members that still claim to be the leader in an old term.
     List<Evidence> formerLeaders() {
         return leaders().filter(e -> e != leader).toList();
     }
@@ -152,7 +151,7 @@ final class ClusterState {
         return silent.get(id);
     }
 
-    List<ForeignMember> strangers() {
+    List<ForeignMember> foreignMembers() {
         return foreignMembers;
     }
 
@@ -178,7 +177,7 @@ final class ClusterState {
     }
 
     /// Voters and learners.
-    SortedSet<Long> all() {
+    SortedSet<Long> allIds() {
         SortedSet<Long> ids = voters();
         ids.addAll(config.learners());
         ids.addAll(config.learnersNext());
@@ -208,7 +207,7 @@ final class ClusterState {
     }
 
     Optional<Long> heardAgoMillis(Evidence e, long other) {
-        return e.heard().stream().filter(h -> h.peer() == other).map(Evidence.Heard::agoMillis).findFirst();
+        return e.heard().stream().filter(h -> h.peer() == other).map(Evidence.LastHeard::agoMillis).findFirst();
     }
 
     /// A leader hears from its followers at each heartbeat; a candidate hears from the voters once per campaign.

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param index   the entry that the question was about, 0 for none
 /// @param answer  one sentence
-/// @param healthy whether nothing waits longer than usual
+/// @param healthy true if nothing is taking longer than usual
 /// @param quorum  the quorum arithmetic, one line per majority; empty if not needed
 /// @param voters  the state of each voter
 /// @param causes  all causes, most urgent first; at least one

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Why there is no leader.
 final class ElectionReasons {
-    /// Voters with these causes run, but were started with wrong options or without their data.
-    /// They are reported before a lost quorum, because they explain it.
-    private static final Set<CauseCode> MISTAKES = Set.of(CauseCode.PEERS_DIFFER, CauseCode.WRONG_CLUSTER, CauseCode.HANDSHAKE_REFUSED,
+    /// These causes mean that a voter was started with the wrong options or without its data.
+    /// They explain a lost quorum, so they are listed before it.
+    private static final Set<CauseCode> SETUP_ERRORS = Set.of(CauseCode.PEERS_DIFFER, CauseCode.WRONG_CLUSTER, CauseCode.HANDSHAKE_REFUSED,
             CauseCode.LOST_DATA);
 
     private final ClusterState state;
@@ -42,7 +42,8 @@ final class ElectionReasons {
             return Optional.empty();
         }
         // use the report with the most specific cause
-        return state.members().stream().map(observer -> trouble.seen(id, observer)).flatMap(Optional::stream).min(CauseOrder.BY_URGENCY);
+        return state.members().stream().map(observer -> trouble.observed(id, observer)).flatMap(Optional::stream)
+                .min(CauseOrder.BY_URGENCY);
     }
 
     private boolean isHealthy(long id) {
@@ -52,29 +53,30 @@ final class ElectionReasons {
     /// All causes, most urgent first; at least one.
     List<Cause> causes() {
         List<Cause> causes = new ArrayList<>(troubles.values().stream().sorted(CauseOrder.BY_URGENCY).toList());
-        boolean areMistakes = troubles.values().stream().filter(c -> !isRunning(c.member())).allMatch(c -> MISTAKES.contains(c.code()));
-        lostQuorum().ifPresent(lacking -> causes.add(areMistakes ? causes.size() : 0, lacking));
+        boolean hasOnlySetupErrors = troubles.values().stream().filter(c -> !isRunning(c.member()))
+                .allMatch(c -> SETUP_ERRORS.contains(c.code()));
+        lostQuorum().ifPresent(cause -> causes.add(hasOnlySetupErrors ? causes.size() : 0, cause));
         if (causes.isEmpty() || state.hasQuorum(this::isHealthy)) {
-            List<Cause> elections = elections();
-            // problems of a minority do not prevent an election
+            List<Cause> elections = electionCauses();
+            // problems in a minority of the voters do not prevent an election
             causes.addAll(0, elections);
         }
         return causes;
     }
 
     private Optional<Cause> lostQuorum() {
-        List<Majority> lacking = state.halves().stream().filter(half -> !half.isReached(this::isRunning)).toList();
-        if (lacking.isEmpty()) {
+        List<Majority> failedHalves = state.halves().stream().filter(half -> !half.isReached(this::isRunning)).toList();
+        if (failedHalves.isEmpty()) {
             return Optional.empty();
         }
-        Majority half = lacking.getFirst();
+        Majority half = failedHalves.getFirst();
         String arithmetic = half.arithmetic(this::isRunning);
-        if (state.isJoint() && lacking.size() == 1) {
+        if (state.isJoint() && failedHalves.size() == 1) {
             return Optional.of(
                     Cause.of(CauseCode.JOINT_CONFIGURATION, 0, "a membership change is in progress, and one configuration has no majority: "
                             + arithmetic, "halves " + state.halves()));
         }
-        return Optional.of(trouble.withoutMajority(half, this::isRunning,
+        return Optional.of(trouble.noMajorityCause(half, this::isRunning,
                 troubles.values().stream().filter(c -> !isRunning(c.member())).flatMap(c -> c.evidence().stream()).toList()));
     }
 
@@ -84,11 +86,11 @@ final class ElectionReasons {
         return cause == null || state.member(id) != null;
     }
 
-    private List<Cause> elections() {
+    private List<Cause> electionCauses() {
         List<Cause> causes = new ArrayList<>();
         partitioned().ifPresent(causes::add);
         splitVote().ifPresent(causes::add);
-        refused().ifPresent(causes::add);
+        rejectedVotes().ifPresent(causes::add);
         changeUnapplied().ifPresent(causes::add);
         silentLeader().ifPresent(causes::add);
         if (causes.isEmpty()) {
@@ -166,9 +168,9 @@ final class ElectionReasons {
                 .of(Cause.of(CauseCode.SPLIT_VOTE, 0, "the votes of term " + term + " are split, and no candidate has a majority", lines));
     }
 
-    private Optional<Cause> refused() {
-        List<String> older = new ArrayList<>();
-        List<String> lease = new ArrayList<>();
+    private Optional<Cause> rejectedVotes() {
+        List<String> oldLogLines = new ArrayList<>();
+        List<String> leaseLines = new ArrayList<>();
         for (Evidence e : state.members()) {
             Election election = e.election();
             if (election == null || !state.voters().contains(e.id())) {
@@ -176,31 +178,30 @@ final class ElectionReasons {
             }
             for (RefusedVote r : election.refusals()) {
                 if (ClusterState.isRecent(e, r.agoMillis()) && state.voters().contains(r.candidate())) {
-                    addRefusal(e, election, r, older, lease);
+                    addRefusal(e, election, r, oldLogLines, leaseLines);
                 }
             }
         }
-        if (!older.isEmpty()) {
+        if (!oldLogLines.isEmpty()) {
             return Optional
-                    .of(Cause.of(CauseCode.LOG_TOO_OLD, 0, "the candidates' logs are older than those of the voters they need", older));
+                    .of(Cause.of(CauseCode.LOG_TOO_OLD, 0, "the candidates' logs are older than those of the voters they need",
+                            oldLogLines));
         }
-        return lease.isEmpty()
+        return leaseLines.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        Cause.of(CauseCode.PRE_VOTE_REJECTED, 0, "voters that recently heard from a leader reject pre-votes", lease));
+                        Cause.of(CauseCode.PRE_VOTE_REJECTED, 0, "voters that recently heard from a leader reject pre-votes", leaseLines));
     }
 
-    private static void addRefusal(Evidence e, Election election, RefusedVote r, List<String> older, List<String> lease) {
-        String to = MemberIds.member(e.id()) + " refused " + MemberIds.member(r.candidate()) + (r.pre() ? " a pre-vote" : " its vote")
-                + " for term "
-                + r.term() + " " + Phrases.time(r.agoMillis()) + " ago: ";
+    private static void addRefusal(Evidence e, Election election, RefusedVote r, List<String> oldLogLines, List<String> leaseLines) {
+        String prefix = MemberIds.member(e.id()) + " rejected " + MemberIds.member(r.candidate()) + (r.pre() ? "'s pre-vote" : "'s vote")
+                + " request for term " + r.term() + " " + Phrases.time(r.agoMillis()) + " ago: ";
         StatusResponse s = e.status();
         if (r.reason().equals("log_older") && s != null) {
-            older.add(to + "the candidate's log ends at " + r.logTerm() + "/" + r.index() + ", the voter's log at " + election.lastTerm()
-                    + "/"
-                    + s.log().lastIndex());
+            oldLogLines.add(prefix + "the candidate's log ends at " + r.logTerm() + "/" + r.index() + ", the voter's log at "
+                    + election.lastTerm() + "/" + s.log().lastIndex());
         } else if (r.reason().equals("lease")) {
-            lease.add(to + "it had heard from a leader within the last election timeout");
+            leaseLines.add(prefix + "it had heard from a leader within the last election timeout");
         }
     }
 

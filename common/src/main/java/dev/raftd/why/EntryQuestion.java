@@ -46,7 +46,7 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
         return diagnosis(index, answer, healthy, List.of(), List.of(), causes);
     }
 
-    /// Members that still claim to lead an old term and have their own entry at this index.
+    /// Members that still claim to be the leader in an old term and have their own entry at this index.
     private List<Cause> formerLeaders(long index) {
         return state.formerLeaders().stream().filter(e -> e.status() != null && e.status().log().lastIndex() >= index).map(this::deposed)
                 .toList();
@@ -63,12 +63,12 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
 
     private Diagnosis uncommitted(long index, boolean newest) {
         // an entry of an earlier term is committed together with the first entry of the leader's term
-        long counted = Math.max(index, leader.leading().firstIndexOfTerm());
-        List<VoterReason> voters = state.voters().stream().map(id -> voter(id, counted)).toList();
-        List<Cause> missing = state.voters().stream().filter(id -> !reasons.has(id, counted)).map(id -> reasons.lacks(id, counted))
-                .sorted(CauseOrder.BY_URGENCY).toList();
+        long requiredIndex = Math.max(index, leader.leading().firstIndexOfTerm());
+        List<VoterReason> voters = state.voters().stream().map(id -> voter(id, requiredIndex)).toList();
+        List<Cause> missing = state.voters().stream().filter(id -> !reasons.has(id, requiredIndex))
+                .map(id -> reasons.whyMissing(id, requiredIndex)).sorted(CauseOrder.BY_URGENCY).toList();
         List<Cause> causes = new ArrayList<>();
-        joint(counted).ifPresent(causes::add);
+        joint(requiredIndex).ifPresent(causes::add);
         lostQuorum(missing).ifPresent(causes::add);
         missing.stream().filter(c -> c.code() != CauseCode.IN_FLIGHT).forEach(causes::add);
         causes.addAll(writeBlockers());
@@ -77,25 +77,25 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
         }
         missing.stream().filter(c -> c.code() == CauseCode.IN_FLIGHT).forEach(causes::add);
         causes.addAll(formerLeaders(index));
-        causes.addAll(learnersWithEntry(counted));
+        causes.addAll(learnersWithEntry(requiredIndex));
         if (causes.isEmpty()) {
             causes.add(Cause.of(CauseCode.IN_FLIGHT, 0, "a majority has the entry, so it is about to be committed", List.of()));
         }
         boolean isNormal = causes.getFirst().code() == CauseCode.IN_FLIGHT;
-        return diagnosis(index, "entry " + index + (newest ? ", the newest," : "") + " is not committed", isNormal, arithmetic(counted),
-                voters, causes);
+        return diagnosis(index, "entry " + index + (newest ? ", the newest," : "") + " is not committed", isNormal,
+                arithmetic(requiredIndex), voters, causes);
     }
 
     /// Learners that have the entry do not count.
     private List<Cause> learnersWithEntry(long index) {
-        return state.all().stream().filter(id -> !state.voters().contains(id) && reasons.has(id, index))
+        return state.allIds().stream().filter(id -> !state.voters().contains(id) && reasons.has(id, index))
                 .map(id -> Cause.of(CauseCode.NOT_A_VOTER, id, MemberIds.member(id) + " has the entry, but is not a voter", List.of()))
                 .toList();
     }
 
     /// Members that answered but are not in the configuration.
     private List<Cause> outsiders() {
-        return state.members().stream().filter(e -> !state.all().contains(e.id())).map(e -> ProcessTrouble.of(e).orElseGet(() -> Cause
+        return state.members().stream().filter(e -> !state.allIds().contains(e.id())).map(e -> ProcessTrouble.of(e).orElseGet(() -> Cause
                 .of(CauseCode.NOT_A_VOTER, e.id(), MemberIds.member(e.id()) + " is not in the configuration", List.of()))).toList();
     }
 
@@ -107,29 +107,28 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
         if (reasons.has(id, index)) {
             return new VoterReason(id, true, null, "it has the entry" + (id == leader.id() ? " and is the leader" : ""));
         }
-        Cause cause = reasons.lacks(id, index);
+        Cause cause = reasons.whyMissing(id, index);
         return new VoterReason(id, false, cause.code(), cause.sentence());
     }
 
-    /// One majority of a joint configuration is missing, while the other is reached.
+    /// The entry has a majority in only one half of a joint configuration.
     private Optional<Cause> joint(long index) {
-        List<Majority> lacking = state.halves().stream().filter(half -> !half.isReached(id -> reasons.has(id, index))).toList();
-        if (!state.isJoint() || lacking.size() != 1) {
+        List<Majority> failedHalves = state.halves().stream().filter(half -> !half.isReached(id -> reasons.has(id, index))).toList();
+        if (!state.isJoint() || failedHalves.size() != 1) {
             return Optional.empty();
         }
-        Majority half = lacking.getFirst();
-        List<Long> waited = half.voters().stream().filter(id -> !reasons.has(id, index)).toList();
+        Majority half = failedHalves.getFirst();
+        List<Long> awaitedVoters = half.voters().stream().filter(id -> !reasons.has(id, index)).toList();
         return Optional.of(Cause.of(CauseCode.JOINT_CONFIGURATION, 0,
-                "a membership change is in progress and waits for " + (waited.size() == 1 ? "member " : "members ") + MemberIds.list(waited)
-                        + ": "
-                        + half.arithmetic(id -> reasons.has(id, index)),
+                "a membership change is in progress and waits for " + (awaitedVoters.size() == 1 ? "member " : "members ")
+                        + MemberIds.list(awaitedVoters) + ": " + half.arithmetic(id -> reasons.has(id, index)),
                 "both configurations need a majority: " + state.halves()));
     }
 
     private Optional<Cause> lostQuorum(List<Cause> missing) {
         List<Long> unavailable = missing.stream().filter(c -> isUnavailable(c.member())).map(Cause::member).toList();
         return state.halves().stream().filter(half -> !half.isReached(id -> !unavailable.contains(id))).findFirst()
-                .map(half -> trouble.withoutMajority(half, id -> !unavailable.contains(id),
+                .map(half -> trouble.noMajorityCause(half, id -> !unavailable.contains(id),
                         missing.stream().filter(c -> unavailable.contains(c.member())).flatMap(c -> c.evidence().stream()).toList()));
     }
 
@@ -140,51 +139,51 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
     // Committed.
 
     private Diagnosis committed(long index, boolean newest) {
-        List<Long> late = state.all().stream().filter(id -> !reasons.hasApplied(id, index)).toList();
+        List<Long> lagging = state.allIds().stream().filter(id -> !reasons.hasApplied(id, index)).toList();
         List<Cause> causes = new ArrayList<>();
         if (newest) {
             causes.addAll(writeBlockers());
         }
-        late.stream().map(id -> reasons.notApplied(id, index)).sorted(CauseOrder.BY_URGENCY).forEach(causes::add);
-        formerLeaders(index).stream().filter(c -> !late.contains(c.member())).forEach(causes::add);
+        lagging.stream().map(id -> reasons.whyNotApplied(id, index)).sorted(CauseOrder.BY_URGENCY).forEach(causes::add);
+        formerLeaders(index).stream().filter(c -> !lagging.contains(c.member())).forEach(causes::add);
         if (newest) {
-            state.all().stream().filter(id -> !late.contains(id) && id != leader.id()).map(this::problemOf).flatMap(Optional::stream)
+            state.allIds().stream().filter(id -> !lagging.contains(id) && id != leader.id()).map(this::problemOf).flatMap(Optional::stream)
                     .sorted(CauseOrder.BY_URGENCY).forEach(causes::add);
             causes.addAll(outsiders());
             causes.addAll(otherProblems());
         }
         causes.sort(Comparator.comparing(c -> c.code() == CauseCode.IN_FLIGHT));
         List<Cause> overwritten = overwritten(index);
-        boolean waits = causes.stream().anyMatch(c -> c.code() != CauseCode.IN_FLIGHT);
+        boolean isBlocked = causes.stream().anyMatch(c -> c.code() != CauseCode.IN_FLIGHT);
         causes.addAll(overwritten);
         String answer = "entry " + index + (newest ? ", the newest," : "") + " is committed and "
-                + (late.isEmpty()
+                + (lagging.isEmpty()
                         ? "applied everywhere"
-                        : "not applied on " + (late.size() == 1 ? "member " : "members ") + MemberIds.list(late));
+                        : "not applied on " + (lagging.size() == 1 ? "member " : "members ") + MemberIds.list(lagging));
         List<VoterReason> voters = state.voters().stream().map(id -> applied(id, index)).toList();
         if (causes.isEmpty()) {
             causes.add(noProblem(index));
         }
-        return diagnosis(index, answer, !waits, List.of(), voters, causes);
+        return diagnosis(index, answer, !isBlocked, List.of(), voters, causes);
     }
 
     /// Problems that may not delay the newest entry, but that an operator must solve.
     private List<Cause> otherProblems() {
         List<Cause> causes = new ArrayList<>();
-        state.members().stream().filter(e -> state.all().contains(e.id())).map(this::slowness).flatMap(Optional::stream)
+        state.members().stream().filter(e -> state.allIds().contains(e.id())).map(this::slowness).flatMap(Optional::stream)
                 .sorted(CauseOrder.BY_URGENCY).forEach(causes::add);
-        state.all().stream().filter(id -> id != leader.id()).map(id -> problemOf(id).or(() -> trouble.seen(id, leader.evidence())))
+        state.allIds().stream().filter(id -> id != leader.id()).map(id -> problemOf(id).or(() -> trouble.observed(id, leader.evidence())))
                 .flatMap(Optional::stream).sorted(CauseOrder.BY_URGENCY).forEach(causes::add);
-        state.all().stream().filter(id -> wasAsked(id) && (id == leader.id() || trouble.isRunning(leader.evidence(), id)))
+        state.allIds().stream().filter(id -> wasAsked(id) && (id == leader.id() || trouble.isRunning(leader.evidence(), id)))
                 .map(trouble::clientPortSilent).flatMap(Optional::stream).forEach(causes::add);
         state.members().stream().map(ProcessTrouble::alarms).flatMap(List::stream).forEach(causes::add);
         causes.addAll(disconnectedFollowers());
         state.members().stream().map(ProcessTrouble::nearlyFullDisk).flatMap(Optional::stream).forEach(causes::add);
-        state.strangers().stream().map(this::foreignMember).forEach(causes::add);
+        state.foreignMembers().stream().map(this::foreignMember).forEach(causes::add);
         return causes;
     }
 
-    /// What delays every entry on a member. The newest entry does not show it if the member has just caught up.
+    /// A problem that delays every entry on a member. It is reported even if the member has just caught up with the newest entry.
     private Optional<Cause> slowness(Evidence e) {
         return ProcessTrouble.of(e).or(() -> ProcessTrouble.slowDisk(e)).or(() -> ProcessTrouble.stallingDisk(e));
     }
@@ -195,13 +194,13 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
                 List.of(), 0);
     }
 
-    /// Whether a request was sent to the member. If it has not announced a client URL yet, its silence is no problem.
+    /// Whether a request was sent to the member. If it has not announced a client URL yet, its silence is expected.
     private boolean wasAsked(long id) {
         SilentMember member = state.silent(id);
         return member != null && member.how() != SilentMember.FailureKind.NO_URL;
     }
 
-    /// Followers that do not reach one another could not elect a leader if this one failed.
+    /// Followers that cannot reach each other could not elect a leader if this one failed.
     private List<Cause> disconnectedFollowers() {
         List<Cause> causes = new ArrayList<>();
         for (Evidence one : state.members()) {
@@ -219,7 +218,7 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
         Evidence e = state.member(id);
         return e == null
                 ? Optional.empty()
-                : ProcessTrouble.of(e).or(() -> trouble.seen(id, leader.evidence()))
+                : ProcessTrouble.of(e).or(() -> trouble.observed(id, leader.evidence()))
                         .or(() -> trouble.links().betweenOrPaused(leader.evidence(), e));
     }
 
@@ -235,25 +234,25 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
         if (reasons.hasApplied(id, index)) {
             return new VoterReason(id, true, null, "it has applied the entry" + (id == leader.id() ? " and is the leader" : ""));
         }
-        Cause cause = reasons.notApplied(id, index);
+        Cause cause = reasons.whyNotApplied(id, index);
         return new VoterReason(id, false, cause.code(), cause.sentence());
     }
 
     /// Members with a different entry at this index, which will be replaced.
     private List<Cause> overwritten(long index) {
-        EntryPlace right = leader.evidence().entry();
-        if (right == null || right.index() != index || right.term() == 0) {
+        EntryPlace committedEntry = leader.evidence().entry();
+        if (committedEntry == null || committedEntry.index() != index || committedEntry.term() == 0) {
             return List.of();
         }
-        return state.members().stream().filter(e -> isOther(e.entry(), right)).map(e -> Cause.of(CauseCode.OVERWRITTEN, e.id(),
-                MemberIds.member(e.id()) + " has another entry at " + index + ", of term " + e.entry().term()
+        return state.members().stream().filter(e -> conflictsWith(e.entry(), committedEntry)).map(e -> Cause.of(CauseCode.OVERWRITTEN,
+                e.id(), MemberIds.member(e.id()) + " has a different entry at " + index + ", of term " + e.entry().term()
                         + "; the committed entry of term "
-                        + right.term() + " will replace it",
+                        + committedEntry.term() + " will replace it",
                 List.of())).toList();
     }
 
-    private static boolean isOther(EntryPlace place, EntryPlace right) {
-        return place != null && place.index() == right.index() && place.term() != 0 && place.term() != right.term();
+    private static boolean conflictsWith(EntryPlace place, EntryPlace committedEntry) {
+        return place != null && place.index() == committedEntry.index() && place.term() != 0 && place.term() != committedEntry.term();
     }
 
     // What keeps the leader from accepting more writes.

@@ -10,30 +10,31 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Detects processes, leaders and connections that fail repeatedly. Between two failures the cluster looks healthy, so its current state does not
-/// show them.
+/// Detects processes, leaders and connections that fail repeatedly. The cluster looks healthy between failures, so its current state
+/// alone does not reveal the problem.
 record Instability(ClusterState state) {
-    /// Restarting all members one after another causes fewer changes in a minute.
+    /// Failures per minute that count as instability. A rolling restart stays below this number.
     private static final int REPEATED_MIN = 5;
-    /// A process or connection that has lasted this long counts as repaired.
+    /// A process or connection that has lasted this long counts as stable again.
     private static final long STABLE_MILLIS = 20_000;
     /// Causes that are normal for a short time. Repeated failures are listed before them.
     private static final Set<CauseCode> MOMENTARY = Set.of(CauseCode.SPLIT_VOTE, CauseCode.PRE_VOTE_REJECTED, CauseCode.LEASE_HELD,
             CauseCode.ELECTION_RUNNING, CauseCode.IN_FLIGHT, CauseCode.NOTHING_WAITS);
 
     /// Adds the repeated failures after the lasting causes and before the momentary ones.
-    Diagnosis addTo(Diagnosis now) {
-        List<Cause> repeated = new ArrayList<>(state.members().stream().filter(Instability::restarts).map(Instability::crashLoop).toList());
+    Diagnosis addTo(Diagnosis diagnosis) {
+        List<Cause> repeated = new ArrayList<>(
+                state.members().stream().filter(Instability::isCrashLooping).map(Instability::crashLoop).toList());
         repeated.addAll(links());
         int changes = state.members().stream().mapToInt(Evidence::leaderChanges).max().orElse(0);
         if (changes >= REPEATED_MIN) {
             repeated.add(Cause.of(CauseCode.LEADER_UNSTABLE, 0, "the leader changed " + changes + " times in the last minute",
-                    state.members().stream().map(Instability::leaders).toList()));
+                    state.members().stream().map(Instability::leaderChangesLine).toList()));
         }
-        return now.withProblems(repeated, code -> !MOMENTARY.contains(code));
+        return diagnosis.withProblems(repeated, code -> !MOMENTARY.contains(code));
     }
 
-    private static boolean restarts(@Nullable Evidence e) {
+    private static boolean isCrashLooping(@Nullable Evidence e) {
         return e != null && e.starts() >= REPEATED_MIN && e.status() != null && e.status().uptimeMillis() < STABLE_MILLIS;
     }
 
@@ -41,7 +42,7 @@ record Instability(ClusterState state) {
         return Cause.of(CauseCode.CRASH_LOOP, e.id(), MemberIds.member(e.id()) + " started " + e.starts() + " times in the last minute");
     }
 
-    private static String leaders(Evidence e) {
+    private static String leaderChangesLine(Evidence e) {
         return MemberIds.member(e.id()) + ": " + e.leaderChanges() + " leader changes, now at term " + e.term() + " "
                 + (e.lead() == 0 ? "without a leader" : "with leader " + Long.toUnsignedString(e.lead()));
     }
@@ -51,16 +52,16 @@ record Instability(ClusterState state) {
         Map<Set<Long>, Cause> pairs = new LinkedHashMap<>();
         for (Evidence e : state.members()) {
             for (Link link : e.links()) {
-                boolean isExplained = restarts(state.member(link.peer()));
+                boolean isExplained = isCrashLooping(state.member(link.peer()));
                 if (!isExplained && link.breaks() >= REPEATED_MIN && !(link.connected() && link.sinceMillis() >= STABLE_MILLIS)) {
-                    pairs.putIfAbsent(Set.of(e.id(), link.peer()), broken(e, link));
+                    pairs.putIfAbsent(Set.of(e.id(), link.peer()), unstableLink(e, link));
                 }
             }
         }
         return List.copyOf(pairs.values());
     }
 
-    private Cause broken(Evidence e, Link link) {
+    private Cause unstableLink(Evidence e, Link link) {
         boolean isToLeader = state.leader() != null && state.leader().id() == link.peer();
         return Cause.of(CauseCode.LINK_UNSTABLE, isToLeader ? e.id() : link.peer(), "the connection from " + MemberIds.member(e.id())
                 + " to " + MemberIds.member(link.peer()) + " broke " + link.breaks() + " times in the last minute",

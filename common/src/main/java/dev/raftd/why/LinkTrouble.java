@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Why messages do not pass between two members that both answer the caller.
+/// Why two members cannot exchange messages, even though both answer raftctl.
 final class LinkTrouble {
     private final ClusterState state;
 
@@ -32,29 +32,29 @@ final class LinkTrouble {
         Link out = ClusterState.link(one, other.id()).orElse(null);
         Link in = ClusterState.link(other, one.id()).orElse(null);
         boolean isDown = isDown(out) && oneHeardAgo > ClusterState.SILENT_TICKS * one.tickMillis();
-        boolean oneHears = passes(oneHeardAgo, otherHeardAgo, one.electionMillis());
-        boolean otherHears = passes(otherHeardAgo, oneHeardAgo, one.electionMillis());
+        boolean oneHears = messagesArrive(oneHeardAgo, otherHeardAgo, one.electionMillis());
+        boolean otherHears = messagesArrive(otherHeardAgo, oneHeardAgo, one.electionMillis());
         if (oneHears && otherHears && !isDown) {
             return Optional.empty();
         }
         List<String> lines = List.of(line(one, other.id()), line(other, one.id()));
         return Optional.of(portSilent(one, other, out, in, lines).orElseGet(() -> oneHears == otherHears || isDown(out) || isDown(in)
-                ? Cause.of(CauseCode.PARTITION, other.id(), cut(one, other) + (isDown(out) ? since(out) : ""), lines)
+                ? Cause.of(CauseCode.PARTITION, other.id(), partitionSentence(one, other) + (isDown(out) ? since(out) : ""), lines)
                 : oneWay(otherHears ? other : one, otherHears ? one : other, other.id(), lines)));
     }
 
-    private static Cause oneWay(Evidence from, Evidence to, long late, List<String> lines) {
-        return Cause.of(CauseCode.ONE_WAY, late, "messages of " + MemberIds.member(from.id()) + " do not reach " + MemberIds.member(to.id())
-                + ", while messages in the other direction arrive", lines);
+    private static Cause oneWay(Evidence from, Evidence to, long affected, List<String> lines) {
+        return Cause.of(CauseCode.ONE_WAY, affected, "messages from " + MemberIds.member(from.id()) + " do not reach "
+                + MemberIds.member(to.id()) + ", while messages in the other direction arrive", lines);
     }
 
-    /// A connection needs packets in both directions. So where one member connects and the other does not, the network works, and a port
-    /// is closed or a URL is wrong.
+    /// A connection needs packets in both directions. So if only one of the two members can connect, the network works, and
+    /// either a port is closed or a URL is wrong.
     private static Optional<Cause> portSilent(Evidence one, Evidence other, @Nullable Link out, @Nullable Link in, List<String> lines) {
-        if (out != null && fails(out) && (isUp(in) || isRefused(out))) {
+        if (out != null && isFailing(out) && (isUp(in) || isRefused(out))) {
             return Optional.of(portSilent(one, out, lines));
         }
-        return in != null && fails(in) && (isUp(out) || isRefused(in)) ? Optional.of(portSilent(other, in, lines)) : Optional.empty();
+        return in != null && isFailing(in) && (isUp(out) || isRefused(in)) ? Optional.of(portSilent(other, in, lines)) : Optional.empty();
     }
 
     /// Why two followers are disconnected. Uses only the state of their connections, because followers do not regularly send messages to
@@ -63,17 +63,17 @@ final class LinkTrouble {
         Link out = ClusterState.link(one, other.id()).orElse(null);
         Link in = ClusterState.link(other, one.id()).orElse(null);
         List<String> lines = List.of(line(one, other.id()), line(other, one.id()));
-        boolean isCut = fails(out) && fails(in);
+        boolean isCut = isFailing(out) && isFailing(in);
         return portSilent(one, other, out, in, lines).or(() -> isCut
-                ? Optional.of(Cause.of(CauseCode.PARTITION, other.id(), cut(one, other), lines))
+                ? Optional.of(Cause.of(CauseCode.PARTITION, other.id(), partitionSentence(one, other), lines))
                 : Optional.empty());
     }
 
-    private static boolean fails(@Nullable Link link) {
+    private static boolean isFailing(@Nullable Link link) {
         return isDown(link) || link != null && link.connectMillis() >= Link.CONNECT_MILLIS_MAX;
     }
 
-    private static String cut(Evidence one, Evidence other) {
+    private static String partitionSentence(Evidence one, Evidence other) {
         return MemberIds.members(List.of(one.id(), other.id())) + " are running, but the network between them is cut";
     }
 
@@ -86,7 +86,7 @@ final class LinkTrouble {
     }
 
     static boolean isUp(@Nullable Link link) {
-        return link != null && link.connected() && !fails(link);
+        return link != null && link.connected() && !isFailing(link);
     }
 
     static boolean isDown(@Nullable Link link) {
@@ -113,9 +113,9 @@ final class LinkTrouble {
                 : " take " + Phrases.time(link.connectMillis()) + ", longer than a heartbeat interval of " + Phrases.time(one.tickMillis());
         Evidence peer = state.member(other);
         List<String> lines = peer == null ? List.of(line(one, other)) : List.of(line(one, other), line(peer, one.id()));
-        return Optional.of(Cause.of(CauseCode.SLOW_NETWORK, isSlowOnlyAt(one) ? one.id() : other,
+        return Optional.of(Cause.of(CauseCode.SLOW_NETWORK, isOnlySlowMember(one) ? one.id() : other,
                 "connections from " + MemberIds.member(one.id()) + " to " + MemberIds.member(other) + how, lines)
-                .delaying(link.connectMillis()));
+                .withDelay(link.connectMillis()));
     }
 
     /// Whether the observer is the leader, and replicates to the other member without delay.
@@ -129,13 +129,13 @@ final class LinkTrouble {
         return link.connectMillis() >= observer.tickMillis() || losesPackets(observer, link);
     }
 
-    /// A pause of the observer delays its attempts like a lost packet.
+    /// If the observer was paused, its delayed connection attempts only look like packet loss.
     private static boolean losesPackets(Evidence observer, Link link) {
         return link.lossPercent() > 0 && ProcessTrouble.longestPauseMillis(observer) < observer.electionMillis() / 2;
     }
 
-    /// Whether all connections of this member are slow, while two other members have a good one.
-    private boolean isSlowOnlyAt(Evidence member) {
+    /// Whether all connections of this member are slow, while two other members have a good connection to each other.
+    private boolean isOnlySlowMember(Evidence member) {
         return member.links().stream().allMatch(link -> isSlow(member, link)) && state.members().stream().filter(e -> e != member)
                 .anyMatch(e -> e.links().stream()
                         .anyMatch(link -> link.peer() != member.id() && isUp(link) && link.connectMillis() >= 0 && !isSlow(e, link)));
@@ -162,9 +162,9 @@ final class LinkTrouble {
     /// Whether messages from one member to another arrive. A follower without a leader sends messages only when it campaigns, so a longer
     /// silence is accepted if the other direction has been silent for much longer.
     ///
-    /// @param agoMillis since a message arrived
-    /// @param backMillis since a message arrived in the other direction
-    private static boolean passes(long agoMillis, long backMillis, long electionMillis) {
+    /// @param agoMillis  time since the last message arrived
+    /// @param backMillis time since the last message arrived in the other direction
+    private static boolean messagesArrive(long agoMillis, long backMillis, long electionMillis) {
         return agoMillis <= electionMillis
                 || agoMillis <= ClusterState.RECENT_TIMEOUTS * electionMillis && agoMillis + electionMillis / 2 < backMillis;
     }

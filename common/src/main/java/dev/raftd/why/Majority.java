@@ -20,7 +20,7 @@ record Majority(SortedSet<Long> voters) {
         return voters.isEmpty() || count(has) >= needed();
     }
 
-    /// Such as `needs 2 of {1,2,3}; has {1}`.
+    /// For example, `needs 2 of {1,2,3}; has {1}`.
     String arithmetic(LongPredicate has) {
         return "needs " + needed() + " of " + this + "; has " + formatIds(has);
     }

@@ -30,7 +30,7 @@ final class MemberTrouble {
     }
 
     /// Too few voters participate. Only failed connections prove that the others are down.
-    Cause withoutMajority(Majority half, LongPredicate isRunning, List<String> evidence) {
+    Cause noMajorityCause(Majority half, LongPredicate isRunning, List<String> evidence) {
         String arithmetic = half.arithmetic(isRunning);
         if (!half.isReached(id -> isRunning.test(id) || !isDown(id))) {
             return Cause.of(CauseCode.QUORUM_LOST, 0, "too few voters are running: " + arithmetic, evidence);
@@ -44,10 +44,10 @@ final class MemberTrouble {
         return state.isDown(id) || state.member(id) == null && exit(id).isPresent();
     }
 
-    /// A problem that other members observe: wrong cluster, rejected connections, a process that ended, or no response.
+    /// A problem that other members observe: wrong cluster, rejected connections, a process that exited, or no response.
     ///
     /// @param observer the member whose observations are used
-    Optional<Cause> seen(long id, @Nullable Evidence observer) {
+    Optional<Cause> observed(long id, @Nullable Evidence observer) {
         Evidence foreign = state.foreign(id);
         if (foreign != null) {
             return Optional.of(foreign(foreign, observer));
@@ -60,8 +60,8 @@ final class MemberTrouble {
         return state.member(id) == null ? absent(id, observer, link) : Optional.empty();
     }
 
-    /// If the member leads or has a leader, it belongs to another cluster. Otherwise, it was meant to join this one, but was started with
-    /// wrong options.
+    /// If the member is a leader or has one, it belongs to another cluster. Otherwise, it was meant to join this cluster, but was started
+    /// with the wrong options.
     private Cause foreign(Evidence foreign, @Nullable Evidence observer) {
         String name = MemberIds.member(foreign.id());
         String line = name + " belongs to cluster " + foreign.clusterId()
@@ -76,21 +76,21 @@ final class MemberTrouble {
         String option = lines.isEmpty() ? "--cluster-token" : "--peers";
         lines.add(line);
         return Cause.of(CauseCode.PEERS_DIFFER, foreign.id(),
-                name + " was started with another " + option + " than " + MemberIds.member(observer.id()),
+                name + " was started with a different " + option + " than " + MemberIds.member(observer.id()),
                 lines);
     }
 
     private static List<String> differences(Evidence foreign, Evidence observer) {
         List<String> lines = new ArrayList<>();
-        for (Member own : observer.members()) {
-            String other = peerUrl(foreign, own.id());
-            if (!own.peerUrl().equals(other)) {
-                lines.add(MemberIds.member(own.id()) + " is at " + own.peerUrl() + " for " + MemberIds.member(observer.id()) + ", and "
-                        + (other == null ? "no member" : "at " + other) + " for " + MemberIds.member(foreign.id()));
+        for (Member member : observer.members()) {
+            String other = peerUrl(foreign, member.id());
+            if (!member.peerUrl().equals(other)) {
+                lines.add(MemberIds.member(member.id()) + " is at " + member.peerUrl() + " according to " + MemberIds.member(observer.id())
+                        + ", but " + (other == null ? "not a member" : "at " + other) + " according to " + MemberIds.member(foreign.id()));
             }
         }
         foreign.members().stream().filter(m -> peerUrl(observer, m.id()) == null).forEach(m -> lines
-                .add(MemberIds.member(m.id()) + " is known to " + MemberIds.member(foreign.id()) + " alone, at " + m.peerUrl()));
+                .add(MemberIds.member(m.id()) + " is known only to " + MemberIds.member(foreign.id()) + ", at " + m.peerUrl()));
         return lines;
     }
 
@@ -108,9 +108,10 @@ final class MemberTrouble {
                         "a member of another cluster answers at " + name + "'s peer URL " + link.url(),
                         line);
             case "member_removed" ->
-                Cause.of(CauseCode.REMOVED, observer.id(), MemberIds.member(observer.id()) + " was removed, as " + name + " reports", line);
+                Cause.of(CauseCode.REMOVED, observer.id(), name + " reports that " + MemberIds.member(observer.id()) + " was removed",
+                        line);
             case "data_missing", "data_rolled_back" ->
-                Cause.of(CauseCode.LOST_DATA, observer.id(), MemberIds.member(observer.id()) + " has lost data, as " + name + " reports",
+                Cause.of(CauseCode.LOST_DATA, observer.id(), name + " reports that " + MemberIds.member(observer.id()) + " has lost data",
                         line);
             case "receiver_lost_data" -> Cause.of(CauseCode.LOST_DATA, link.peer(), name + " has lost data", line);
             case "malformed", "wrong_version", "wrong_receiver", "own_id", "unknown_member" ->
@@ -140,11 +141,11 @@ final class MemberTrouble {
             return Optional.empty(); // only raftctl cannot reach it
         }
         String name = MemberIds.member(id);
-        List<String> lines = List.of(askedLine(id).orElse("no request was sent: " + silent.detail()),
+        List<String> lines = List.of(requestLine(id).orElse("no request was sent: " + silent.detail()),
                 observer == null ? "no member that answered has heard from " + name : links.line(observer, id));
-        Optional<Cause> ended = exit(id).map(exit -> ended(id, exit, lines));
-        if (ended.isPresent()) {
-            return ended;
+        Optional<Cause> exited = exit(id).map(exit -> exitCause(id, exit, lines));
+        if (exited.isPresent()) {
+            return exited;
         }
         if (silent.how() == SilentMember.FailureKind.NO_ANSWER && !LinkTrouble.isRefused(link)) {
             return Optional.of(
@@ -152,7 +153,7 @@ final class MemberTrouble {
         }
         if (silent.how() == SilentMember.FailureKind.REFUSED && LinkTrouble.isRefused(link)) {
             return Optional.of(new Cause(CauseCode.UNREACHABLE, id, name + " has been down" + LinkTrouble.since(link)
-                    + ": its machine refuses connections", "start the member; if it ends again, its log says why", lines, 0));
+                    + ": its machine refuses connections", "start the member; if it exits again, its log says why", lines, 0));
         }
         if (silent.how() == SilentMember.FailureKind.NO_URL
                 && state.members().stream().allMatch(e -> state.heardAgoMillis(e, id).isEmpty())) {
@@ -163,7 +164,7 @@ final class MemberTrouble {
                 + (LinkTrouble.isDown(link) ? LinkTrouble.since(link) : ""), lines));
     }
 
-    /// The lack of CPU or memory that a silent member reported to the others. Such a member may answer raftctl too late.
+    /// The CPU or memory shortage that a silent member reported to the others. Such a member may answer raftctl too late.
     Optional<Cause> shortage(long id) {
         SilentMember silent = state.silent(id);
         if (silent == null || silent.how() != SilentMember.FailureKind.NO_ANSWER) {
@@ -175,30 +176,30 @@ final class MemberTrouble {
                     return Cause.of(isMemory ? CauseCode.MEMORY_SHORT : CauseCode.CPU_STARVED, id,
                             MemberIds.member(id) + (isMemory ? "'s heap is too small" : " gets too little CPU") + " and answers late",
                             MemberIds.member(id) + " reported " + Phrases.time(last.agoMillis()) + " ago: " + last.message(),
-                            askedLine(id).orElse(silent.detail()));
+                            requestLine(id).orElse(silent.detail()));
                 });
     }
 
-    /// How a member's process ended, according to any other member.
+    /// How a member's process exited, as reported by the other members.
     private Optional<Exit> exit(long id) {
         return state.members().stream().map(e -> ClusterState.link(e, id)).flatMap(Optional::stream).map(Link::exit)
                 .filter(Objects::nonNull).min(Comparator.comparingLong(Exit::agoMillis));
     }
 
-    private static Cause ended(long id, Exit exit, List<String> lines) {
+    private static Cause exitCause(long id, Exit exit, List<String> lines) {
         String name = MemberIds.member(id);
         String ago = " " + Phrases.time(exit.agoMillis()) + " ago";
         if (exit.status() == 0) {
             return new Cause(CauseCode.EXITED, id, name + " was stopped on purpose" + ago, "start the member", lines, 0);
         }
-        boolean isLost = exit.code().startsWith("data_");
-        return new Cause(isLost ? CauseCode.LOST_DATA : CauseCode.EXITED, id,
-                name + " ended" + ago + " with status " + exit.status() + " (" + exit.code() + "): " + exit.message(),
-                isLost ? CauseCode.LOST_DATA.next() : CauseCode.EXITED.next(), lines, 0);
+        boolean hasLostData = exit.code().startsWith("data_");
+        return new Cause(hasLostData ? CauseCode.LOST_DATA : CauseCode.EXITED, id,
+                name + " exited" + ago + " with status " + exit.status() + " (" + exit.code() + "): " + exit.message(),
+                hasLostData ? CauseCode.LOST_DATA.next() : CauseCode.EXITED.next(), lines, 0);
     }
 
     /// The request to a silent member and its result.
-    Optional<String> askedLine(long id) {
+    Optional<String> requestLine(long id) {
         SilentMember silent = state.silent(id);
         return silent == null || silent.url() == null
                 ? Optional.empty()
@@ -214,10 +215,10 @@ final class MemberTrouble {
         String url = silent.url() == null ? " but has not announced a client URL" : " but does not answer at " + silent.url();
         return Optional
                 .of(Cause.of(CauseCode.CLIENT_PORT_SILENT, id, MemberIds.member(id) + " is running," + url,
-                        askedLine(id).stream().toList()));
+                        requestLine(id).stream().toList()));
     }
 
-    /// Whether a member that does not answer raftctl still communicates with this one.
+    /// Whether a member that does not answer raftctl still communicates with the observer.
     boolean isRunning(Evidence observer, long id) {
         boolean isDown = ClusterState.link(observer, id).filter(link -> !link.connected()).isPresent();
         return !isDown && state.heardAgoMillis(observer, id).filter(ago -> ago <= longestSilenceMillis(observer, id)).isPresent();

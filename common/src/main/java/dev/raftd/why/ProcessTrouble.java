@@ -16,7 +16,7 @@ final class ProcessTrouble {
     /// Pauses are long if they take a third of an election timeout on average.
     private static final int LONG_PAUSE_DIVISOR = 3;
     /// Period for which members report their longest sync.
-    private static final long SYNCS_MILLIS = 10_000;
+    private static final long SYNC_WINDOW_MILLIS = 10_000;
     /// Even a spinning disk syncs faster.
     private static final long SLOW_SYNC_MILLIS_MIN = 40;
     private static final long MEBIBYTE = 1 << 20;
@@ -25,7 +25,7 @@ final class ProcessTrouble {
 
     private ProcessTrouble() {}
 
-    /// The most basic problem of a member. Lack of memory or processor time is checked first, because it also makes the raft loop and the
+    /// A member's most fundamental problem. Lack of memory or processor time is checked first, because it also makes the raft loop and the
     /// disk look slow.
     static Optional<Cause> of(Evidence e) {
         return notServing(e).or(() -> fullDisk(e)).or(() -> repeatedPauses(e)).or(() -> starved(e)).or(() -> loop(e))
@@ -49,11 +49,11 @@ final class ProcessTrouble {
         String name = MemberIds.member(e.id());
         return e.writer().full()
                 ? Optional.of(Cause.of(CauseCode.DISK_FULL, e.id(), name + "'s disk is full, so it cannot append entries",
-                        name + ": " + e.writer().freeBytes() + " bytes are free, " + e.writer().queued() + " writes wait for space"))
+                        name + ": " + e.writer().freeBytes() + " bytes are free, " + e.writer().queued() + " writes are waiting for space"))
                 : Optional.empty();
     }
 
-    /// At least two long pauses in the last ten seconds. A process that lacks processor time has many short ones instead.
+    /// At least two long pauses in the last ten seconds. A process that is starved of CPU has many short pauses instead.
     private static Optional<Cause> repeatedPauses(Evidence e) {
         Cpu cpu = e.cpu();
         boolean isRepeated = Math.min(cpu.longestLateMillis(), cpu.lateMillis() - cpu.longestLateMillis()) >= e.electionMillis();
@@ -63,7 +63,7 @@ final class ProcessTrouble {
         }
         String name = MemberIds.member(e.id());
         List<String> lines = new ArrayList<>(List.of(name + ": its longest pause took " + Phrases.time(cpu.longestLateMillis())));
-        lines.addAll(machine(e));
+        lines.addAll(machineLines(e));
         return Optional.of(new Cause(CauseCode.PAUSED, e.id(),
                 name + " pauses repeatedly: it did not run for " + Phrases.time(cpu.lateMillis()) + " of the last 10 s",
                 "check its machine for swapping, and its hypervisor for snapshots, migrations and too many guests", lines, 0));
@@ -77,7 +77,7 @@ final class ProcessTrouble {
         lines.add(name + " in the last 10 s: " + cpu.lateTicks() + " ticks were late by " + Phrases.time(cpu.lateMillis())
                 + " in total, the CPU limit stopped it for " + Phrases.time(cpu.throttledMillis()) + ", garbage collection took "
                 + Phrases.time(cpu.collectionMillis()));
-        lines.addAll(machine(e));
+        lines.addAll(machineLines(e));
         if (cpu.lacksMemory()) {
             return Optional.of(Cause.of(CauseCode.MEMORY_SHORT, e.id(),
                     name + "'s heap is too small: garbage collection took " + Phrases.time(cpu.collectionMillis()) + " of the last 10 s",
@@ -85,14 +85,14 @@ final class ProcessTrouble {
         }
         String how = cpu.throttledMillis() > cpu.lateMillis()
                 ? "its limit stopped it for " + Phrases.time(cpu.throttledMillis()) + " in the last 10 s"
-                : "it waited for " + Phrases.time(cpu.lateMillis()) + " of the last 10 s";
-        return cpu.lacksTime()
+                : "it waited for a CPU for " + Phrases.time(cpu.lateMillis()) + " of the last 10 s";
+        return cpu.lacksCpu()
                 ? Optional.of(Cause.of(CauseCode.CPU_STARVED, e.id(), name + " gets too little CPU: " + how, lines))
                 : Optional.empty();
     }
 
     /// Evidence that the member's machine is short of CPU time or memory.
-    private static List<String> machine(Evidence e) {
+    private static List<String> machineLines(Evidence e) {
         List<String> lines = new ArrayList<>();
         if (e.cpu().pressurePercent() > 0) {
             lines.add(MemberIds.member(e.id()) + "'s machine: processes waited for a CPU " + e.cpu().pressurePercent()
@@ -105,13 +105,14 @@ final class ProcessTrouble {
         return lines;
     }
 
-    /// A turn is reported only once it takes an election timeout: a member that is catching up applies thousands of entries in one turn.
+    /// A turn is reported only after an election timeout, because a member that is catching up applies thousands of entries in
+    /// one turn.
     private static Optional<Cause> loop(Evidence e) {
         String name = MemberIds.member(e.id());
         Evidence.Loop loop = e.loop();
         String turnTime = Phrases.time(loop.turnMillis());
         if (loop.turnMillis() >= e.electionMillis()) {
-            String turn = name + ": the current turn of its raft loop has taken " + turnTime + "; " + loop.queued() + " events wait";
+            String turn = name + ": the current turn of its raft loop has taken " + turnTime + "; " + loop.queued() + " events are queued";
             return Optional.of(loop.applying() > 0
                     ? Cause.of(CauseCode.APPLY_STUCK, e.id(), name + " has been applying entry " + loop.applying() + " for " + turnTime,
                             turn)
@@ -119,7 +120,7 @@ final class ProcessTrouble {
         }
         return loop.full()
                 ? Optional.of(Cause.of(CauseCode.MAILBOX_FULL, e.id(), name + "'s mailbox is full, so it drops messages",
-                        name + ": " + loop.queued() + " events wait for its raft loop"))
+                        name + ": " + loop.queued() + " events are queued for its raft loop"))
                 : Optional.empty();
     }
 
@@ -129,7 +130,7 @@ final class ProcessTrouble {
         return disk.stalledMillis() >= e.electionMillis() / STALLED_DIVISOR
                 ? Optional.of(Cause.of(CauseCode.DISK_STALLED, e.id(),
                         name + "'s disk has been stalled for " + Phrases.time(disk.stalledMillis()),
-                        name + ": a write is stuck, and " + disk.queued() + " more wait for it; the last sync took "
+                        name + ": a write is stuck, and " + disk.queued() + " more are queued behind it; the last sync took "
                                 + Phrases.time(disk.syncs().lastMillis())))
                 : Optional.empty();
     }
@@ -144,13 +145,13 @@ final class ProcessTrouble {
         String time = Phrases.time(syncs.steadyMillis());
         return Optional
                 .of(new Cause(CauseCode.LOG_WRITER_QUEUE, e.id(), name + "'s disk is slow: it delays every entry by " + time + " or more",
-                        "check that member's disk, and move other programs or the data directory to another one",
-                        List.of(name + ": each of the last five syncs took at least " + time + ", the slower ones "
+                        "check that member's disk, and move other programs or the data directory to another disk",
+                        List.of(name + ": each of the last five syncs took at least " + time + ", and the slower ones took "
                                 + Phrases.time(Math.max(syncs.lastMillis(), syncs.repeatedMillis()))),
                         Math.max(syncs.steadyMillis(), syncs.repeatedMillis())));
     }
 
-    /// A disk that stalls again and again, even if it works right now.
+    /// A disk that stalls repeatedly, even if it works right now.
     static Optional<Cause> stallingDisk(Evidence e) {
         long stallMillis = e.writer().syncs().repeatedMillis();
         if (stallMillis < e.electionMillis() || 2 * longestPauseMillis(e) >= stallMillis) {
@@ -160,7 +161,7 @@ final class ProcessTrouble {
         return Optional.of(Cause.of(CauseCode.DISK_STALLED, e.id(), name + "'s disk stalls repeatedly for " + Phrases.time(stallMillis),
                 name + ": a sync took this long both in the last 5 s and in the 5 s before; the last one took "
                         + Phrases.time(e.writer().syncs().lastMillis()))
-                .delaying(stallMillis));
+                .withDelay(stallMillis));
     }
 
     static Optional<Cause> nearlyFullDisk(Evidence e) {
@@ -178,21 +179,21 @@ final class ProcessTrouble {
     }
 
     /// A pause in the period for which the member reports its longest sync.
-    static Optional<Cause> pauseDuringSyncs(Evidence e) {
+    static Optional<Cause> pauseInSyncWindow(Evidence e) {
         long agoMillis = e.loop().lateAgoMillis();
-        return agoMillis >= 0 && agoMillis <= SYNCS_MILLIS ? Optional.of(pause(e)) : Optional.empty();
+        return agoMillis >= 0 && agoMillis <= SYNC_WINDOW_MILLIS ? Optional.of(pause(e)) : Optional.empty();
     }
 
-    /// The longest time for which the process did not run in that period.
+    /// The longest pause of the process in the last ten seconds.
     static long longestPauseMillis(Evidence e) {
-        return Math.max(e.cpu().longestLateMillis(), pauseDuringSyncs(e).isPresent() ? e.loop().lateMillis() : 0);
+        return Math.max(e.cpu().longestLateMillis(), pauseInSyncWindow(e).isPresent() ? e.loop().lateMillis() : 0);
     }
 
     private static Cause pause(Evidence e) {
         Evidence.Loop loop = e.loop();
         String name = MemberIds.member(e.id());
         List<String> lines = new ArrayList<>(List.of(name + ": a tick was " + Phrases.time(loop.lateMillis()) + " late"));
-        lines.addAll(machine(e));
+        lines.addAll(machineLines(e));
         return Cause.of(CauseCode.PAUSED, e.id(),
                 name + " was paused for " + Phrases.time(loop.lateMillis()) + " and resumed " + Phrases.time(loop.lateAgoMillis()) + " ago",
                 lines);
@@ -205,7 +206,7 @@ final class ProcessTrouble {
         }
         return e.status().alarms().stream().filter(alarm -> !alarm.code().equals(ErrorCode.NO_SPACE.toString())).map(alarm -> {
             CauseCode code = alarm.code().equals(ErrorCode.STORE_FULL.toString()) ? CauseCode.STORE_FULL : CauseCode.ALARM;
-            // the cause names no member, so equal alarms of several members are merged into one cause
+            // the cause names no member, so identical alarms from several members are merged into one cause
             return new Cause(code, 0, alarm.code() + ": " + alarm.detail(), alarm.next(), List.of(), 0);
         }).toList();
     }

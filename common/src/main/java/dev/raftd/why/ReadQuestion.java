@@ -13,7 +13,7 @@ record ReadQuestion(ClusterState state, MemberTrouble trouble, ReplicationReason
         List<SilentMember> silent) {
     Diagnosis answer() {
         List<Cause> causes = new ArrayList<>();
-        addEarlyReads(causes);
+        addReadsBeforeFirstCommit(causes);
         addUnconfirmedReads(causes);
         addFormerLeaders(causes);
         addSlowRequests(causes);
@@ -39,11 +39,11 @@ record ReadQuestion(ClusterState state, MemberTrouble trouble, ReplicationReason
         if (isHeard(id)) {
             return new VoterReason(id, true, null, id == leader.id() ? "it is the leader" : "it confirms the leader");
         }
-        Cause cause = reasons.notHeard(id);
+        Cause cause = reasons.whyNotHeard(id);
         return new VoterReason(id, false, cause.code(), cause.sentence());
     }
 
-    private void addEarlyReads(List<Cause> causes) {
+    private void addReadsBeforeFirstCommit(List<Cause> causes) {
         if (leader.leading().readsEarly() > 0) {
             long first = leader.leading().firstIndexOfTerm();
             causes.add(Cause.of(CauseCode.READ_BEFORE_COMMIT, leader.id(),
@@ -51,8 +51,8 @@ record ReadQuestion(ClusterState state, MemberTrouble trouble, ReplicationReason
                             + first
                             + ", the first of its term",
                     state.halves().stream().map(half -> half.arithmetic(id -> reasons.has(id, first))).toList()));
-            state.voters().stream().filter(id -> !reasons.has(id, first)).map(id -> reasons.lacks(id, first)).sorted(CauseOrder.BY_URGENCY)
-                    .forEach(causes::add);
+            state.voters().stream().filter(id -> !reasons.has(id, first)).map(id -> reasons.whyMissing(id, first))
+                    .sorted(CauseOrder.BY_URGENCY).forEach(causes::add);
         }
     }
 
@@ -66,11 +66,11 @@ record ReadQuestion(ClusterState state, MemberTrouble trouble, ReplicationReason
                     state.voters().stream().filter(id -> id != leader.id())
                             .map(id -> trouble.links().line(leader.evidence(), id))
                             .toList()));
-            state.voters().stream().filter(id -> !isHeard(id)).map(reasons::notHeard).sorted(CauseOrder.BY_URGENCY).forEach(causes::add);
+            state.voters().stream().filter(id -> !isHeard(id)).map(reasons::whyNotHeard).sorted(CauseOrder.BY_URGENCY).forEach(causes::add);
         }
     }
 
-    /// Members that still claim to lead an old term, and their reads.
+    /// Members that still claim to be the leader in an old term, and their reads.
     private void addFormerLeaders(List<Cause> causes) {
         state.formerLeaders().forEach(e -> causes.add(Cause.of(CauseCode.TERM_TOO_OLD, e.id(),
                 MemberIds.member(e.id()) + " still claims to lead term " + e.term() + ", which has ended, so its reads are never confirmed",
@@ -83,7 +83,7 @@ record ReadQuestion(ClusterState state, MemberTrouble trouble, ReplicationReason
             Evidence.WaitingRequests w = e.waiting();
             if (e != leader.evidence() && w != null && w.pendingReads().readsAsked() > 0
                     && w.pendingReads().readsAskedMillis() > 2 * e.tickMillis()) {
-                causes.add(reasons.notHeard(e.id()));
+                causes.add(reasons.whyNotHeard(e.id()));
             }
         }
     }
@@ -98,7 +98,7 @@ record ReadQuestion(ClusterState state, MemberTrouble trouble, ReplicationReason
                                 + "; it is at "
                                 + e.status().log().applied(),
                         List.of()));
-                causes.add(reasons.notApplied(e.id(), w.pendingReads().readIndex()));
+                causes.add(reasons.whyNotApplied(e.id(), w.pendingReads().readIndex()));
             }
         }
     }

@@ -38,30 +38,30 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
     }
 
     /// Why the member does not have the entry.
-    Cause lacks(long id, long index) {
+    Cause whyMissing(long id, long index) {
         Evidence e = state.member(id);
-        Optional<Cause> first = e == null ? Optional.empty() : ProcessTrouble.of(e);
-        return first.or(() -> trouble.seen(id, leader))
-                .or(() -> e == null || e == leader ? Optional.empty() : asSeenByBoth(e))
+        Optional<Cause> processProblem = e == null ? Optional.empty() : ProcessTrouble.of(e);
+        return processProblem.or(() -> trouble.observed(id, leader))
+                .or(() -> e == null || e == leader ? Optional.empty() : linkOrTermProblem(e))
                 .or(() -> e == null ? Optional.empty() : ProcessTrouble.slowDisk(e).or(() -> notYetDurable(e, index)))
                 .or(() -> e == null ? slowProcess(id) : slowTransfer(e).or(() -> stuckProbe(e)))
-                .or(() -> progress(id).flatMap(p -> byProgress(p, index)))
+                .or(() -> progress(id).flatMap(p -> causeFromProgress(p, index)))
                 .or(() -> e == null ? Optional.empty() : ProcessTrouble.recentPause(e))
-                .or(() -> progress(id).map(p -> late(p, index)))
+                .or(() -> progress(id).map(p -> behindOrInFlight(p, index)))
                 .orElseGet(() -> Cause.of(CauseCode.NOT_A_VOTER, id, MemberIds.member(id) + " is not in the leader's configuration"));
     }
 
     /// Why the member does not confirm the leadership.
-    Cause notHeard(long id) {
+    Cause whyNotHeard(long id) {
         Evidence e = state.member(id);
-        return (e == null ? Optional.<Cause>empty() : ProcessTrouble.of(e)).or(() -> trouble.seen(id, leader))
-                .or(() -> e == null || e == leader ? Optional.empty() : asSeenByBoth(e))
+        return (e == null ? Optional.<Cause>empty() : ProcessTrouble.of(e)).or(() -> trouble.observed(id, leader))
+                .or(() -> e == null || e == leader ? Optional.empty() : linkOrTermProblem(e))
                 .or(() -> e == null ? Optional.empty() : ProcessTrouble.recentPause(e))
                 .orElseGet(() -> Cause.of(CauseCode.UNREACHABLE, id, MemberIds.member(id) + " does not respond to the leader's heartbeats",
                         trouble.links().line(leader, id)));
     }
 
-    private Optional<Cause> asSeenByBoth(Evidence e) {
+    private Optional<Cause> linkOrTermProblem(Evidence e) {
         Optional<Cause> between = trouble.links().betweenOrPaused(leader, e);
         if (between.isEmpty() && e.term() > leader.term()) {
             return Optional.of(Cause.of(CauseCode.TERM_TOO_OLD, e.id(),
@@ -75,42 +75,42 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
     /// The entry is queued for the disk, but not durable. On a healthy member this takes milliseconds, so it is a cause only if syncs were
     /// slow recently. A pause of the process during a sync is not a slow disk.
     private static Optional<Cause> notYetDurable(Evidence e, long index) {
-        StatusResponse own = e.status();
-        if (own == null || own.log().lastIndex() < index || own.log().stable().stableIndex() >= index) {
+        StatusResponse memberStatus = e.status();
+        if (memberStatus == null || memberStatus.log().lastIndex() < index || memberStatus.log().stable().stableIndex() >= index) {
             return Optional.empty();
         }
-        RaftLogStatus log = own.log();
+        RaftLogStatus log = memberStatus.log();
         String name = MemberIds.member(e.id());
         long slowestMillis = Math.max(e.writer().stalledMillis(), e.writer().syncs().repeatedMillis());
         String line = name + ": durable up to " + log.stable().stableIndex() + " of " + log.lastIndex() + ", " + e.writer().queued()
                 + " writes are queued; the last sync took " + Phrases.time(e.writer().syncs().lastMillis())
                 + ", the slowest in the last 10 s took "
-                + Phrases.time(own.activity().disk().syncNanosMaxRecent() / 1_000_000);
+                + Phrases.time(memberStatus.activity().disk().syncNanosMaxRecent() / 1_000_000);
         Cause normal = Cause.of(CauseCode.IN_FLIGHT, e.id(),
                 name + " is writing the entries after " + log.stable().stableIndex() + " to its disk", line);
         if (slowestMillis < e.electionMillis() / SLOW_SYNC_DIVISOR) {
             return Optional.of(normal);
         }
         if (2 * ProcessTrouble.longestPauseMillis(e) >= slowestMillis) {
-            return ProcessTrouble.pauseDuringSyncs(e).or(() -> Optional.of(normal));
+            return ProcessTrouble.pauseInSyncWindow(e).or(() -> Optional.of(normal));
         }
         return Optional.of(Cause.of(CauseCode.LOG_WRITER_QUEUE, e.id(),
                 name + "'s disk delays entries by up to " + Phrases.time(slowestMillis) + ": "
                         + (log.lastIndex() - log.stable().stableIndex()) + " are not durable yet",
-                line).delaying(slowestMillis));
+                line).withDelay(slowestMillis));
     }
 
     private Optional<Lag> lag(long id) {
         return leading.lags().stream().filter(l -> l.peer() == id).findFirst();
     }
 
-    /// The member fell behind while it was connected and running, and it has stored everything that it received. So the rest is in the
-    /// network.
+    /// The member fell behind while it was connected and running, and it has stored everything that it received. So the missing
+    /// entries must still be in transit.
     private Optional<Cause> slowTransfer(Evidence e) {
         Link link = ClusterState.link(leader, e.id()).filter(Link::connected).orElse(null);
         PeerStatus p = progress(e.id()).filter(peer -> peer.state().equals("StateReplicate")).orElse(null);
-        StatusResponse own = e.status();
-        boolean isDurable = own != null && own.log().stable().stableIndex() >= own.log().lastIndex();
+        StatusResponse memberStatus = e.status();
+        boolean isDurable = memberStatus != null && memberStatus.log().stable().stableIndex() >= memberStatus.log().lastIndex();
         if (link == null || p == null || !isDurable || ProcessTrouble.longestPauseMillis(e) >= e.electionMillis() / 2) {
             return Optional.empty();
         }
@@ -138,10 +138,10 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
                 .map(l -> Cause.of(CauseCode.CPU_STARVED, id,
                         MemberIds.member(id) + " probably gets too little CPU: it is behind by " + amount(l)
                                 + " and answers late, although the network to it is fast",
-                        progressLine(p), trouble.askedLine(id).orElseThrow(), trouble.links().line(leader, id)));
+                        progressLine(p), trouble.requestLine(id).orElseThrow(), trouble.links().line(leader, id)));
     }
 
-    /// A new connection carried a heartbeat and its response, and fell silent with the first append. This happens when the
+    /// A new connection carried a heartbeat and its response, but went silent after the first append. This happens when the
     /// network drops large packets.
     private Optional<Cause> stuckProbe(Evidence e) {
         boolean isProbed = progress(e.id()).filter(p -> p.state().equals("StateProbe")).isPresent();
@@ -156,7 +156,7 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
                 : Optional.empty();
     }
 
-    private Optional<Cause> byProgress(PeerStatus p, long index) {
+    private Optional<Cause> causeFromProgress(PeerStatus p, long index) {
         String line = progressLine(p);
         Link link = ClusterState.link(leader, p.id()).orElse(null);
         String name = MemberIds.member(p.id());
@@ -187,13 +187,13 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
         String name = MemberIds.member(p.id());
         return leading.rejections().stream().filter(r -> r.peer() == p.id()).findFirst()
                 .map(r -> Cause.of(CauseCode.PROBING, p.id(),
-                        name + "'s log is probed at " + (p.next() - 1) + " after it rejected an append at "
+                        "the leader is probing " + name + "'s log at " + (p.next() - 1) + " after the member rejected an append at "
                                 + r.index(),
                         line,
                         MemberIds.member(leader.id()) + ": rejected " + Phrases.time(r.agoMillis()) + " ago; its log may match up to "
                                 + r.hint()))
-                .orElseGet(() -> Cause.of(CauseCode.PROBING, p.id(), name + "'s log is probed at " + (p.next() - 1)
-                        + ", but it has not responded", line));
+                .orElseGet(() -> Cause.of(CauseCode.PROBING, p.id(), "the leader is probing " + name + "'s log at " + (p.next() - 1)
+                        + ", but the member has not responded", line));
     }
 
     private static String percent(@Nullable Link link) {
@@ -210,11 +210,11 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
                 + (p.pendingSnapshot() == 0 ? "" : " snapshot=" + p.pendingSnapshot()) + (p.recentActive() ? "" : " inactive");
     }
 
-    private Cause late(PeerStatus p, long index) {
-        long lacks = index - p.match();
-        String amount = lag(p.id()).map(ReplicationReasons::amount).orElse(lacks + " entries");
+    private Cause behindOrInFlight(PeerStatus p, long index) {
+        long missingCount = index - p.match();
+        String amount = lag(p.id()).map(ReplicationReasons::amount).orElse(missingCount + " entries");
         // under load, a healthy member lacks thousands of entries, but only for milliseconds
-        boolean isBehind = lag(p.id()).filter(l -> l.millis() >= 0).map(l -> l.millis() > 0).orElse(lacks >= BEHIND_ENTRIES);
+        boolean isBehind = lag(p.id()).filter(l -> l.millis() >= 0).map(l -> l.millis() > 0).orElse(missingCount >= BEHIND_ENTRIES);
         String name = MemberIds.member(p.id());
         return isBehind
                 ? Cause.of(CauseCode.BEHIND, p.id(), name + " is behind by " + amount, progressLine(p))
@@ -226,11 +226,11 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
     }
 
     /// Why the member has not applied a committed entry.
-    Cause notApplied(long id, long index) {
+    Cause whyNotApplied(long id, long index) {
         Evidence e = state.member(id);
         RaftLogStatus log = e == null || e.status() == null ? null : e.status().log();
         if (log == null || log.stable().stableIndex() < index || log.committed() < index) {
-            return lacksForApplying(id, index);
+            return whyNotReadyToApply(id, index);
         }
         String name = MemberIds.member(id);
         // under load, a member is always a few entries behind; ProcessTrouble detects a stuck raft loop
@@ -240,13 +240,13 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
                 name + ": committed=" + log.committed() + " applying=" + log.applying() + " applied=" + log.applied()));
     }
 
-    private Cause lacksForApplying(long id, long index) {
+    private Cause whyNotReadyToApply(long id, long index) {
         Evidence e = state.member(id);
         boolean silent = e == null || e.status() == null;
         if (!silent || !has(id, index)) {
-            return lacks(id, index);
+            return whyMissing(id, index);
         }
-        return (e == null ? Optional.<Cause>empty() : ProcessTrouble.of(e)).or(() -> trouble.seen(id, leader))
+        return (e == null ? Optional.<Cause>empty() : ProcessTrouble.of(e)).or(() -> trouble.observed(id, leader))
                 .or(() -> trouble.clientPortSilent(id)).orElseGet(() -> Cause.of(
                         CauseCode.IN_FLIGHT, id, MemberIds.member(id) + " has the entry, and is busy applying entries",
                         progress(id).map(this::progressLine).orElse("")));

@@ -13,7 +13,7 @@ import java.util.Optional;
 /// The diagnosis for a leader that responds to its followers but not to raftctl. Writes succeed; only the leader's evidence is missing.
 record SilentLeader(ClusterState state, MemberTrouble trouble, ReportedLeader leader) {
     Diagnosis answer(WhyQuestion question, List<SilentMember> silent) {
-        List<String> evidence = new ArrayList<>(trouble.askedLine(leader.id()).stream().toList());
+        List<String> evidence = new ArrayList<>(trouble.requestLine(leader.id()).stream().toList());
         for (long id : leader.followers()) {
             Evidence e = Objects.requireNonNull(state.member(id));
             evidence.add(trouble.links().line(e, leader.id()));

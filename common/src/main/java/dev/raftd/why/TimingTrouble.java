@@ -4,23 +4,23 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.Evidence;
 import java.util.List;
 
-/// Detects members whose `--heartbeat` and `--election` do not fit those of the others. Smaller differences are harmless, and normal while
-/// an operator changes these options on one member after the other.
+/// Detects members whose `--heartbeat` and `--election` conflict with the other members' settings. Small differences are harmless, and
+/// normal while an operator changes these options one member at a time.
 record TimingTrouble(ClusterState state) {
     /// An election timeout must be at least this many heartbeat intervals. Each member checks this for its own options.
     private static final int HEARTBEATS_MIN = 2;
 
-    Diagnosis addTo(Diagnosis now) {
-        List<Cause> causes = state.members().stream().filter(e -> 2 * conflicts(e) > state.members().size()).map(this::cause).toList();
-        if (causes.isEmpty() && state.members().stream().anyMatch(e -> conflicts(e) > 0)) {
+    Diagnosis addTo(Diagnosis diagnosis) {
+        List<Cause> causes = state.members().stream().filter(e -> 2 * conflictCount(e) > state.members().size()).map(this::cause).toList();
+        if (causes.isEmpty() && state.members().stream().anyMatch(e -> conflictCount(e) > 0)) {
             // no majority shows which options are the intended ones
-            causes = List.of(new Cause(CauseCode.TIMING_DIFFERS, 0, "the members' --heartbeat and --election do not fit together",
+            causes = List.of(new Cause(CauseCode.TIMING_DIFFERS, 0, "the members' --heartbeat and --election are incompatible",
                     "give all members the same options; restart a member only while all others are running", options(), 0));
         }
-        return now.withProblems(causes, code -> code.compareTo(CauseCode.TIMING_DIFFERS) < 0);
+        return diagnosis.withProblems(causes, code -> code.compareTo(CauseCode.TIMING_DIFFERS) < 0);
     }
 
-    private long conflicts(Evidence member) {
+    private long conflictCount(Evidence member) {
         return state.members().stream().filter(other -> timesOut(member, other) || timesOut(other, member)).count();
     }
 

@@ -14,10 +14,10 @@ import java.util.function.Predicate;
 public final class Why {
     /// What to diagnose.
     public sealed interface WhyQuestion {
-        /// Why the newest entry is not committed, not applied everywhere, or not followed by further ones.
+        /// Why the newest entry is not committed, not applied everywhere, or why new writes are blocked.
         record Newest() implements WhyQuestion {}
 
-        /// The same for a given entry.
+        /// Why a given entry is not committed, or not applied everywhere.
         record AboutEntry(long index) implements WhyQuestion {}
 
         /// Why linearizable reads wait.
@@ -32,24 +32,24 @@ public final class Why {
             throw new IllegalArgumentException("no member answered");
         }
         ClusterState state = new ClusterState(survey);
-        Diagnosis now = diagnose(state, survey, question);
-        boolean isDone = question instanceof WhyQuestion.AboutEntry && now.first().code().isHealthy();
-        return isDone ? now : ranked(state, new TimingTrouble(state).addTo(new Instability(state).addTo(now)));
+        Diagnosis current = diagnose(state, survey, question);
+        boolean isDone = question instanceof WhyQuestion.AboutEntry && current.first().code().isHealthy();
+        return isDone ? current : ranked(state, new TimingTrouble(state).addTo(new Instability(state).addTo(current)));
     }
 
     private static Diagnosis ranked(ClusterState state, Diagnosis diagnosis) {
         List<Cause> causes = new ArrayList<>(diagnosis.causes());
-        // a learner delays no write
-        Predicate<Cause> isOfLearner = cause -> cause.member() != 0 && !state.voters().contains(cause.member());
-        moveBack(causes, isOfLearner, isOfLearner.negate().and(cause -> cause.code().compareTo(CauseCode.LOG_WRITER_QUEUE) <= 0));
+        // a learner never delays writes
+        Predicate<Cause> concernsLearner = cause -> cause.member() != 0 && !state.voters().contains(cause.member());
+        demote(causes, concernsLearner, concernsLearner.negate().and(cause -> cause.code().compareTo(CauseCode.LOG_WRITER_QUEUE) <= 0));
         // a slow member also answers raftctl late, so other causes may explain a silent client port
-        moveBack(causes, cause -> cause.code() == CauseCode.CLIENT_PORT_SILENT,
+        demote(causes, cause -> cause.code() == CauseCode.CLIENT_PORT_SILENT,
                 cause -> cause.code().compareTo(CauseCode.CLIENT_PORT_SILENT) < 0);
         return diagnosis.withCauses(diagnosis.healthy(), causes);
     }
 
-    /// Moves the minor causes behind the last major one, and keeps the order otherwise.
-    private static void moveBack(List<Cause> causes, Predicate<Cause> isMinor, Predicate<Cause> isMajor) {
+    /// Moves the minor causes to just after the last major one, and otherwise preserves the order.
+    private static void demote(List<Cause> causes, Predicate<Cause> isMinor, Predicate<Cause> isMajor) {
         int end = causes.size();
         while (end > 0 && !isMajor.test(causes.get(end - 1))) {
             end--;
@@ -109,7 +109,7 @@ public final class Why {
     private static String answerWithoutLeader(ClusterState state, WhyQuestion question, Cause first) {
         String answer = "there is no leader, so no entry is committed and no read is confirmed";
         if (first.code() == CauseCode.ISOLATED) {
-            answer = "the members that answered know no leader";
+            answer = "the members that answered do not know of a leader";
         } else if (first.code() == CauseCode.CLIENT_PORT_SILENT) {
             answer = "the leader did not answer, and may have stopped";
         }

@@ -8,7 +8,7 @@
 ///
 /// 1. Causes are sorted by urgency: a lost quorum comes before its consequences.
 /// 2. Each code has a page.
-/// 3. Equal evidence gives an equal diagnosis.
+/// 3. The same evidence always produces the same diagnosis.
 ///
 /// This package sends no requests and reads no clock.
 ///

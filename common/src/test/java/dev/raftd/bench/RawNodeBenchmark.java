@@ -52,9 +52,9 @@ public class RawNodeBenchmark {
     private RawNode node = newNode();
 
     private RawNode newNode() {
-        RecorderConfig.About about = new RecorderConfig.About(1, "00", "bench");
-        FlightRecorder recorder = new FlightRecorder(new RecorderConfig(about, 16 << 20, 100_000, InstantSource.system(), System::nanoTime),
-                null);
+        RecorderConfig.Origin origin = new RecorderConfig.Origin(1, "00", "bench");
+        FlightRecorder recorder = new FlightRecorder(
+                new RecorderConfig(origin, 16 << 20, 100_000, InstantSource.system(), System::nanoTime), null);
         Config config = Config.builder(1, recorded ? recorder.storage(storage) : storage, recorder.electionTimeouts(ticks -> ticks))
                 .electionTick(10).heartbeatTick(1).maxSizePerMsg(Config.NO_LIMIT).maxInflightMsgs(256).build();
         RawNode made = new RawNode(config);

@@ -49,8 +49,8 @@ final class RecordedFuzzTest {
         List<FlightRecorder> recorders = new ArrayList<>();
         long[] nanos = new long[1];
         new FuzzRun(seed, id -> {
-            RecorderConfig.About about = new RecorderConfig.About(id, "00", "test");
-            FlightRecorder recorder = new FlightRecorder(new RecorderConfig(about, memoryBytes, eventsMax, CLOCK, () -> nanos[0] += 1_000),
+            RecorderConfig.Origin origin = new RecorderConfig.Origin(id, "00", "test");
+            FlightRecorder recorder = new FlightRecorder(new RecorderConfig(origin, memoryBytes, eventsMax, CLOCK, () -> nanos[0] += 1_000),
                     null);
             recorders.add(recorder);
             return recorder;
@@ -87,7 +87,7 @@ final class RecordedFuzzTest {
             long begun = cpuNanos();
             for (Replay.ReplayStep step = replay.next(); step != null; step = replay.next()) {
                 if (step.difference() != null) {
-                    throw new AssertionError(what + ", node " + recording.about().node() + ", event " + step.event().seq() + " "
+                    throw new AssertionError(what + ", node " + recording.origin().node() + ", event " + step.event().seq() + " "
                             + step.event().input() + ": " + step.difference());
                 }
             }

@@ -27,7 +27,7 @@ class DataDrivenTest {
 
     @Test
     void aFilePassesIfEveryDirectivePrintsTheExpectedOutput() throws DataFileException {
-        assertThat(run("echo\nx\n----\nx\n\necho\n----\n\necho\n----\n")).isEqualTo(new FileResult.FilePassed());
+        assertThat(run("echo\nx\n----\nx\n\necho\n----\n\necho\n----\n")).isEqualTo(new FileResult.Passed());
     }
 
     @Test
@@ -69,14 +69,14 @@ class DataDrivenTest {
     void rewritingDoublesTheSeparatorForOutputWithBlankLines() throws Exception {
         String text = rewrite("blank\n----\n\necho\nx\n");
         assertThat(text).isEqualTo("blank\n----\n----\na\n \nb\n----\n----\n\necho\nx\n----\nx\n");
-        assertThat(run(text)).isEqualTo(new FileResult.FilePassed());
+        assertThat(run(text)).isEqualTo(new FileResult.Passed());
         assertThat(rewrite(text)).isEqualTo(text);
     }
 
     @Test
     void rewritingAPassingFileChangesNothing() throws Exception {
         String text = "# c\n\necho\nx\n----\nx\n\n\n\necho\n----\n\necho\ny\n----\ny\n";
-        assertThat(run(text)).isEqualTo(new FileResult.FilePassed());
+        assertThat(run(text)).isEqualTo(new FileResult.Passed());
         assertThat(rewrite(text)).isEqualTo(text);
     }
 }

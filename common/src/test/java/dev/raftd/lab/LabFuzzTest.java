@@ -60,7 +60,7 @@ class LabFuzzTest {
         for (int i = 0; i < STEPS; i++) {
             String[] directive = directive(random, lab).split("\\|\\|", 2);
             LineResult answer = lab.run(directive[0], directive.length == 1 ? "" : directive[1]);
-            assertThat(answer.done()).as(() -> directive[0] + ": " + answer.text() + "\n" + lab.scenario()).isTrue();
+            assertThat(answer.executed()).as(() -> directive[0] + ": " + answer.text() + "\n" + lab.scenario()).isTrue();
         }
     }
 

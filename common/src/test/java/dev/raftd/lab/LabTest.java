@@ -3,8 +3,8 @@ package dev.raftd.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.lab.Lab.Branch;
+import dev.raftd.lab.Lab.LabEvent.MessageEvent;
 import dev.raftd.lab.Lab.LabEvent.MessageFate;
-import dev.raftd.lab.Lab.LabEvent.MessagePassed;
 import dev.raftd.lab.Lab.LabEvent.Note;
 import dev.raftd.lab.Lab.LineResult;
 import java.io.IOException;
@@ -26,7 +26,7 @@ class LabTest {
 
     private String run(String line) {
         LineResult answer = lab.run(line, "");
-        assertThat(answer.done()).as(line + ": " + answer.text()).isTrue();
+        assertThat(answer.executed()).as(line + ": " + answer.text()).isTrue();
         return answer.text();
     }
 
@@ -65,12 +65,12 @@ class LabTest {
             String line = line(random);
             LineResult answer = lab.run(line, "");
             String after = state();
-            if (answer.done()) {
+            if (answer.executed()) {
                 assertThat(lab.undo(1)).isOne();
                 assertThat(state()).isEqualTo(before);
                 assertThat(lab.run(line, "")).isEqualTo(answer);
             }
-            assertThat(state()).as(line).isEqualTo(answer.done() ? after : before);
+            assertThat(state()).as(line).isEqualTo(answer.executed() ? after : before);
         }
     }
 
@@ -92,7 +92,7 @@ class LabTest {
     void aSavedFileIsLoadedWithItsComments() throws Exception {
         lab.comment("# why");
         run("add-nodes 1 voters=(1) index=2");
-        assertThat(lab.run("propose-conf-change 1", "v2").done()).isTrue();
+        assertThat(lab.run("propose-conf-change 1", "v2").executed()).isTrue();
         Lab other = new Lab();
         assertThat(other.load("f", lab.scenario())).isEmpty();
         assertThat(other.scenario()).isEqualTo(lab.scenario()).startsWith("# why\nadd-nodes 1 voters=(1) index=2\n----\n")
@@ -244,9 +244,9 @@ class LabTest {
         run("deliver-msgs 2");
         run("deliver-msgs drop=3");
         assertThat(lab.events()).hasSize(2);
-        assertThat(((MessagePassed) lab.events().get(1)).fate()).isEqualTo(MessageFate.DROPPED);
+        assertThat(((MessageEvent) lab.events().get(1)).fate()).isEqualTo(MessageFate.DROPPED);
         run("process-ready 2");
-        assertThat(((MessagePassed) lab.events().getLast()).fate()).isEqualTo(MessageFate.IN_FLIGHT);
+        assertThat(((MessageEvent) lab.events().getLast()).fate()).isEqualTo(MessageFate.IN_FLIGHT);
         run("stabilize");
         assertThat(lab.events()).contains(new Note(1, "commits 4"), new Note(2, "commits 4"));
         run("raft-state");
@@ -275,7 +275,7 @@ class LabTest {
     void aReceivedSnapshotReplacesTheConfiguration() {
         threeNodesWithALeader();
         run("add-nodes 1");
-        assertThat(lab.run("propose-conf-change 1", "v4").done()).isTrue();
+        assertThat(lab.run("propose-conf-change 1", "v4").executed()).isTrue();
         run("stabilize");
         run("transfer-leadership from=1 to=4");
         run("stabilize");

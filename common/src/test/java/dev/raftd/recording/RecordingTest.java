@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /// Recordings of a single node.
 class RecordingTest {
     private static final InstantSource CLOCK = InstantSource.fixed(Instant.ofEpochSecond(1_700_000_000));
-    private static final RecorderConfig.About ABOUT = new RecorderConfig.About(1, "00ff", "1.2.3");
+    private static final RecorderConfig.Origin ORIGIN = new RecorderConfig.Origin(1, "00ff", "1.2.3");
 
     private final MemoryStorage storage = new MemoryStorage();
     private long nanos;
@@ -34,7 +34,7 @@ class RecordingTest {
     private RawNode node = started();
 
     private FlightRecorder recorder(long memoryBytes, int eventsMax, RecordingSink sink) {
-        return new FlightRecorder(new RecorderConfig(ABOUT, memoryBytes, eventsMax, CLOCK, () -> nanos += 1_000_000), sink);
+        return new FlightRecorder(new RecorderConfig(ORIGIN, memoryBytes, eventsMax, CLOCK, () -> nanos += 1_000_000), sink);
     }
 
     private RawNode started() {
@@ -106,7 +106,7 @@ class RecordingTest {
     void aRecordingIdentifiesTheNode() throws RecordingException {
         Recording recording = Recording.parse(elected());
 
-        assertThat(recording.about()).isEqualTo(ABOUT);
+        assertThat(recording.origin()).isEqualTo(ORIGIN);
         assertThat(recording.isComplete()).isTrue();
         assertThat(recording.firstSeq()).isEqualTo(1);
         assertThat(recording.eventCount()).isEqualTo(recording.lastSeq()).isGreaterThan(60);

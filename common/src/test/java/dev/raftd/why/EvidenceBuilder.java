@@ -5,7 +5,7 @@ import dev.raftd.api.Evidence.Cpu;
 import dev.raftd.api.Evidence.Election;
 import dev.raftd.api.Evidence.EntryPlace;
 import dev.raftd.api.Evidence.Exit;
-import dev.raftd.api.Evidence.Heard;
+import dev.raftd.api.Evidence.LastHeard;
 import dev.raftd.api.Evidence.LeaderEvidence;
 import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence.Loop;
@@ -80,13 +80,13 @@ final class EvidenceBuilder {
     Shortage shortage;
     List<Alarm> alarms = List.of();
     Writer writer = new Writer(false, 1 << 30, 0, 0, new Evidence.RecentSyncs(3, 3, 0));
-    List<Heard> heard = new ArrayList<>();
+    List<LastHeard> heard = new ArrayList<>();
 
     EvidenceBuilder(long id) {
         this.id = id;
         for (long other = 1; other <= 3; other++) {
             if (other != id) {
-                heard.add(new Heard(other, 0));
+                heard.add(new LastHeard(other, 0));
                 link(other, "", "");
             }
             matches.put(other, LAST);
@@ -114,7 +114,7 @@ final class EvidenceBuilder {
 
     EvidenceBuilder lastHeard(long member, long agoMillis) {
         heard.removeIf(h -> h.peer() == member);
-        heard.add(new Heard(member, agoMillis));
+        heard.add(new LastHeard(member, agoMillis));
         return this;
     }
 

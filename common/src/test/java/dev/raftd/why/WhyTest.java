@@ -204,7 +204,7 @@ class WhyTest {
             assertThat(diagnosis.first().code()).isEqualTo(CauseCode.ISOLATED);
             assertThat(diagnosis.first().sentence()).isEqualTo(
                     "no majority is reachable from here: needs 2 of {1,2,3}; has {3}; members 1 and 2 may be running with a leader of their own");
-            assertThat(diagnosis.answer()).isEqualTo("the members that answered know no leader");
+            assertThat(diagnosis.answer()).isEqualTo("the members that answered do not know of a leader");
         }
         three.link(1, "connection_refused", "").link(2, "connection_refused", "");
         assertThat(why(new WhyQuestion.Newest(),
@@ -287,11 +287,11 @@ class WhyTest {
     void aOneWayFaultIsReportedWithTheMemberWhoseMessagesAreLost() {
         one.lastHeard(3, 60_000);
         assertThat(newest().first().sentence())
-                .isEqualTo("messages of member 3 do not reach member 1, while messages in the other direction arrive");
+                .isEqualTo("messages from member 3 do not reach member 1, while messages in the other direction arrive");
         one.lastHeard(3, 0);
         three.lastHeard(1, 60_000);
         assertThat(newest().first().sentence())
-                .isEqualTo("messages of member 1 do not reach member 3, while messages in the other direction arrive");
+                .isEqualTo("messages from member 1 do not reach member 3, while messages in the other direction arrive");
         one.link(3, "no_answer", "");
         assertThat(newest().first().sentence())
                 .isEqualTo("member 3 is running, but does not answer member 1 at its peer URL http://peer3 for 9.0 s");
@@ -325,10 +325,11 @@ class WhyTest {
         three.peerUrl = "http://typo";
         one.match(3, 0).lastHeard(3, 60_000);
         assertThat(newest().first().code()).isEqualTo(CauseCode.PEERS_DIFFER);
-        assertThat(newest().first().sentence()).isEqualTo("member 3 was started with another --peers than member 1");
-        assertThat(newest().first().evidence()).contains("member 2 is at http://peer2 for member 1, and at http://typo2 for member 3");
+        assertThat(newest().first().sentence()).isEqualTo("member 3 was started with a different --peers than member 1");
+        assertThat(newest().first().evidence())
+                .contains("member 2 is at http://peer2 according to member 1, but at http://typo2 according to member 3");
         three.peerUrl = "http://peer";
-        assertThat(newest().first().sentence()).isEqualTo("member 3 was started with another --cluster-token than member 1");
+        assertThat(newest().first().sentence()).isEqualTo("member 3 was started with a different --cluster-token than member 1");
     }
 
     @Test
@@ -339,7 +340,7 @@ class WhyTest {
         List<SilentMember> silent = List.of(silent(3, SilentMember.FailureKind.REFUSED));
         Diagnosis damaged = why(new WhyQuestion.Newest(), silent, one.link(3, "connection_refused", ""), two);
         assertThat(damaged.first().code()).isEqualTo(CauseCode.EXITED);
-        assertThat(damaged.first().sentence()).isEqualTo("member 3 ended 5.0 s ago with status 78 (corrupt): a record is damaged");
+        assertThat(damaged.first().sentence()).isEqualTo("member 3 exited 5.0 s ago with status 78 (corrupt): a record is damaged");
         two.exit = new Exit(76, "data_missing", "nothing is stored", 5_000);
         assertThat(why(new WhyQuestion.Newest(), silent, one, two.link(3, "connection_refused", "")).first().code())
                 .isEqualTo(CauseCode.LOST_DATA);

@@ -24,25 +24,25 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        boolean terminal = System.console() != null;
-        boolean colour = terminal && System.getenv().getOrDefault("NO_COLOR", "").isEmpty() && !"dumb".equals(System.getenv("TERM"));
+        boolean isTerminal = System.console() != null;
+        boolean useColour = isTerminal && System.getenv().getOrDefault("NO_COLOR", "").isEmpty() && !"dumb".equals(System.getenv("TERM"));
         StandardOutput output = new StandardOutput();
-        LineOutput out = new LineOutput(utf8(output), colour, () -> terminal ? TERMINAL_COLUMNS : 0);
-        LineOutput err = new LineOutput(utf8(new FileOutputStream(FileDescriptor.err)), colour);
+        LineOutput out = new LineOutput(utf8(output), useColour, () -> isTerminal ? TERMINAL_COLUMNS : 0);
+        LineOutput err = new LineOutput(utf8(new FileOutputStream(FileDescriptor.err)), useColour);
         int status;
-        try (Session session = new Session(System.in, out, err, terminal, System.getenv())) {
+        try (Session session = new Session(System.in, out, err, isTerminal, System.getenv())) {
             status = new CommandTree(session).execute(Arguments.of(args));
         }
         IOException error = output.writeError();
         if (status == 0 && error != null) {
             err.line(Printable.line(
-                    "raftctl: io: the output cannot be written: " + error.getMessage() + "; check the disk or the program that reads it"));
+                    "raftctl: io: cannot write the output: " + error.getMessage() + "; check the disk or the program that reads it"));
             status = IO_ERROR;
         }
         System.exit(status);
     }
 
-    /// Always prints UTF-8, independent of the locale, because the API's texts are UTF-8.
+    /// Always prints UTF-8, independent of the locale, because the API's strings are UTF-8.
     private static PrintStream utf8(OutputStream stream) {
         return new PrintStream(new BufferedOutputStream(stream, BUFFER_BYTES), false, StandardCharsets.UTF_8);
     }

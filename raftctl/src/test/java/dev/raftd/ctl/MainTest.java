@@ -22,7 +22,7 @@ class MainTest {
     @Test
     void failedOutputIsReportedAndFails() throws Exception {
         Exit exit = version(ProcessBuilder.Redirect.to(new File("/dev/full")));
-        assertThat(exit.err()).startsWith("raftctl: io: the output cannot be written: ").hasLineCount(1);
+        assertThat(exit.err()).startsWith("raftctl: io: cannot write the output: ").hasLineCount(1);
         assertThat(exit.status()).isEqualTo(74);
     }
 

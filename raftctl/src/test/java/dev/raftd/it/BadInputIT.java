@@ -130,7 +130,7 @@ final class BadInputIT {
         assertOneLine(input.err());
         assertThat(input.status()).isEqualTo(2);
         Dist.Result output = Dist.run("", List.of("sh", "-c", raftctl + " version >&-"));
-        assertThat(output.err()).startsWith("raftctl: io: the output cannot be written: ");
+        assertThat(output.err()).startsWith("raftctl: io: cannot write the output: ");
         assertThat(output.status()).isEqualTo(74);
     }
 

@@ -27,7 +27,7 @@ final class HistoryIT {
             assertThat(history.status()).as(history.err()).isZero();
             assertThat(history.out()).containsSubsequence("this member started; the data directory is new\n",
                     "this member started; the previous process ended at ", " with status 0, stopped: ",
-                    "this member started; the previous process stored no reason for its end");
+                    "this member started; the previous process left no exit reason");
         }
     }
 

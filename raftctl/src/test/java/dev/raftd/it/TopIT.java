@@ -62,7 +62,7 @@ final class TopIT {
     private void keysBeforeTheFirstFrameAreHandled() throws Exception {
         startTop();
         keys("?");
-        waitFor("transfer leadership, with a confirmation");
+        waitFor("transfer leadership \\(asks for confirmation\\)");
         keys("C-c");
         assertTerminalIsRestored(0);
     }

@@ -22,7 +22,7 @@ public record Address(String host, int port) {
         return parse(option, text, 0);
     }
 
-    /// An address to listen on for clients, which may be a Unix domain socket.
+    /// A listen address for client connections. It may be a Unix domain socket.
     public static Address parseForClients(String option, String text) throws UsageException {
         boolean isUnix = text.startsWith(UNIX) && text.length() > UNIX.length();
         return isUnix ? new Address(text.substring(UNIX.length()), UNIX_PORT) : parseListening(option, text);
@@ -38,9 +38,9 @@ public record Address(String host, int port) {
         if (!"http".equals(uri.getScheme())) {
             throw new UsageException(option + ": '" + text + "' does not start with http://; write it as http://HOST:PORT");
         }
-        boolean extra = uri.getUserInfo() != null || uri.getQuery() != null || uri.getFragment() != null
+        boolean hasExtraParts = uri.getUserInfo() != null || uri.getQuery() != null || uri.getFragment() != null
                 || !(uri.getPath().isEmpty() || uri.getPath().equals("/"));
-        if (uri.getHost() == null || extra) {
+        if (uri.getHost() == null || hasExtraParts) {
             throw new UsageException(option + ": '" + text + "' must only contain a host and a port; write it as http://HOST:PORT");
         }
         if (uri.getPort() < portMin || uri.getPort() > 65_535) {

@@ -7,7 +7,7 @@ public final class BuildVersion {
     private BuildVersion() {}
 
     private static String number() {
-        String packaged = BuildVersion.class.getPackage().getImplementationVersion();
-        return packaged == null ? "unpackaged" : packaged;
+        String version = BuildVersion.class.getPackage().getImplementationVersion();
+        return version == null ? "unpackaged" : version;
     }
 }

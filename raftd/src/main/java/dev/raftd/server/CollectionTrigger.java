@@ -18,19 +18,19 @@ final class CollectionTrigger implements Runnable {
     private final LongSupplier oldBytes;
     private final long heapBytesMax;
     private final Runnable collection;
-    /// The smallest size since the last collection, because G1 frees the garbage gradually afterwards.
+    /// The smallest old generation size since the last collection. G1 frees the garbage only gradually after a collection.
     private long liveBytes;
 
     /// @param oldBytes   returns the used size of the old generation
-    /// @param collection finds the garbage, and returns when it is done
+    /// @param collection runs a collection and blocks until it is done
     CollectionTrigger(LongSupplier oldBytes, long heapBytesMax, Runnable collection) {
         this.oldBytes = oldBytes;
         this.heapBytesMax = heapBytesMax;
         this.collection = collection;
     }
 
-    /// Empty unless an explicit collection runs concurrently. Otherwise, it would pause the member.
-    static Optional<CollectionTrigger> ofThisProcess() {
+    /// Empty unless `System.gc()` runs concurrently, because a stop-the-world collection would pause the member.
+    static Optional<CollectionTrigger> forThisProcess() {
         HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         boolean isConcurrent = Boolean.parseBoolean(jvm.getVMOption("ExplicitGCInvokesConcurrent").getValue());
         return ManagementFactory.getMemoryPoolMXBeans().stream().filter(pool -> isConcurrent && pool.getName().equals("G1 Old Gen"))

@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 final class CoreLogger implements Logger {
     private static final org.slf4j.Logger LOG = LoggerFactory.getLogger("raft");
 
-    private final LineLimit limit = new LineLimit(System::nanoTime);
+    private final LogRateLimiter limiter = new LogRateLimiter(System::nanoTime);
 
     @Override
     public boolean enabled(Level level) {
@@ -19,7 +19,7 @@ final class CoreLogger implements Logger {
     @Override
     public void log(Level level, String message) {
         boolean isLimited = level == Level.WARN || message.contains("; dropping ");
-        String line = isLimited ? limit.pass(message) : message;
+        String line = isLimited ? limiter.filter(message) : message;
         if (level == Level.INFO && message.startsWith("entry at ")) {
             LOG.debug(message);
         } else if (line != null) {

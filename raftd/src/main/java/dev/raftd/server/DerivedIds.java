@@ -7,7 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Map;
 import java.util.SortedMap;
 
-/// Ids that all members of a new cluster compute independently from their common start options. An id is never 0, which means "no id".
+/// Ids that all members of a new cluster compute independently from their shared startup options. An id is never 0, which means "no id".
 public final class DerivedIds {
     private DerivedIds() {}
 

@@ -10,7 +10,7 @@ public final class ExitStatus {
     public static final int USAGE = 64;
     /// An address cannot be bound, or a joining member cannot reach the cluster.
     public static final int UNAVAILABLE = 69;
-    /// A broken invariant: a bug.
+    /// An invariant is violated, which indicates a bug.
     public static final int BUG = 70;
     /// The data directory is in use by another process, is missing, or cannot be created.
     public static final int CANNOT_CREATE = 73;

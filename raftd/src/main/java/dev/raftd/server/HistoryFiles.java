@@ -7,8 +7,8 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a member's incidents and samples in its data directory, so that they survive a restart. They are only for display, so
-/// failures are logged and ignored. Thread-safe.
+/// Keeps a member's incidents and samples in its data directory, so that they survive a restart. These records are only for
+/// display, so failures are logged and ignored. Thread-safe.
 final class HistoryFiles {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryFiles.class);
 
@@ -35,7 +35,8 @@ final class HistoryFiles {
         });
     }
 
-    /// Writes the files whose records have changed. If another thread is saving, waits for it and retries what it could not write.
+    /// Writes the files whose records have changed. If another thread is saving, waits for that thread and retries its failed
+    /// writes.
     synchronized void save() {
         records.forEach((name, saved) -> {
             String text = saved.unsaved();
@@ -44,7 +45,7 @@ final class HistoryFiles {
                     dir.writeNote(name, text);
                 }
             } catch (StorageException e) {
-                saved.notSaved();
+                saved.markUnsaved();
                 LOG.debug("cannot write the {} to the data directory", name, e);
             }
         });

@@ -21,50 +21,50 @@ final class ProcessExit implements FatalHandler {
     private static final Duration NOTICE_TIMEOUT = Duration.ofMillis(300);
     /// Limits the time for reporting the reason, because a stalled disk must not keep the process alive.
     private static final Duration HALT_TIMEOUT = Duration.ofMillis(500);
-    /// Errors that mean this member is already running in another process. Its peers must not hear that it has exited.
+    /// Errors that mean this member is already running in another process. The peers must not be notified of an exit.
     private static final Set<String> ALREADY_RUNNING = Set.of("address_in_use", "locked");
 
     private final long id;
-    private final int removedStatus;
+    private final int exitStatusIfRemoved;
     private volatile Supplier<Collection<String>> peerUrls;
     private volatile Runnable disconnect = () -> {};
     private volatile @Nullable DataDir dir;
 
     ProcessExit(RaftdConfig config) {
         id = config.id();
-        removedStatus = config.clients().etcd().process().removedStatus();
+        exitStatusIfRemoved = config.clients().etcd().process().removedStatus();
         List<String> others = config.cluster().peers().entrySet().stream().filter(e -> e.getKey() != id).map(e -> e.getValue().url())
                 .toList();
         peerUrls = () -> others;
     }
 
     /// Sets the opened data directory. Logs and returns how the previous process ended.
-    String opened(DataDir dataDir) {
+    String onDataDirOpened(DataDir dataDir) {
         dir = dataDir;
-        String previousEnd = previousEnd(dataDir);
-        LOG.info("{}", previousEnd);
-        return previousEnd;
+        String previousExit = previousExit(dataDir);
+        LOG.info("{}", previousExit);
+        return previousExit;
     }
 
-    private static String previousEnd(DataDir dataDir) {
-        String reason = dataDir.takeExit();
+    private static String previousExit(DataDir dataDir) {
+        String reason = dataDir.takeExitReason();
         if (reason != null) {
             return "the previous process ended at " + reason;
         }
         return dataDir.isNew()
                 ? "the data directory is new"
-                : "the previous process stored no reason for its end: it was killed, or the machine stopped";
+                : "the previous process left no exit reason: it was killed, or the machine stopped";
     }
 
     /// @param urls         returns the URLs of the other members
     /// @param disconnector closes all connections to them without waiting
-    void connected(Supplier<Collection<String>> urls, Runnable disconnector) {
+    void onTransportCreated(Supplier<Collection<String>> urls, Runnable disconnector) {
         peerUrls = urls;
         disconnect = disconnector;
     }
 
     /// Terminates the process immediately, because the member cannot continue safely. No request is answered and nothing is flushed. If
-    /// there are several causes, the first one counts.
+    /// there are several causes, only the first one is reported.
     @Override
     public synchronized void halt(Throwable cause) {
         ExitReason reason = ExitReason.of(cause);
@@ -82,18 +82,18 @@ final class ProcessExit implements FatalHandler {
             if (reason.exitStatus() == ExitStatus.BUG) {
                 cause.printStackTrace();
             }
-            Runtime.getRuntime().halt(reason.exitStatus() == ExitStatus.REMOVED ? removedStatus : reason.exitStatus());
+            Runtime.getRuntime().halt(reason.exitStatus() == ExitStatus.REMOVED ? exitStatusIfRemoved : reason.exitStatus());
         }
     }
 
     /// Reports that the process was stopped normally.
-    void stopped(Collection<String> urls) {
+    void reportStopped(Collection<String> urls) {
         peerUrls = () -> urls;
         report(new ExitReason("stopped", "it received a signal to stop", ExitStatus.OK));
     }
 
     /// Reports that the member did not start. The caller shows the cause to the user.
-    void notStarted(Throwable cause) {
+    void reportStartFailure(Throwable cause) {
         ExitReason reason = ExitReason.of(cause);
         if (!ALREADY_RUNNING.contains(reason.code())) {
             report(reason);
@@ -110,11 +110,11 @@ final class ProcessExit implements FatalHandler {
 
     private static void write(DataDir dataDir, ExitReason reason) {
         try {
-            dataDir.writeExit(
+            dataDir.writeExitReason(
                     Instant.now().truncatedTo(ChronoUnit.SECONDS) + " with status " + reason.exitStatus() + ", " + reason.code() + ": "
                             + reason.message());
         } catch (StorageException e) {
-            LOG.debug("cannot write the reason for the exit to the data directory", e);
+            LOG.debug("cannot write the exit reason to the data directory", e);
         }
     }
 }

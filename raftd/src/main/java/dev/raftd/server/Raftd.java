@@ -73,9 +73,9 @@ import org.slf4j.LoggerFactory;
 
 /// Runs a member: opens its components, starting with the disk, and closes them in reverse order.
 public final class Raftd {
-    /// A task for a scheduled executor, which would silently cancel it after the first exception.
+    /// Logs a periodic task's exceptions. Otherwise, the scheduled executor would silently cancel the task after the first one.
     ///
-    /// @param name for the log
+    /// @param name identifies the task in log messages
     record RepeatedTask(String name, Runnable task) implements Runnable {
         private static final Logger LOG = LoggerFactory.getLogger(RepeatedTask.class);
 
@@ -84,7 +84,7 @@ public final class Raftd {
             try {
                 task.run();
             } catch (RuntimeException | Error e) {
-                LOG.error("{} failed and will be repeated", name, e);
+                LOG.error("{} failed and will run again", name, e);
             }
         }
     }
@@ -110,7 +110,8 @@ public final class Raftd {
     private final ClientServer clients;
     private final ReplicaThreads threads;
     private final HistoryFiles historyFiles;
-    private final ExecutorService watching = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("watches").factory());
+    private final ExecutorService watchExecutor = Executors
+            .newSingleThreadExecutor(Thread.ofPlatform().daemon().name("watches").factory());
     private final ScheduledExecutorService timer = Executors
             .newSingleThreadScheduledExecutor(Thread.ofVirtual().name("timer").factory());
     private final ScheduledExecutorService checks = Executors
@@ -118,18 +119,18 @@ public final class Raftd {
 
     /// Runs until the process is stopped or a fatal error occurs; both terminate the process.
     ///
-    /// @param listening receives a line for display once the ports are open
-    public static int run(RaftdConfig config, Consumer<String> listening) throws Exception {
+    /// @param onListening receives a status line to print once the ports are open
+    public static int run(RaftdConfig config, Consumer<String> onListening) throws Exception {
         ProcessExit exit = new ProcessExit(config);
         Raftd raftd;
         try {
             raftd = new Raftd(config, exit);
         } catch (Exception e) {
-            exit.notStarted(e);
+            exit.reportStartFailure(e);
             throw e;
         }
         Runtime.getRuntime().addShutdownHook(new Thread(raftd::stop, "shutdown"));
-        listening.accept(raftd.readyLine());
+        onListening.accept(raftd.readyLine());
         new CountDownLatch(1).await();
         return ExitStatus.OK;
     }
@@ -137,20 +138,22 @@ public final class Raftd {
     private Raftd(RaftdConfig config, ProcessExit exit) throws Exception {
         this.config = config;
         this.exit = exit;
-        Identity stored = RealDisk.exists(config.storage().dataDir()) ? stored(RealDisk.openReadOnly(config.storage().dataDir())) : null;
+        Identity stored = RealDisk.exists(config.storage().dataDir())
+                ? storedIdentity(RealDisk.openReadOnly(config.storage().dataDir()))
+                : null;
         if (stored == null) {
-            config.requireNamedInPeers();
+            config.requireSelfInPeers();
         }
         requireFreePorts();
-        // opened before the start counter is incremented, because an invalid directory prevents the start
+        // opened before the start counter is incremented, because an invalid recording directory aborts startup
         recordings = recordings();
-        identity = stored == null ? firstIdentity() : new Identity(config.id(), stored.clusterId());
-        Disk disk = config.clients().etcd().syncs()
+        identity = stored == null ? initialIdentity() : new Identity(config.id(), stored.clusterId());
+        Disk disk = config.clients().etcd().fsync()
                 ? RealDisk.open(config.storage().dataDir())
                 : RealDisk.openUnsynced(config.storage().dataDir());
         try (ResourceStack opened = new ResourceStack()) {
             dir = opened.add(DataDir.open(disk, identity));
-            String previousEnd = exit.opened(dir);
+            String previousExit = exit.onDataDirOpened(dir);
             Recovery.Recovered recovered = Recovery.open(dir, logConfig());
             opened.add(recovered.log());
             SecureRandom random = new SecureRandom();
@@ -168,15 +171,15 @@ public final class Raftd {
                             new FlightRecording(config.recording().events(), RECORDING_BYTES, recordings)));
             holder.replica = replica;
             transport = opened.add(holder.transport());
-            exit.connected(transport::peerUrls, transport::disconnect);
-            Watches watches = new Watches(replica::store, watching, replica.instruments().journeys()::reported);
+            exit.onTransportCreated(transport::peerUrls, transport::disconnect);
+            Watches watches = new Watches(replica::store, watchExecutor, replica.instruments().journeys()::reported);
             replica.listen(watches);
             EtcdServices etcd = new EtcdServices(
                     new EtcdServices.LocalMember(identity.clusterId(), config.id(), config.timing().election().toMillis(),
                             replica::term, replica::revision),
                     config.clients().etcd().limits(), replica, watches, background);
             replica.beforeCompactions(etcd::compacting);
-            timer.scheduleWithFixedDelay(new RepeatedTask("the progress report to watches", etcd::tick), EtcdServices.TICK.toMillis(),
+            timer.scheduleWithFixedDelay(new RepeatedTask("the watch progress report", etcd::tick), EtcdServices.TICK.toMillis(),
                     EtcdServices.TICK.toMillis(), TimeUnit.MILLISECONDS);
             clients = opened.add(new ClientServer(httpConfig(), replica, registry, etcd.services()));
             replica.inspection().exportTo(registry);
@@ -189,8 +192,8 @@ public final class Raftd {
             }, background);
             historyFiles = new HistoryFiles(dir, replica.inspection().savedRecords());
             historyFiles.restore();
-            replica.inspection().started(previousEnd);
-            // this process may end before the next regular save, and the reason for the previous end is stored nowhere else
+            replica.inspection().started(previousExit);
+            // this process may end before the next regular save, and the previous exit reason is stored nowhere else
             historyFiles.save();
             threads = new ReplicaThreads(replica, recovered.log(), exit, config.timing().election().toMillis() * 2);
             threads.start();
@@ -198,8 +201,8 @@ public final class Raftd {
                 recordings.start();
             }
             scheduleHashChecks(replica);
-            watch(replica.inspection());
-            CollectionTrigger.ofThisProcess().ifPresent(Raftd::triggerCollections);
+            scheduleIncidentTasks(replica.inspection());
+            CollectionTrigger.forThisProcess().ifPresent(Raftd::triggerCollections);
             opened.keep();
         }
     }
@@ -234,11 +237,11 @@ public final class Raftd {
     }
 
     private List<Address> clientAddresses() {
-        return Stream.concat(Stream.of(config.addresses().listenClient()), config.clients().etcd().further().clients().stream()).toList();
+        return Stream.concat(Stream.of(config.addresses().listenClient()), config.clients().etcd().extra().clients().stream()).toList();
     }
 
     private List<Address> peerAddresses() {
-        return Stream.concat(Stream.of(config.addresses().listenPeer()), config.clients().etcd().further().peers().stream()).toList();
+        return Stream.concat(Stream.of(config.addresses().listenPeer()), config.clients().etcd().extra().peers().stream()).toList();
     }
 
     /// Logs once that this member can serve all requests. Programs that start members wait for this line.
@@ -246,8 +249,8 @@ public final class Raftd {
     /// @param startNanos when the member began to serve clients
     private void reportReady(Replica replica, long startNanos) {
         long timeoutNanos = config.clients().etcd().process().readyTimeout().toNanos();
-        boolean late = timeoutNanos > 0 && System.nanoTime() - startNanos > timeoutNanos;
-        if (!replica.isReady() && !late) {
+        boolean timedOut = timeoutNanos > 0 && System.nanoTime() - startNanos > timeoutNanos;
+        if (!replica.isReady() && !timedOut) {
             timer.schedule(() -> reportReady(replica, startNanos), READY_CHECK_MILLIS, TimeUnit.MILLISECONDS);
             return;
         }
@@ -260,16 +263,16 @@ public final class Raftd {
 
     private static void triggerCollections(CollectionTrigger trigger) {
         Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("heap").factory()).scheduleWithFixedDelay(
-                new RepeatedTask("the check of the heap", trigger), 0, CollectionTrigger.PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+                new RepeatedTask("the heap check", trigger), 0, CollectionTrigger.PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void watch(Inspector inspector) {
-        checks.scheduleWithFixedDelay(new RepeatedTask("the check for incidents", () -> sample(inspector)), 1, 1, TimeUnit.SECONDS);
+    private void scheduleIncidentTasks(Inspector inspector) {
+        checks.scheduleWithFixedDelay(new RepeatedTask("the incident check", () -> sample(inspector)), 1, 1, TimeUnit.SECONDS);
         checks.scheduleWithFixedDelay(new RepeatedTask("saving the incidents", historyFiles::save), SAVE_SECONDS, SAVE_SECONDS,
                 TimeUnit.SECONDS);
     }
 
-    /// The other members report a shortage to `raftctl why`, because this one may be too slow to answer.
+    /// Notifies the other members of a memory or CPU shortage, because this member may be too slow to answer `raftctl why` itself.
     private void sample(Inspector inspector) {
         inspector.sample();
         Incident shortage = inspector.shortage();
@@ -286,14 +289,14 @@ public final class Raftd {
         return new RecordingWriter(RealDisk.open(directory), config.id(), config.recording().sizeBytes());
     }
 
-    /// The first comparison runs soon after the start, because a member with a wrong store serves wrong data until then.
+    /// The first comparison runs soon after startup, because a member with a corrupt store serves wrong data until then.
     private void scheduleHashChecks(Replica replica) {
         long periodMillis = config.timing().hashCheck().toMillis();
         if (periodMillis == 0) {
             return;
         }
         StateCheck check = new StateCheck(replica.comparison(), new HashClient());
-        checks.scheduleWithFixedDelay(new RepeatedTask("the comparison of the members' stores", check::run),
+        checks.scheduleWithFixedDelay(new RepeatedTask("the store hash check", check::run),
                 Math.min(FIRST_CHECK_MILLIS, periodMillis), periodMillis, TimeUnit.MILLISECONDS);
     }
 
@@ -373,21 +376,21 @@ public final class Raftd {
         }
     }
 
-    private @Nullable Identity stored(Disk disk) throws RemovedException {
+    private @Nullable Identity storedIdentity(Disk disk) throws RemovedException {
         Identity identity = DataDir.identityOf(disk);
         if (identity == null) {
             DataDir.requireNothingStored(disk);
         }
-        if (identity != null && identity.memberId() == config.id() && DataDir.isOfRemoved(disk)) {
+        if (identity != null && identity.memberId() == config.id() && DataDir.isMarkedRemoved(disk)) {
             throw new RemovedException(config.id());
         }
         return identity;
     }
 
-    /// The identity for an empty or missing data directory, which is not created before the identity is known.
-    private Identity firstIdentity() throws UsageException, UnavailableException, LostDataException {
+    /// The identity for an empty or missing data directory. The directory is created only after the identity is known.
+    private Identity initialIdentity() throws UsageException, UnavailableException, LostDataException {
         if (!config.cluster().join().isEmpty()) {
-            MembersResponse members = requestJoinedCluster();
+            MembersResponse members = fetchMembersToJoin();
             LostDataException.throwIfStartedBefore(config.id(), members, config.storage().dataDir());
             return new Identity(config.id(), Long.parseUnsignedLong(members.clusterId(), 16));
         }
@@ -400,7 +403,7 @@ public final class Raftd {
         return founder;
     }
 
-    /// Asks the running members whether this one was started before. In a new cluster, the others are not running yet or do not know it.
+    /// Asks the other members whether this member has run before. In a new cluster, they are not running yet or have no record of it.
     private void requireNeverStarted(String clusterId) throws LostDataException {
         for (Map.Entry<Long, Address> peer : config.cluster().peers().entrySet()) {
             if (peer.getKey() != config.id()) {
@@ -410,15 +413,15 @@ public final class Raftd {
                         LostDataException.throwIfStartedBefore(config.id(), members, config.storage().dataDir());
                     }
                 } catch (IOException e) {
-                    LOG.debug("cannot ask member {} whether this one was started before: {}", peer.getKey(), e.getMessage());
+                    LOG.debug("cannot ask member {} whether this member has run before: {}", peer.getKey(), e.getMessage());
                 }
             }
         }
     }
 
-    /// Asks the members named by `--join` for the members of the cluster, which must include this one.
-    private MembersResponse requestJoinedCluster() throws UnavailableException {
-        MembersResponse members = RunningCluster.askMembers(config.cluster().join());
+    /// Fetches the member list from the `--join` addresses. The list must include this member.
+    private MembersResponse fetchMembersToJoin() throws UnavailableException {
+        MembersResponse members = RunningCluster.fetchMembers(config.cluster().join());
         if (members.members().stream().mapToLong(Member::id).noneMatch(id -> id == config.id())) {
             throw new UnavailableException("not_a_member", "the cluster has no member " + config.id()
                     + "; add it first: raftctl members add " + config.id() + "=" + config.addresses().listenPeer().url());
@@ -435,7 +438,7 @@ public final class Raftd {
         }
         // a log without committed entries does not contain the members yet
         if (state.commit() == 0 && !config.cluster().join().isEmpty()) {
-            return Bootstrap.joining(urls(requestJoinedCluster()));
+            return Bootstrap.joining(urls(fetchMembersToJoin()));
         }
         if (!empty) {
             return Bootstrap.joining(Map.of());
@@ -477,7 +480,7 @@ public final class Raftd {
                 new ReplicaConfig.JourneyConfig(tuning.journeyEntries()),
                 storeLimits(),
                 Stream.concat(Stream.of(config.addresses().advertiseClient().url()),
-                        config.clients().etcd().further().advertised().stream())
+                        config.clients().etcd().extra().advertised().stream())
                         .collect(Collectors.joining(",")));
     }
 
@@ -505,13 +508,13 @@ public final class Raftd {
         if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os)) {
             return config.clients().connections();
         }
-        HttpConfig.Connections possible = config.clients().connections().within(os.getMaxFileDescriptorCount());
-        if (!possible.equals(config.clients().connections())) {
+        HttpConfig.Connections allowed = config.clients().connections().within(os.getMaxFileDescriptorCount());
+        if (!allowed.equals(config.clients().connections())) {
             LOG.warn(
                     "using --max-connections {} instead of {}, because this process may open only {} files; raise that limit with 'ulimit -n'",
-                    possible.max(), config.clients().connections().max(), os.getMaxFileDescriptorCount());
+                    allowed.max(), config.clients().connections().max(), os.getMaxFileDescriptorCount());
         }
-        return possible;
+        return allowed;
     }
 
     private String clusterId() {
@@ -540,7 +543,7 @@ public final class Raftd {
         });
     }
 
-    /// The line that reports the start, with the member's id, addresses and data directory.
+    /// The startup message, with the member's id, addresses and data directory.
     private String readyLine() {
         return "raftd " + config.id() + " ready: cluster " + clusterId() + ", clients " + config.addresses().advertiseClient().url()
                 + ", peers "
@@ -563,7 +566,7 @@ public final class Raftd {
             Collection<String> peerUrls = transport.peerUrls();
             closePorts();
             historyFiles.save();
-            exit.stopped(peerUrls);
+            exit.reportStopped(peerUrls);
             dir.close();
             LOG.info("stopped");
             Runtime.getRuntime().halt(ExitStatus.OK);
@@ -572,7 +575,7 @@ public final class Raftd {
         }
     }
 
-    /// Stops after this member was removed, its clients were informed for a while, and the remaining members can work without it.
+    /// Stops a removed member. By now, it has reported the removal to its clients for a while, and the others can work without it.
     private synchronized void stopAfterRemoval() {
         try {
             threads.close();
@@ -585,7 +588,7 @@ public final class Raftd {
         }
     }
 
-    /// The mark is optional: without it, the next start learns of the removal from other members.
+    /// The marker is optional: without it, the member learns of its removal from the other members when it restarts.
     private void markRemoved() {
         try {
             dir.markRemoved();

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The validated options of `raftd start`.
 ///
-/// @param name a name for display
+/// @param name display name
 public record RaftdConfig(long id, String name, ClusterOptions cluster, Addresses addresses, Timing timing, StorageOptions storage,
         RecordingConfig recording, ClientOptions clients) {
 
@@ -39,7 +39,7 @@ public record RaftdConfig(long id, String name, ClusterOptions cluster, Addresse
     /// The data directory and its contents.
     public record StorageOptions(Path dataDir, Tuning tuning, RetentionConfig history) {}
 
-    /// @param connections limits of concurrent client connections
+    /// @param connections limits on concurrent client connections
     public record ClientOptions(HttpConfig.Connections connections, EtcdOptions etcd) {}
 
     /// Sizes of stored data, and rates of background work.
@@ -61,36 +61,36 @@ public record RaftdConfig(long id, String name, ClusterOptions cluster, Addresse
 
     /// How much history the store keeps, and its maximum size.
     ///
-    /// @param time        time for which old versions are kept; zero for no limit by time
-    /// @param revisions   number of revisions that are kept; 0 for no limit by number
-    /// @param oldBytesMax size of old versions above which they are compacted earlier; 0 for no limit except the quota
+    /// @param time        how long to keep old versions; zero for no time limit
+    /// @param revisions   how many revisions to keep; 0 for no revision limit
+    /// @param oldBytesMax total size of old versions that triggers early compaction; 0 for no limit except the quota
     /// @param quotaBytes  maximum size of the store
     public record RetentionConfig(Duration time, long revisions, long oldBytesMax, long quotaBytes) {}
 
-    /// Addresses in addition to those of [Addresses].
+    /// Addresses in addition to the primary ones in [Addresses].
     ///
     /// @param clients    addresses to listen on for clients
     /// @param peers      addresses to listen on for other members
     /// @param advertised client URLs to advertise
-    public record FurtherAddresses(List<Address> clients, List<Address> peers, List<String> advertised) {}
+    public record ExtraAddresses(List<Address> clients, List<Address> peers, List<String> advertised) {}
 
     /// Options that only `raftd etcd` can set.
     ///
-    /// @param hosts           further host names that the Host header may contain; `*` for any
-    /// @param syncs           whether files are synced to disk
-    /// @param limits          limits of requests through etcd's API
+    /// @param hosts           additional host names that the Host header may contain; `*` for any
+    /// @param fsync           whether files are synced to disk
+    /// @param limits          limits on etcd API requests
     /// @param snapshotEntries see [dev.raftd.server.replica.ReplicaConfig.Compaction]
     /// @param quotaBytes      size of the store above which a NOSPACE alarm blocks puts; 0 for [RetentionConfig#quotaBytes] and no alarm
-    public record EtcdOptions(FurtherAddresses further, Set<String> hosts, boolean syncs, EtcdServices.Limits limits,
+    public record EtcdOptions(ExtraAddresses extra, Set<String> hosts, boolean fsync, EtcdServices.Limits limits,
             long snapshotEntries, long quotaBytes, ProcessOptions process) {
-        public static final EtcdOptions DEFAULT = new EtcdOptions(new FurtherAddresses(List.of(), List.of(), List.of()), Set.of(), true,
+        public static final EtcdOptions DEFAULT = new EtcdOptions(new ExtraAddresses(List.of(), List.of(), List.of()), Set.of(), true,
                 new EtcdServices.Limits(3 << 19, 128, Integer.MAX_VALUE, Duration.ofMinutes(10)), 0, 0, ProcessOptions.DEFAULT);
     }
 
-    /// Behaviour at startup, in the log and at exit that programs which launch etcd rely on.
+    /// Startup, logging and exit behaviour. Programs that launch etcd rely on it.
     ///
     /// @param readyTimeout  time after which the member reports that it is ready even without a leader; zero for no limit
-    /// @param slowRequest   duration above which a request of etcd's API is logged; zero to disable it
+    /// @param slowRequest   etcd API requests that take longer than this are logged; zero to log none
     /// @param removedStatus exit status after the member was removed from its cluster
     public record ProcessOptions(Duration readyTimeout, Duration slowRequest, int removedStatus) {
         public static final ProcessOptions DEFAULT = new ProcessOptions(Duration.ZERO, Duration.ZERO, ExitStatus.REMOVED);
@@ -105,12 +105,12 @@ public record RaftdConfig(long id, String name, ClusterOptions cluster, Addresse
     /// Recording of the Raft core's events, for `raftctl replay`.
     ///
     /// @param events    maximum number of events in memory; 0 to disable recording
-    /// @param directory directory for files with all events, null for none
+    /// @param directory directory to write all events to; null for none
     /// @param sizeBytes maximum total size of the files
     public record RecordingConfig(int events, @Nullable Path directory, long sizeBytes) {}
 
     /// Checks that `--peers` lists this member. Only the first start needs this; later starts read the members from the log.
-    void requireNamedInPeers() throws UsageException {
+    void requireSelfInPeers() throws UsageException {
         if (!cluster.peers.isEmpty() && !cluster.peers.containsKey(id)) {
             throw new UsageException(
                     "--id: " + id + " is not in --peers " + cluster.peers.keySet()

@@ -14,7 +14,7 @@ public final class ResourceStack implements Closeable {
         return resource;
     }
 
-    /// Leaves the resources open. Call it when all are opened; the caller is then responsible for closing them.
+    /// Leaves the resources open. Call this after opening the last one; the caller is then responsible for closing them.
     public void keep() {
         resources.clear();
     }

@@ -11,10 +11,10 @@ public final class RunningCluster {
 
     private RunningCluster() {}
 
-    /// Asks one member after the other and returns the first response.
+    /// Tries each member in turn and returns the first response.
     ///
     /// @param peers peer URLs of members
-    public static MembersResponse askMembers(List<Address> peers) throws UnavailableException {
+    public static MembersResponse fetchMembers(List<Address> peers) throws UnavailableException {
         StringBuilder failures = new StringBuilder();
         for (Address peer : peers) {
             try {

@@ -1,6 +1,6 @@
 package dev.raftd.server;
 
-/// An external condition prevents the start, for example when an address is in use or no member responds.
+/// An external condition prevents startup: for example, an address is in use or no member responds.
 public final class UnavailableException extends Exception {
     private static final long serialVersionUID = 1L;
 

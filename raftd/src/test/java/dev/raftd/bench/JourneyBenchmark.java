@@ -71,7 +71,7 @@ public class JourneyBenchmark {
             journeys.sent(app(3, entries));
             long begun = journeys.now();
             journeys.stepped(ack(2), StepResult.DONE, journeys.now(), status(last));
-            if (journeys.isOn()) {
+            if (journeys.isEnabled()) {
                 journeys.stored(new DurableBatch(List.of(entries), begun, journeys.now(), 0, 0, 0));
             }
             journeys.stepped(ack(3), StepResult.DONE, journeys.now(), status(last));

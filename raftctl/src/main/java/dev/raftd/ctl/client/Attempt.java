@@ -17,7 +17,7 @@ public sealed interface Attempt<T> {
                         ErrorCode.REVISION_COMPACTED, ErrorCode.REVISION_IN_FUTURE, ErrorCode.RESULT_COMPACTED)
                 .map(ErrorCode::toString).collect(Collectors.toUnmodifiableSet());
 
-        /// Whether the error comes from applying the write. Members apply a write with a request id only once, so this error is then also
+        /// Whether the error comes from applying the write. Members apply a write with a request id only once, so such an error is also
         /// the result of all earlier attempts. Other errors say nothing about earlier attempts: the write may not have been proposed.
         static boolean settlesEarlierAttempts(Problem problem) {
             return APPLY_ERRORS.contains(problem.code());

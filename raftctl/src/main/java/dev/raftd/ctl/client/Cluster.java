@@ -125,8 +125,8 @@ public final class Cluster {
 
     /// Sends a write within a session. Opens a session before the first write, and a new one if the session has expired.
     private <T> T writeInSession(String method, String target, byte @Nullable [] body, Class<T> answer) throws RequestException {
-        boolean isNew = session == 0;
-        if (isNew) {
+        boolean isNewSession = session == 0;
+        if (isNewSession) {
             session = send(new ApiRequest<>("POST", Paths.SESSIONS, null, SessionResponse.class, Safety.READ, null)).session();
             sequence.set(0);
         }
@@ -134,7 +134,7 @@ public final class Cluster {
             IdempotencyHeader id = IdempotencyHeader.inSession(session, sequence.incrementAndGet());
             return send(new ApiRequest<>(method, target, body, answer, Safety.REPEATABLE_WRITE, id));
         } catch (RequestException e) {
-            if (isNew || !isSessionExpired(e.problem()) || e.kind() != RequestException.RequestFailure.REFUSED) {
+            if (isNewSession || !isSessionExpired(e.problem()) || e.kind() != RequestException.RequestFailure.REFUSED) {
                 throw e;
             }
             session = 0;
@@ -164,10 +164,10 @@ public final class Cluster {
         RangeResponse page = page(keys, limit, null);
         visitor.accept(page);
         KeySelection rest = keys.at(page.revision());
-        long left = limit - page.kvs().size();
-        for (String next = page.next(); next != null && left > 0; next = page.next()) {
-            page = page(rest, left, next);
-            left -= page.kvs().size();
+        long remaining = limit - page.kvs().size();
+        for (String next = page.next(); next != null && remaining > 0; next = page.next()) {
+            page = page(rest, remaining, next);
+            remaining -= page.kvs().size();
             visitor.accept(page);
         }
         return page;
@@ -175,7 +175,7 @@ public final class Cluster {
 
     /// A page of keys.
     ///
-    /// @param token the field `next` of the previous page, null for the first page
+    /// @param token the previous page's `next` field, null for the first page
     public RangeResponse page(KeySelection keys, @Nullable String token) throws RequestException {
         return page(keys, RangeResponse.KEYS_MAX, token);
     }
@@ -212,7 +212,7 @@ public final class Cluster {
         return transport.attempt(endpoint, ApiRequest.read(target, Evidence.class), timeLimit);
     }
 
-    /// Incidents that the connected member recorded since a time, in milliseconds since 1970.
+    /// Incidents that the connected member has recorded since the given Unix time in milliseconds.
     public IncidentsResponse incidents(long sinceMillis) throws RequestException {
         return send(
                 ApiRequest.read(new RequestTarget(Paths.INCIDENTS).parameter("since", sinceMillis).toString(), IncidentsResponse.class));
@@ -306,7 +306,7 @@ public final class Cluster {
         return open(endpoint -> transport.stream(endpoint, Paths.READY_STREAM, ReadyTrace.class, timeout));
     }
 
-    /// Streams changes of keys from one member; see [KeyWatch].
+    /// Streams key changes from one member; see [KeyWatch].
     ///
     /// @param after revision after which to start; null for new changes only
     JsonLines<WatchFrame> watch(KeyWatch.Keys keys, @Nullable Long after) throws RequestException {
@@ -374,7 +374,7 @@ public final class Cluster {
 
     /// Downloads a snapshot of everything that the connected member has applied.
     ///
-    /// @param part part received so far; the download resumes after it if the member still has that snapshot
+    /// @param part the part received so far; the download resumes after it if the member still has that snapshot
     public Download snapshot(Download.@Nullable DownloadedPart part) throws RequestException {
         return open(endpoint -> transport.download(endpoint, Paths.SNAPSHOT, part, transport.downloadIdleTimeout()));
     }
@@ -384,32 +384,32 @@ public final class Cluster {
         return open(endpoint -> transport.download(endpoint, Paths.RECORD, null, timeout));
     }
 
-    private interface StreamRequest<T> {
+    private interface StreamOpener<T> {
         T open(Endpoint endpoint) throws IOException, RequestException;
     }
 
-    private <T> T open(StreamRequest<T> request) throws RequestException {
+    private <T> T open(StreamOpener<T> request) throws RequestException {
         Failures failures = new Failures();
         int first = preferred;
         for (int i = 0; i < endpoints.size(); i++) {
-            int at = (first + i) % endpoints.size();
+            int position = (first + i) % endpoints.size();
             try {
-                T opened = request.open(endpoints.get(at));
-                preferred = at;
+                T opened = request.open(endpoints.get(position));
+                preferred = position;
                 return opened;
             } catch (IOException e) {
-                failures.add(endpoints.get(at), FailureReasons.of(e, timeout));
+                failures.add(endpoints.get(position), FailureReasons.of(e, timeout));
             } catch (RequestException e) {
                 if (e.kind() != RequestException.RequestFailure.REFUSED) {
                     throw e;
                 }
-                failures.addRefusal(endpoints.get(at), e.problem(), Safety.READ);
+                failures.addRefusal(endpoints.get(position), e.problem(), Safety.READ);
             }
         }
         throw failures.toException(Safety.READ);
     }
 
-    /// Cancels running requests and all new ones until [#resume]. This also ends a command that sends several requests.
+    /// Cancels running requests, and all new ones until [#resume] is called. This also ends a command that sends several requests.
     public void cancel() {
         transport.cancelAll();
     }
@@ -456,19 +456,19 @@ public final class Cluster {
         long deadlineNanos = System.nanoTime() + timeLimit.toNanos();
         int first = preferred;
         for (int i = 0; i < endpoints.size(); i++) {
-            int at = (first + i) % endpoints.size();
+            int position = (first + i) % endpoints.size();
             long leftNanos = deadlineNanos - System.nanoTime();
             if (leftNanos <= 0) {
                 break;
             }
             // A repeatable request leaves time to try the remaining endpoints.
             long shareNanos = request.safety() == Safety.WRITE ? leftNanos : leftNanos / (endpoints.size() - i);
-            Attempt<T> attempt = transport.attempt(endpoints.get(at), request, Duration.ofNanos(shareNanos));
+            Attempt<T> attempt = transport.attempt(endpoints.get(position), request, Duration.ofNanos(shareNanos));
             if (attempt instanceof Attempt.Answered<T>(T answer)) {
-                preferred = at;
+                preferred = position;
                 return answer;
             }
-            failures.add(endpoints.get(at), attempt, request.safety());
+            failures.add(endpoints.get(position), attempt, request.safety());
         }
         throw failures.toException(request.safety());
     }
@@ -476,7 +476,7 @@ public final class Cluster {
     /// Collects the failures of the endpoints tried so far.
     private static final class Failures {
         private final StringBuilder reasons = new StringBuilder();
-        private boolean lost;
+        private boolean hasLostAttempt;
         /// The last error with an unknown outcome; if there is none, the first error.
         private @Nullable Problem refusal;
 
@@ -489,7 +489,7 @@ public final class Cluster {
                     throw RequestException.interrupted((sent || mayBeApplied()) && safety != Safety.READ);
                 case Attempt.NotSent<T>(String reason) -> add(endpoint, reason);
                 case Attempt.Lost<T>(String reason) -> {
-                    lost = true;
+                    hasLostAttempt = true;
                     add(endpoint, reason);
                     if (safety == Safety.WRITE) {
                         throw outcomeUnknown(safety);
@@ -500,7 +500,7 @@ public final class Cluster {
 
         /// Whether an earlier attempt may have been applied, or may still be applied.
         private boolean mayBeApplied() {
-            return lost || refusal != null && refusal.outcome() == Outcome.UNKNOWN;
+            return hasLostAttempt || refusal != null && refusal.outcome() == Outcome.UNKNOWN;
         }
 
         void add(Endpoint endpoint, String reason) {
@@ -522,7 +522,7 @@ public final class Cluster {
         }
 
         RequestException toException(Safety safety) {
-            if (lost && safety != Safety.READ) {
+            if (hasLostAttempt && safety != Safety.READ) {
                 return outcomeUnknown(safety);
             }
             return refusal != null ? RequestException.refused(refusal) : unreachable();

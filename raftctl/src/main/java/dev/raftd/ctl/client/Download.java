@@ -25,7 +25,7 @@ public final class Download implements AutoCloseable {
     private final Duration idleTimeout;
     private long readBytes;
 
-    /// @param fromBytes   offset of the first byte that is sent
+    /// @param fromBytes   file offset at which this download starts
     /// @param sizeBytes   announced size of the whole file
     /// @param idleTimeout time without data after which the connection counts as broken
     Download(Endpoint endpoint, Response response, long fromBytes, long sizeBytes, Duration idleTimeout, Runnable onClose, Call call) {
@@ -43,7 +43,7 @@ public final class Download implements AutoCloseable {
         return endpoint;
     }
 
-    /// Offset of the first byte that is sent.
+    /// File offset at which this download starts.
     public long fromBytes() {
         return fromBytes;
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Client URL of a member: `http` or `https`, host and port.
 ///
-/// @param url without a slash at the end
+/// @param url without a trailing slash
 public record Endpoint(String url) {
     public static final Endpoint DEFAULT = new Endpoint("http://127.0.0.1:2379");
     private static final Pattern HOST_AND_PORT = Pattern.compile("([^/:]+|\\[[^/]+]):\\d+/?");
@@ -55,7 +55,8 @@ public record Endpoint(String url) {
         if (uri.getHost() == null || uri.getPort() == 0 || uri.getPort() > 65535) {
             return "it needs a host and a port, such as " + DEFAULT.url;
         }
-        boolean hasMore = uri.getUserInfo() != null || uri.getQuery() != null || uri.getFragment() != null || !uri.getPath().isEmpty();
-        return hasMore ? "it must not have a path, a query or a user" : null;
+        boolean hasExtraParts = uri.getUserInfo() != null || uri.getQuery() != null || uri.getFragment() != null
+                || !uri.getPath().isEmpty();
+        return hasExtraParts ? "it must not have a path, a query or a user" : null;
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The three calls of etcd's KV service that a load generator needs, on one clear-text HTTP/2 connection per endpoint. Thread-safe.
 ///
-/// The endpoint may be a member of raftd or of etcd. Both receive exactly the same bytes.
+/// The endpoint may be a raftd or an etcd member. Both receive exactly the same bytes.
 public final class GrpcCalls implements AutoCloseable {
     private static final int PREFIX_BYTES = 5;
     /// Field numbers of PutRequest, RangeRequest and DeleteRangeRequest.
@@ -70,7 +70,7 @@ public final class GrpcCalls implements AutoCloseable {
                 : CallOutcome.UNREACHABLE;
     }
 
-    /// etcd reports a write of unknown outcome as UNAVAILABLE (14), DEADLINE_EXCEEDED (4), CANCELLED (1) or UNKNOWN (2).
+    /// etcd reports a write with an unknown outcome as UNAVAILABLE (14), DEADLINE_EXCEEDED (4), CANCELLED (1) or UNKNOWN (2).
     private static CallOutcome result(@Nullable String status) {
         return switch (status) {
             case "0" -> CallOutcome.ANSWERED;

@@ -50,7 +50,7 @@ final class GrpcChannel {
     private final IntObjectMap<OpenCall> calls = new IntObjectHashMap<>();
     private boolean isFlushScheduled;
 
-    /// Starts to connect.
+    /// Starts connecting in the background.
     GrpcChannel(Endpoint endpoint, EventLoopGroup loop) {
         URI uri = URI.create(endpoint.url());
         authority = AsciiString.of(uri.getAuthority());

@@ -10,7 +10,7 @@ public record IdempotencyHeader(String header, String value) {
         return new IdempotencyHeader(Paths.IDEMPOTENCY_KEY, UUID.randomUUID().toString());
     }
 
-    /// The cluster remembers this id as long as the session exists, and rejects a repeat that arrives later.
+    /// The cluster remembers this id as long as the session exists, and rejects a retry that arrives after the session has ended.
     static IdempotencyHeader inSession(long session, long sequence) {
         return new IdempotencyHeader(Paths.SESSION, session + "/" + sequence);
     }

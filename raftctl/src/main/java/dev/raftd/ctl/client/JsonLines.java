@@ -48,7 +48,7 @@ public final class JsonLines<T> implements AutoCloseable {
     private T read(String line) throws RequestException {
         try {
             T record = mapper.readValue(line, type);
-            if (record != null && RequiredFields.missing(record) == null) {
+            if (record != null && RequiredFields.firstMissing(record) == null) {
                 return record;
             }
         } catch (JsonProcessingException e) {

@@ -14,8 +14,8 @@ public record KeySelection(Bytes prefix, long revision, boolean serializable, bo
     }
 
     /// The same keys at another revision.
-    public KeySelection at(long other) {
-        return new KeySelection(prefix, other, serializable, keysOnly);
+    public KeySelection at(long otherRevision) {
+        return new KeySelection(prefix, otherRevision, serializable, keysOnly);
     }
 
     RequestTarget target(String name, Object value) {

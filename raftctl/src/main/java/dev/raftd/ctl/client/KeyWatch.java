@@ -8,14 +8,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Streams changes of keys, complete and in order. If the connected member fails, the watch continues at another one, or at the same one
-/// after its restart. Only one thread may read; [Cluster#cancel] ends the watch.
+/// Streams key changes in order and without gaps. If the connected member fails, the watch resumes on another member, or on the same one
+/// after it restarts. Only one thread may read; [Cluster#cancel] ends the watch.
 public final class KeyWatch implements AutoCloseable {
     private static final long RETRY_MILLIS = 250;
 
     /// Selects the keys to watch.
     ///
-    /// @param prefix   whether the name stands for all keys that start with it
+    /// @param prefix   whether to watch all keys that start with `name`
     /// @param previous whether changes include the previous value
     public record Keys(Bytes name, boolean prefix, boolean previous) {
         public static Keys one(Bytes key) {
@@ -27,16 +27,16 @@ public final class KeyWatch implements AutoCloseable {
 
     private final Cluster cluster;
     private final Keys keys;
-    private final Consumer<RequestException> disconnected;
+    private final Consumer<RequestException> onDisconnect;
     private @Nullable Long lastRevision;
     private @Nullable JsonLines<WatchFrame> stream;
 
     /// @param after        revision after which to start; null for new changes only
-    /// @param disconnected called when a connection was lost, before the watch continues
-    public KeyWatch(Cluster cluster, Keys keys, @Nullable Long after, Consumer<RequestException> disconnected) {
+    /// @param onDisconnect called when a connection was lost, before the watch continues
+    public KeyWatch(Cluster cluster, Keys keys, @Nullable Long after, Consumer<RequestException> onDisconnect) {
         this.cluster = cluster;
         this.keys = keys;
-        this.disconnected = disconnected;
+        this.onDisconnect = onDisconnect;
         lastRevision = after;
     }
 
@@ -58,7 +58,7 @@ public final class KeyWatch implements AutoCloseable {
                 if (!wasOpen || lastRevision == null || !isTemporary(e)) {
                     throw e;
                 }
-                disconnected.accept(e);
+                onDisconnect.accept(e);
                 if (!reconnect()) {
                     return null;
                 }

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /// A lease that is renewed in the background until it is closed or lost. Thread-safe.
 ///
-/// The lease counts as lost after nine tenths of its TTL without a renewal, so that dependent work can stop before another client takes
+/// The lease counts as lost after 90% of its TTL without a renewal, so that dependent work can stop before another client takes
 /// over. Renewals use separate connections, so that [Cluster#cancel] does not interrupt them.
 public final class LeaseKeepAlive implements AutoCloseable {
     /// Called on the thread that renews the lease.
@@ -108,7 +108,7 @@ public final class LeaseKeepAlive implements AutoCloseable {
 
     /// Ends the lease and deletes its keys.
     ///
-    /// @return false if no member confirmed it; the lease then expires by itself
+    /// @return false if no member confirmed the revocation; the lease then expires by itself
     public boolean revoke() {
         closed.countDown();
         try {

@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/// Queue of the clients that wait for a lock or an election, in the order of their arrival. Compatible with etcd's locks and elections.
+/// Queue of the clients waiting for a lock or an election, in arrival order. Compatible with etcd's locks and elections.
 ///
 ///     NAME/1a2b  created 7   owner; 7 is its fencing token
 ///     NAME/77f0  created 9   waits until NAME/1a2b is deleted
@@ -23,7 +23,7 @@ import java.util.List;
 /// This class ignores other keys under the prefix, such as those of a lock named NAME/other. etcd's clients wait for those keys too, so
 /// they may wait longer. There is still only one owner, because both kinds of client wait for every older client of the same lock.
 public record LockQueue(Cluster cluster, Bytes name) {
-    /// The clients, the owner first.
+    /// The clients in queue order, starting with the owner.
     public List<KeyValue> clients() throws RequestException {
         return clientsByArrival(keys());
     }
@@ -44,9 +44,9 @@ public record LockQueue(Cluster cluster, Bytes name) {
         return Bytes.of(all);
     }
 
-    /// Joins the queue and waits until the client is the first one, or until [Cluster#cancel].
+    /// Joins the queue and waits until this client is first, or until [Cluster#cancel] is called.
     ///
-    /// @return the fencing token, which is larger than those of all previous owners
+    /// @return the fencing token, which is larger than any previous owner's token
     public long await(String lease, Bytes value) throws RequestException {
         Bytes ownKey = key(lease);
         TxnResponse joined = cluster.transaction(

@@ -42,8 +42,8 @@ public final class MemberConnections implements AutoCloseable {
     private final ConnectionPool pool = new ConnectionPool();
     private final Map<Call, CallTracker> calls = new ConcurrentHashMap<>();
     private volatile boolean cancelled;
-    private @Nullable OkHttpClient plain;
-    private @Nullable OkHttpClient secure;
+    private @Nullable OkHttpClient plainClient;
+    private @Nullable OkHttpClient secureClient;
 
     /// Tracks whether any byte of a request was written. If none was, the request certainly had no effect.
     private static final class CallTracker extends EventListener {
@@ -95,16 +95,16 @@ public final class MemberConnections implements AutoCloseable {
 
     public <T> Attempt<T> attempt(Endpoint endpoint, ApiRequest<T> request, Duration timeout) {
         if (request.safety() == ApiRequest.Safety.WRITE) {
-            pool.evictAll(); // forces a new connection: if a stale one failed, the outcome would be unknown
+            pool.evictAll(); // forces a new connection: a failure on a stale one would leave the outcome unknown
         }
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         CallTracker tracker = new CallTracker();
         Attempt<T> attempt = exchange(endpoint, request, timeout, tracker);
         long leftNanos = deadlineNanos - System.nanoTime();
-        boolean retry = attempt instanceof Attempt.Lost && tracker.mayHaveUsedStaleConnection()
+        boolean shouldRetry = attempt instanceof Attempt.Lost && tracker.mayHaveUsedStaleConnection()
                 && request.safety() != ApiRequest.Safety.WRITE
                 && leftNanos > 0;
-        if (!retry) {
+        if (!shouldRetry) {
             return attempt;
         }
         Attempt<T> second = exchange(endpoint, request, Duration.ofNanos(leftNanos), new CallTracker());
@@ -167,7 +167,7 @@ public final class MemberConnections implements AutoCloseable {
         }
         try {
             T answer = mapper.readValue(body, type);
-            String missing = answer == null ? "null" : RequiredFields.missing(answer);
+            String missing = answer == null ? "null" : RequiredFields.firstMissing(answer);
             return missing == null
                     ? new Attempt.Answered<>(answer)
                     : new Attempt.Lost<>(unexpectedFormat(response) + " (" + missing + " is missing)");
@@ -184,7 +184,7 @@ public final class MemberConnections implements AutoCloseable {
     private <T> Attempt<T> refusal(Response response) throws IOException {
         try {
             Problem problem = mapper.readValue(readBody(response), Problem.class);
-            return problem == null || RequiredFields.missing(problem) != null
+            return problem == null || RequiredFields.firstMissing(problem) != null
                     ? new Attempt.Lost<>(unexpectedFormat(response))
                     : new Attempt.RefusedRequest<>(problem);
         } catch (JsonProcessingException e) {
@@ -214,10 +214,10 @@ public final class MemberConnections implements AutoCloseable {
         return new JsonLines<>(mapper, type, response, () -> calls.remove(call), call);
     }
 
-    /// Opens a download. It may take as long as data keeps arriving.
+    /// Opens a download, which continues as long as data keeps arriving.
     ///
     /// @param part    part received so far, null for none
-    /// @param timeout timeout until the answer starts
+    /// @param timeout time limit for the response to start
     Download download(Endpoint endpoint, String target, Download.@Nullable DownloadedPart part, Duration timeout)
             throws IOException, RequestException {
         CallTracker tracker = new CallTracker();
@@ -273,7 +273,7 @@ public final class MemberConnections implements AutoCloseable {
         try {
             return mapper.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("every API record can be written as JSON", e);
+            throw new IllegalStateException("cannot serialize the request body to JSON", e);
         }
     }
 
@@ -284,7 +284,7 @@ public final class MemberConnections implements AutoCloseable {
         }
     }
 
-    /// Cancels running requests and all new ones until [#resume].
+    /// Cancels running requests, and all new ones until [#resume] is called.
     public void cancelAll() {
         cancelled = true;
         calls.forEach((call, tracker) -> tracker.cancel(call));
@@ -296,10 +296,10 @@ public final class MemberConnections implements AutoCloseable {
 
     private synchronized OkHttpClient client(Endpoint endpoint) {
         if (endpoint.isSecure()) {
-            return secure = secure != null ? secure : builder().build();
+            return secureClient = secureClient != null ? secureClient : builder().build();
         }
         // A client that only allows cleartext starts faster, because OkHttp does not load the trusted certificates.
-        return plain = plain != null ? plain : builder().connectionSpecs(List.of(ConnectionSpec.CLEARTEXT)).build();
+        return plainClient = plainClient != null ? plainClient : builder().connectionSpecs(List.of(ConnectionSpec.CLEARTEXT)).build();
     }
 
     private OkHttpClient.Builder builder() {

@@ -5,7 +5,7 @@ import dev.raftd.api.MemberReplaceRequest;
 import dev.raftd.api.Paths;
 import org.jspecify.annotations.Nullable;
 
-/// The request for a membership change.
+/// The HTTP request for a membership change.
 ///
 /// @param body JSON body, null for none
 public record MembershipChange(String method, String path, @Nullable Object body) {
@@ -13,8 +13,8 @@ public record MembershipChange(String method, String path, @Nullable Object body
         return new MembershipChange("POST", Paths.MEMBERS, member);
     }
 
-    public static MembershipChange replace(long old, MemberReplaceRequest member) {
-        return new MembershipChange("POST", path(old) + "/" + Paths.REPLACE, member);
+    public static MembershipChange replace(long oldId, MemberReplaceRequest member) {
+        return new MembershipChange("POST", path(oldId) + "/" + Paths.REPLACE, member);
     }
 
     public static MembershipChange promote(long id) {

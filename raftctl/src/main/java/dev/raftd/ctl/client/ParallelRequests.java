@@ -11,7 +11,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Runs requests to several members at once, and returns their results in the order of arrival. Each request must handle its expected
+/// Runs requests to several members at once, and returns their results in completion order. Each request must handle its expected
 /// failures itself. Confined to one thread.
 public final class ParallelRequests<T> implements AutoCloseable {
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
@@ -37,7 +37,7 @@ public final class ParallelRequests<T> implements AutoCloseable {
         pending++;
     }
 
-    /// Whether the result of a started request has not been returned yet.
+    /// Whether any started request has a result that the caller has not taken yet.
     public boolean hasPending() {
         return pending > 0;
     }
@@ -58,7 +58,7 @@ public final class ParallelRequests<T> implements AutoCloseable {
         try {
             return done.get();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("unexpected failure of a request", e.getCause());
+            throw new IllegalStateException("a request failed unexpectedly", e.getCause());
         }
     }
 

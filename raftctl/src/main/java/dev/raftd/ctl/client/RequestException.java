@@ -15,7 +15,7 @@ public final class RequestException extends Exception {
         REFUSED,
         /// No endpoint answered; nothing was applied.
         UNREACHABLE,
-        /// The write may have been applied, or was applied and its result is lost.
+        /// The write may have been applied, or it was applied but its result was lost.
         OUTCOME_UNKNOWN,
         /// The user cancelled the request.
         INTERRUPTED

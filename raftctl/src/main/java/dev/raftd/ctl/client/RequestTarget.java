@@ -4,7 +4,7 @@ import dev.raftd.api.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/// Builder for a request target. Percent-encodes path segments and query parameters of arbitrary bytes.
+/// Builds the path and query of an HTTP request. Percent-encodes path segments and query parameters, which may contain any bytes.
 final class RequestTarget {
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
     private static final String UNRESERVED = "-._~";

@@ -9,9 +9,9 @@ final class RequiredFields {
     private RequiredFields() {}
 
     /// The path of the first missing component, or null.
-    static @Nullable String missing(Object value) {
+    static @Nullable String firstMissing(Object value) {
         if (value instanceof List<?> list) {
-            return missingIn(list);
+            return firstMissingIn(list);
         }
         if (!(value instanceof Record)) {
             return null;
@@ -21,7 +21,7 @@ final class RequiredFields {
             if (part == null && !component.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
                 return component.getName();
             }
-            String inner = part == null ? null : missing(part);
+            String inner = part == null ? null : firstMissing(part);
             if (inner != null) {
                 return component.getName() + "." + inner;
             }
@@ -29,9 +29,9 @@ final class RequiredFields {
         return null;
     }
 
-    private static @Nullable String missingIn(List<?> list) {
+    private static @Nullable String firstMissingIn(List<?> list) {
         for (Object element : list) {
-            String missing = element == null ? "null" : missing(element);
+            String missing = element == null ? "null" : firstMissing(element);
             if (missing != null) {
                 return missing;
             }

@@ -1,4 +1,4 @@
-/// HTTP client for a cluster, with failover and precise outcomes of failed requests.
+/// HTTP client for a cluster, with failover. Reports whether a failed request may have been applied.
 ///
 ///     command ──> Cluster ── one endpoint after the other ──> MemberConnections ── HTTP/JSON ──> raftd
 ///                    │                                            │
@@ -7,8 +7,8 @@
 /// 1. A write is sent to a second endpoint only in three cases: the first one certainly did not receive it, the first one reported that it
 ///    did not apply it, or both requests carry the same request id. So a write is applied at most once, or its outcome is reported as
 ///    unknown.
-/// 2. Every request has a timeout, and every answer a maximum size.
-/// 3. An answer that is not valid JSON of the API counts as lost, with a reason.
+/// 2. Every request has a timeout, and every answer has a size limit.
+/// 3. An answer that does not match the API's JSON format is reported as lost, with a reason.
 ///
 /// This package never prints, chooses exit statuses, follows redirects or uses a proxy.
 ///

@@ -20,9 +20,9 @@ final class BenchRunCommand implements Callable<Integer> {
     @Option(names = "--clients", paramLabel = "N", defaultValue = "16", description = "Number of concurrent clients (default: ${DEFAULT-VALUE}).")
     private int clients;
 
-    @Option(names = "--rate", paramLabel = "N", description = {"Requests per second of all clients together (default: no limit).",
+    @Option(names = "--rate", paramLabel = "N", description = {"Total requests per second across all clients (default: no limit).",
             "Latencies are then measured from the scheduled start of each request, even if all clients were busy.",
-            "Requests that were not sent before the end are not counted."})
+            "Requests that are still unsent when the run ends are not counted."})
     private int rate;
 
     @Option(names = "--size", paramLabel = "BYTES", defaultValue = "256", description = "Size of each value in bytes (default: ${DEFAULT-VALUE}).")
@@ -36,7 +36,7 @@ final class BenchRunCommand implements Callable<Integer> {
             description = "Time to run before the measurement starts (default: ${DEFAULT-VALUE}).")
     private Duration warmup = Duration.ZERO;
 
-    @Option(names = "--keys", paramLabel = "N", defaultValue = "1000", description = "Number of different keys (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--keys", paramLabel = "N", defaultValue = "1000", description = "Number of distinct keys (default: ${DEFAULT-VALUE}).")
     private int keys;
 
     @Option(names = "--leader", description = "Send all requests to the leader (default: to all endpoints in turn).")

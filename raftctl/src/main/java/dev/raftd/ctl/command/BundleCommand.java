@@ -34,9 +34,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "bundle", description = {
-        "Saves diagnostic data of all members to a zip file, for example for a bug report.",
-        "The file contains the data for 'why', 'status', 'journey' and 'replay', the incidents of the last day, and the metrics, the log and "
-                + "the configuration of each member. It contains keys and values only with --with-values.",
+        "Saves diagnostic data from all members to a zip file, for example for a bug report.",
+        "The file contains the data for 'why', 'status', 'journey' and 'replay', the last day's incidents, and each member's metrics, "
+                + "log and configuration. It contains keys and values only with --with-values.",
         "'-o FILE' also works, unless FILE is 'table' or 'json'."})
 final class BundleCommand implements Callable<Integer>, Configured {
     static final String EVIDENCE = "evidence.json";
@@ -88,14 +88,14 @@ final class BundleCommand implements Callable<Integer>, Configured {
         } catch (FileAlreadyExistsException e) {
             throw CommandException.usage("file_exists", target + " already exists", "use another name");
         } catch (IOException e) {
-            throw FileDownload.io("cannot write " + target, e);
+            throw FileDownload.ioError("cannot write " + target, e);
         }
         return invocation.show(new SavedBundle(target.toString(), survey.evidence().size(), target.toFile().length()),
                 (saved, out) -> out.line(saved.file() + ": " + saved.members() + (saved.members() == 1 ? " member, " : " members, ")
                         + saved.sizeBytes() + " bytes; to view it: raftctl bundle open " + saved.file()));
     }
 
-    /// One request to a member whose answer becomes a file.
+    /// Fetches the contents of one file in the bundle from a member.
     private interface MemberFile {
         byte @Nullable [] fetch(Cluster member) throws RequestException;
     }
@@ -126,7 +126,7 @@ final class BundleCommand implements Callable<Integer>, Configured {
         try {
             bytes = file.fetch(member);
         } catch (RequestException e) {
-            bytes = null; // the member does not record, or has stopped; the evidence has the reason
+            bytes = null; // recording is off or the member has stopped; the evidence has the reason
         }
         if (bytes != null) {
             add(zip, name, bytes);
@@ -142,7 +142,7 @@ final class BundleCommand implements Callable<Integer>, Configured {
         }
     }
 
-    /// Clears the only field of the evidence that contains keys: those of the watch that is furthest behind.
+    /// Clears the key range of the watch that is furthest behind. No other field of the evidence contains keys.
     private static JsonNode withoutKeys(ClusterEvidence survey) {
         JsonNode evidence = ApiJson.lenient().valueToTree(survey);
         evidence.findParents("oldestKeys").forEach(watches -> ((ObjectNode) watches).put("oldestKeys", ""));

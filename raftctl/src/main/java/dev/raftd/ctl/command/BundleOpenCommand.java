@@ -39,7 +39,7 @@ final class BundleOpenCommand implements Callable<Integer> {
             description = "What to show, one of: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     private BundleQuestion question = BundleQuestion.why;
 
-    /// The constants are in lower case because users enter their names.
+    /// The constants are lowercase because users type them on the command line.
     enum BundleQuestion {
         why,
         status,
@@ -83,7 +83,7 @@ final class BundleOpenCommand implements Callable<Integer> {
         } catch (ZipException e) {
             throw damaged(e);
         } catch (IOException e) {
-            throw FileDownload.io("cannot read " + file, e);
+            throw FileDownload.ioError("cannot read " + file, e);
         }
         if (recordings.isEmpty()) {
             throw new CommandException(ExitCode.REFUSED, "not_in_bundle", file + " has no recordings",
@@ -113,7 +113,7 @@ final class BundleOpenCommand implements Callable<Integer> {
         } catch (ZipException | JsonProcessingException e) {
             throw damaged(e);
         } catch (IOException e) {
-            throw FileDownload.io("cannot read " + file, e);
+            throw FileDownload.ioError("cannot read " + file, e);
         }
     }
 }

@@ -22,7 +22,7 @@ final class ChildProcess {
         }
     }
 
-    /// Waits for the end of the process and returns its exit status.
+    /// Waits for the process to exit and returns its exit status.
     static int await(Process process) {
         try {
             return process.waitFor();

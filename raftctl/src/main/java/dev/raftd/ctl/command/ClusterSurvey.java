@@ -32,15 +32,15 @@ import org.jspecify.annotations.Nullable;
 final class ClusterSurvey {
     /// How long to wait for the remaining members after the first answer.
     private static final Duration REMAINING_TIMEOUT = Duration.ofSeconds(1);
-    /// If the first answer was slow because this machine is busy, the remaining members get this many times as long.
+    /// The remaining members get at least this multiple of the first answer's latency, in case this machine is busy.
     private static final int SLOW_FACTOR = 2;
 
     private static final Duration UNLIMITED = Duration.ofHours(1);
 
     /// Prefix of the error types that a member's peer port returns.
-    private static final String PEER_PROBLEM = "urn:raftd:peer:";
+    private static final String PEER_PROBLEM_PREFIX = "urn:raftd:peer:";
     /// A forwarded request gets a third of the normal timeout, because the follower has just responded quickly.
-    private static final int FORWARDED_DIVISOR = 3;
+    private static final int FORWARD_TIMEOUT_DIVISOR = 3;
 
     private final Cluster cluster;
     private final long index;
@@ -64,7 +64,7 @@ final class ClusterSurvey {
         endNanos = System.nanoTime() + duration.toNanos();
     }
 
-    /// A survey with a deadline for all requests together.
+    /// A survey with one overall deadline for all requests.
     static ClusterSurvey within(Duration duration, Cluster cluster) {
         Duration timeout = cluster.timeout().compareTo(duration) < 0 ? cluster.timeout() : duration;
         return new ClusterSurvey(cluster.with(cluster.endpoints(), timeout), 0, duration);
@@ -97,7 +97,7 @@ final class ClusterSurvey {
         }
     }
 
-    /// Asks the given endpoints, then every other member that the answers list.
+    /// Asks the given endpoints, then every other member listed in the answers.
     private void ask(ParallelRequests<SurveyedMember> requests) throws InterruptedException {
         long startNanos = System.nanoTime();
         long lastRequestNanos = startNanos;
@@ -121,10 +121,10 @@ final class ClusterSurvey {
             attempts.put(answer.endpoint, answer.attempt);
             attemptMillis.put(answer.endpoint, answer.millis);
             if (noneAnswered && !evidenceById().isEmpty()) {
-                long firstNanos = System.nanoTime() - startNanos;
-                remainingTimeout = Duration.ofNanos(Math.max(REMAINING_TIMEOUT.toNanos(), SLOW_FACTOR * firstNanos));
+                long firstLatencyNanos = System.nanoTime() - startNanos;
+                remainingTimeout = Duration.ofNanos(Math.max(REMAINING_TIMEOUT.toNanos(), SLOW_FACTOR * firstLatencyNanos));
                 // the other members get at least as long as the first one needed; otherwise healthy ones would be reported as silent
-                endNanos = Math.max(endNanos, startNanos + 2 * firstNanos);
+                endNanos = Math.max(endNanos, startNanos + 2 * firstLatencyNanos);
             }
         }
         if (cancelled) {
@@ -138,19 +138,19 @@ final class ClusterSurvey {
         return new SurveyedMember(endpoint, attempt, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
     }
 
-    /// Evidence of the leader, fetched by a follower. The leader may respond to its peers even if it does not respond to this client.
+    /// Fetches the leader's evidence through a follower. The leader may respond to its peers even if it does not respond to this client.
     private Optional<Evidence> askLeaderThroughFollower(ReportedLeader leader, Map<Long, Evidence> answered) {
         Duration left = Duration.ofNanos(endNanos - System.nanoTime());
         if (left.toMillis() <= 0) {
             return Optional.empty();
         }
-        Duration normal = remainingTimeout.dividedBy(FORWARDED_DIVISOR);
-        Duration timeout = normal.compareTo(left) < 0 ? normal : left;
+        Duration defaultTimeout = remainingTimeout.dividedBy(FORWARD_TIMEOUT_DIVISOR);
+        Duration timeout = defaultTimeout.compareTo(left) < 0 ? defaultTimeout : left;
         for (Endpoint endpoint : asked) {
-            boolean follows = attempts.get(endpoint) instanceof Attempt.Answered<Evidence>(Evidence e)
+            boolean isFollower = attempts.get(endpoint) instanceof Attempt.Answered<Evidence>(Evidence e)
                     && leader.followers().contains(e.id())
                     && answered.get(e.id()) == e;
-            if (follows) {
+            if (isFollower) {
                 Attempt<Evidence> attempt = cluster.whyOfLeader(endpoint, index, timeout);
                 return attempt instanceof Attempt.Answered<Evidence>(Evidence e) && e.id() == leader.id()
                         ? Optional.of(e)
@@ -160,8 +160,8 @@ final class ClusterSurvey {
         return Optional.empty();
     }
 
-    /// The evidence by member id. Includes a member of another cluster unless this cluster has an answer with the same id, because that
-    /// member may have been started with the wrong options.
+    /// The evidence by member id. Also includes members of other clusters, because they may have been started with the wrong options. If
+    /// two answers have the same member id, the one from this cluster wins.
     private Map<Long, Evidence> evidenceById() {
         String clusterId = clusterId();
         Map<Long, Evidence> byId = new TreeMap<>(Long::compareUnsigned);
@@ -183,7 +183,7 @@ final class ClusterSurvey {
                 .orElse("");
     }
 
-    /// Endpoints of another cluster that has members with the same ids.
+    /// Endpoints that belong to another cluster and whose member id is already taken by another answer.
     private List<ForeignMember> foreignMembers(Map<Long, Evidence> answered) {
         String clusterId = clusterId();
         List<ForeignMember> foreignMembers = new ArrayList<>();
@@ -196,7 +196,7 @@ final class ClusterSurvey {
         return foreignMembers;
     }
 
-    /// All members that the cluster's answers list.
+    /// All members listed in this cluster's answers.
     private Map<Long, Member> members() {
         String clusterId = clusterId();
         Map<Long, Member> members = new TreeMap<>(Long::compareUnsigned);
@@ -257,7 +257,7 @@ final class ClusterSurvey {
         return switch (attempt) {
             case Attempt.NotSent<Evidence>(String reason) -> reason;
             case Attempt.Lost<Evidence>(String reason) -> reason;
-            case Attempt.RefusedRequest<Evidence>(var problem) -> problem.kind().uri().startsWith(PEER_PROBLEM)
+            case Attempt.RefusedRequest<Evidence>(var problem) -> problem.kind().uri().startsWith(PEER_PROBLEM_PREFIX)
                     ? "this is a member's peer URL; use its client URL"
                     : problem.code();
             case Attempt.Answered<Evidence>(Evidence evidence) -> MemberIds.member(evidence.id()) + " answers at this URL";

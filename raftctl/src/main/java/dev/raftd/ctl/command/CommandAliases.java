@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Commands of other tools (etcdctl, redis-cli, consul, zkCli) with their equivalents in raftctl.
+/// Maps commands from other tools (etcdctl, redis-cli, consul, zkCli) to their raftctl equivalents.
 final class CommandAliases {
     /// Commands with an exact equivalent. Help and completion do not show these aliases.
     static final Map<String, String> ALIASES = Map.ofEntries(Map.entry("set", "put"), Map.entry("delete", "del"), Map.entry("rm", "del"),

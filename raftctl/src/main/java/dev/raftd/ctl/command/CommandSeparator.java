@@ -9,12 +9,12 @@ final class CommandSeparator {
 
     private CommandSeparator() {}
 
-    /// Rejects a line such as `watch --prefix -- systemctl reload app`, in which picocli takes `systemctl` for the missing KEY. Accepts
+    /// Rejects a line such as `watch --prefix -- systemctl reload app`, in which picocli treats `systemctl` as the missing KEY. Accepts
     /// `watch -- "$key"`, which scripts use in case the key starts with a hyphen.
     ///
     /// @param words      all words that are not options
     /// @param parameters number of parameters before the program
-    /// @param required   number of these that are required
+    /// @param required   how many of those parameters are required
     static void check(CommandSpec spec, List<String> words, int parameters, int required) throws CommandException {
         List<String> line = spec.commandLine().getParseResult().originalArgs();
         int separator = line.indexOf(SEPARATOR);

@@ -95,9 +95,9 @@ public final class CommandTree implements CommandRunner {
         Invocation invocation = root.invocation();
         CommandLine line = new CommandLine(root);
         Set<String> aliased = named.stream().map(CommandAliases.ALIASES::get).filter(Objects::nonNull).collect(Collectors.toSet());
-        boolean all = aliased.isEmpty() && COMMANDS.keySet().stream().noneMatch(named::contains) || named.contains("help");
+        boolean createAll = aliased.isEmpty() && COMMANDS.keySet().stream().noneMatch(named::contains) || named.contains("help");
         COMMANDS.forEach((name, command) -> {
-            if (all || named.contains(name) || aliased.contains(name)) {
+            if (createAll || named.contains(name) || aliased.contains(name)) {
                 add(line, name, command.apply(invocation), CommandAliases.aliases(name, named));
             }
         });
@@ -112,7 +112,7 @@ public final class CommandTree implements CommandRunner {
                 .setExecutionExceptionHandler((e, _, _) -> failures.execution(e));
     }
 
-    /// Runs the last command of the line. Rejects arguments that only the commands before it would read.
+    /// Runs the innermost subcommand. Rejects arguments that apply only to its parent commands, because they would be ignored.
     private static int runLast(ParseResult line) {
         for (ParseResult parent = line; parent.hasSubcommand(); parent = parent.subcommand()) {
             for (ArgSpec argument : parent.matchedArgs()) {

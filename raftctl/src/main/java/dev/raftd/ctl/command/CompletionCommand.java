@@ -24,7 +24,7 @@ public final class CompletionCommand implements Callable<Integer> {
     }
 
     @Parameters(index = "0", paramLabel = "bash|zsh", description = "Shell that will use the script.")
-    private ShellKind language = ShellKind.BASH;
+    private ShellKind shell = ShellKind.BASH;
 
     CompletionCommand(Invocation invocation) {
         this.invocation = invocation;
@@ -33,7 +33,7 @@ public final class CompletionCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Completion completion = new Completion(new CommandTree(invocation.session()).commands());
-        String script = switch (language) {
+        String script = switch (shell) {
             case BASH -> completion.bash();
             case ZSH -> completion.zsh();
         };
@@ -48,8 +48,8 @@ public final class CompletionCommand implements Callable<Integer> {
         }
 
         /// The bash script, adapted to zsh's bash emulation. The emulation lacks `compopt`, and zsh does not expand aliases in autoloaded
-        /// functions, so the script defines `compopt` as a function. zsh loads the script at the first completion, and expects it to
-        /// complete that first word itself.
+        /// functions, so the script defines `compopt` as a function. zsh loads the script on the first completion request, and
+        /// expects the script to handle that request too.
         public String zsh() {
             String name = program.name();
             return "#compdef " + name + "\n" + bash().stripTrailing().replace("alias compopt=complete", "function compopt() { : }")

@@ -19,7 +19,7 @@ final class DelCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "KEY", converter = KeyConverter.class, description = "The key, as text.")
     private Bytes key = Bytes.EMPTY;
 
-    @Option(names = "--if-revision", paramLabel = "N", description = "Delete the key only if its last change has this revision.")
+    @Option(names = "--if-revision", paramLabel = "N", description = "Delete the key only if it was last modified at this revision.")
     private @Nullable Long ifRevision;
 
     @Option(names = "--prefix", description = "Delete all keys that start with KEY.")

@@ -38,9 +38,9 @@ final class DevCluster implements AutoCloseable {
     private boolean stopped;
 
     /// @param raftd    path of the raftd launcher
-    /// @param members  number of members; null for the number in the data directory, or three for a new cluster
+    /// @param members  number of members; if null, the size of the existing cluster, or three for a new one
     /// @param dataDir  null for a temporary directory
-    /// @param progress receives messages about the start
+    /// @param progress receives startup progress messages
     record DevClusterPlan(Path raftd, @Nullable Integer members, @Nullable Path dataDir, Duration startTimeout,
             Consumer<String> progress) {}
 
@@ -75,7 +75,7 @@ final class DevCluster implements AutoCloseable {
             throw CommandException.usage("unwritable", "the cluster cannot be started: " + e, "check --data-dir and the free space");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CommandException(ExitCode.INTERRUPTED, "interrupted", "the start was interrupted", "run the command again");
+            throw new CommandException(ExitCode.INTERRUPTED, "interrupted", "startup was interrupted", "run the command again");
         }
     }
 
@@ -134,7 +134,7 @@ final class DevCluster implements AutoCloseable {
                         "use an empty or new directory");
             }
         }
-        DevPorts ports = DevPorts.free(plan.members == null ? DEFAULT_MEMBERS : plan.members);
+        DevPorts ports = DevPorts.findFree(plan.members == null ? DEFAULT_MEMBERS : plan.members);
         ports.save(dir);
         return ports;
     }
@@ -212,7 +212,7 @@ final class DevCluster implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException e) {
-            // The process is already shutting down. It runs the hook itself, which then has nothing to do.
+            // The JVM is already shutting down. It will run the hook, which has nothing left to do.
         }
     }
 

@@ -29,7 +29,7 @@ final class DevCommand implements Callable<Integer>, Configured {
     private @Nullable Integer members;
 
     @Option(names = "--data-dir", paramLabel = "DIR", //
-            description = "Directory for the members' data and logs. A later 'dev' with the same directory continues with that "
+            description = "Directory for the members' data and logs. Run 'dev' with the same directory again to reuse the "
                     + "data (default: a temporary directory).")
     private @Nullable Path dataDir;
 

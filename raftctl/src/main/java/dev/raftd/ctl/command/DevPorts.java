@@ -10,7 +10,7 @@ import java.util.List;
 
 /// Ports of a development cluster. The members' logs contain each other's addresses, so a restarted cluster uses the same ports.
 ///
-/// @param members in the order of their ids, which start at 1
+/// @param members ordered by id, starting at 1
 record DevPorts(List<MemberPorts> members) {
     private static final String FILE = "dev-ports";
 
@@ -25,7 +25,7 @@ record DevPorts(List<MemberPorts> members) {
     }
 
     /// Chooses ports that are free at the moment.
-    static DevPorts free(int count) throws IOException {
+    static DevPorts findFree(int count) throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         try {
             for (int i = 0; i < 2 * count; i++) {

@@ -11,7 +11,7 @@ final class DownloadProgress {
 
     private final LineOutput out;
     private final boolean enabled;
-    private long lastNanos = System.nanoTime();
+    private long lastDrawNanos = System.nanoTime();
     private boolean hasDrawn;
 
     /// @param enabled false if the output is not a terminal
@@ -22,8 +22,8 @@ final class DownloadProgress {
 
     void update(long bytes, long totalBytes) {
         long now = System.nanoTime();
-        if (enabled && now - lastNanos >= PERIOD_NANOS) {
-            lastNanos = now;
+        if (enabled && now - lastDrawNanos >= PERIOD_NANOS) {
+            lastDrawNanos = now;
             hasDrawn = true;
             write(CLEAR + String.format(Locale.ROOT, "%.1f of %.1f MiB", mebibytes(bytes), mebibytes(totalBytes)));
         }

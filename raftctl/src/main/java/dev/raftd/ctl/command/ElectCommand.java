@@ -16,11 +16,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-@Command(name = "elect", description = {"Waits to be elected leader, and leads while a command runs, or until Ctrl-C.",
+@Command(name = "elect", description = {"Waits to be elected, then stays leader until the command exits or you press Ctrl-C.",
         "Without VALUE, prints the VALUE of the current leader.",
-        "Exits with the command's status. If raftctl is killed, another candidate is elected when --ttl has passed."}, footer = {
+        "Exits with the command's status. If raftctl is killed, another candidate is elected once --ttl expires."}, footer = {
                 "",
-                "A leader that was paused may have been replaced without noticing it. To",
+                "A leader that was paused may have been replaced without noticing. To",
                 "reject its writes, send the fencing token with each write, and reject tokens",
                 "smaller than the largest one seen. The token grows with each leader. The",
                 "command receives it in the environment variable RAFTCTL_TOKEN."})
@@ -53,13 +53,13 @@ final class ElectCommand implements Callable<Integer> {
             throw CommandException.usage("usage", "--ttl needs VALUE", "add VALUE to become a candidate, or remove --ttl");
         }
         if (value == null) {
-            return leader();
+            return showLeader();
         }
         CommandSeparator.check(spec, Stream.concat(Stream.of(name, value), command.stream()).toList(), 2, 1);
         return new LockHolder(invocation, new LockHolder.LockRequest(LockHolder.ELECTION, name, value, ttl)).run(command);
     }
 
-    private int leader() throws CommandException, RequestException {
+    private int showLeader() throws CommandException, RequestException {
         List<KeyValue> candidates = new LockQueue(invocation.cluster(), Bytes.utf8(name)).clients();
         if (candidates.isEmpty()) {
             throw new CommandException(ExitCode.NOT_FOUND, "no_candidate", "the election " + name + " has no leader and no candidate",

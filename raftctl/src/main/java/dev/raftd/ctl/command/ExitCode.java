@@ -21,7 +21,7 @@ final class ExitCode {
     static final int IO_ERROR = 74;
     /// A local file is damaged or has the wrong format.
     static final int DAMAGED = 78;
-    /// Ended by Ctrl-C: 128 + SIGINT, as in shells.
+    /// Interrupted by Ctrl-C: 128 + SIGINT, as in shells.
     static final int INTERRUPTED = 130;
 
     private ExitCode() {}

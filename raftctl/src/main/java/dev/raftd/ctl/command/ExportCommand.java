@@ -15,11 +15,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "export", description = {"Prints keys and values as of one revision, one JSON object per line, for 'raftctl import'.",
-        "To back up the whole cluster, use 'raftctl snapshot save', which includes old versions and members."}, footer = {"",
+        "To back up the whole cluster, use 'raftctl snapshot save', which also saves old versions and the member list."}, footer = {"",
                 "Example: raftctl export config/ > config.jsonl"})
 final class ExportCommand implements Callable<Integer> {
     private final Invocation invocation;
-    /// The TTL of each lease, by the id of the lease.
+    /// TTLs by lease id.
     private final Map<Long, Long> ttlSeconds = new HashMap<>();
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Export only keys that start with this text.")

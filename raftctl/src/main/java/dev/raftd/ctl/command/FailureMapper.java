@@ -66,9 +66,9 @@ final class FailureMapper {
         if (!(e instanceof UnmatchedArgumentException unmatched) || CommandAliases.advice(unmatched.getUnmatched().getFirst()) != null) {
             return "";
         }
-        String wrong = unmatched.getUnmatched().getFirst();
+        String unknown = unmatched.getUnmatched().getFirst();
         List<String> suggestions = unmatched.getSuggestions().stream()
-                .filter(s -> !wrong.isEmpty() && s.regionMatches(0, wrong, 0, Math.min(2, wrong.length()))).toList();
+                .filter(s -> !unknown.isEmpty() && s.regionMatches(0, unknown, 0, Math.min(2, unknown.length()))).toList();
         return suggestions.isEmpty() ? "" : " (did you mean " + String.join(" or ", suggestions) + "?)";
     }
 

@@ -14,8 +14,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/// Downloads a file from a member to a temporary file, and renames it when it is complete, verified and synced. After a broken connection,
-/// the download resumes, or starts again if the member no longer has the file.
+/// Downloads a file from a member to a temporary file, and renames it once it is complete, verified and synced. If the connection breaks,
+/// the download resumes, or restarts if the member no longer has the file.
 final class FileDownload {
     private static final int ATTEMPTS = 3;
     private static final int BUFFER_BYTES = 64 << 10;
@@ -87,7 +87,7 @@ final class FileDownload {
         try {
             return Files.createTempFile(directory, "." + target.getFileName() + "-", ".part");
         } catch (IOException e) {
-            throw io("cannot write into " + directory, e);
+            throw ioError("cannot write into " + directory, e);
         }
     }
 
@@ -96,26 +96,26 @@ final class FileDownload {
         Download.DownloadedPart part = null;
         int failures = 0;
         while (true) {
-            long before = part == null ? 0 : part.bytes();
+            long bytesBefore = part == null ? 0 : part.bytes();
             try (Download download = request.open(cluster, part); Registration _ = invocation.session().interrupts().on(download::cancel)) {
-                RequestException broken = copy(download, temporary);
-                if (broken == null) {
+                RequestException failure = copy(download, temporary);
+                if (failure == null) {
                     return;
                 }
                 part = download.part();
-                boolean progressed = part != null && part.bytes() > before;
+                boolean progressed = part != null && part.bytes() > bytesBefore;
                 failures = progressed ? 1 : failures + 1;
                 if (failures == ATTEMPTS) {
-                    throw broken;
+                    throw failure;
                 }
                 if (invocation.session().isTerminal()) {
-                    invocation.session().err().line(broken.problem().detail() + (part == null ? "; starting again" : "; resuming"));
+                    invocation.session().err().line(failure.problem().detail() + (part == null ? "; starting again" : "; resuming"));
                 }
             }
         }
     }
 
-    /// @return the reason why the connection broke, null if the download is complete
+    /// @return the connection failure, or null if the download is complete
     private @Nullable RequestException copy(Download download, Path temporary) throws CommandException, RequestException {
         DownloadProgress progress = new DownloadProgress(invocation.session().err(),
                 invocation.session().isTerminal() && !invocation.isJson());
@@ -138,7 +138,7 @@ final class FileDownload {
             }
             return e;
         } catch (IOException e) {
-            throw io("cannot write " + file, e);
+            throw ioError("cannot write " + file, e);
         } finally {
             progress.clear();
         }
@@ -151,7 +151,7 @@ final class FileDownload {
                 sync.sync(channel);
             }
         } catch (IOException e) {
-            throw io("cannot write " + file, e);
+            throw ioError("cannot write " + file, e);
         }
     }
 
@@ -159,11 +159,11 @@ final class FileDownload {
         try {
             Files.deleteIfExists(temporary);
         } catch (IOException e) {
-            throw io("cannot remove " + temporary, e);
+            throw ioError("cannot remove " + temporary, e);
         }
     }
 
-    static CommandException io(String what, IOException e) {
+    static CommandException ioError(String what, IOException e) {
         String reason = e instanceof NoSuchFileException ? "no such file" : String.valueOf(e.getMessage());
         return new CommandException(ExitCode.IO_ERROR, "io", what + ": " + reason, "check the path and the disk");
     }

@@ -12,7 +12,7 @@ final class FileOption {
     /// Removes the `-o` before a file name, so that the name becomes a positional argument.
     static String[] asArgument(String... words) {
         List<String> line = new ArrayList<>(List.of(words));
-        int command = savingCommand(line);
+        int command = indexOfSaveCommand(line);
         int option = line.lastIndexOf("-o");
         if (command >= 0 && option > command && option + 1 < line.size() && !isFormat(line.get(option + 1))) {
             line.remove(option);
@@ -21,7 +21,7 @@ final class FileOption {
     }
 
     /// Position of `record save` or `bundle` in the line, or -1.
-    private static int savingCommand(List<String> line) {
+    private static int indexOfSaveCommand(List<String> line) {
         int save = line.indexOf("save");
         if (save > 0 && line.get(save - 1).equals("record")) {
             return save;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "history", description = {"Prints the changes of a key that are not compacted yet, oldest first.",
+@Command(name = "history", description = {"Prints the changes to a key that have not been compacted yet, oldest first.",
         "Without KEY, shows the incidents of the last hour, like 'why --since 1h'."})
 final class HistoryCommand implements Callable<Integer> {
     private static final Duration INCIDENTS_PERIOD = Duration.ofHours(1);
@@ -35,7 +35,8 @@ final class HistoryCommand implements Callable<Integer> {
         HistoryResponse history = invocation.cluster().history(key);
         if (history.changes().isEmpty()) {
             throw new CommandException(ExitCode.NOT_FOUND, ErrorCode.KEY_NOT_FOUND.toString(),
-                    "key " + Printable.quoted(key) + " never existed, or all its changes are compacted", ErrorCode.KEY_NOT_FOUND.next());
+                    "key " + Printable.quoted(key) + " never existed, or all its changes have been compacted",
+                    ErrorCode.KEY_NOT_FOUND.next());
         }
         return invocation.show(history, KeyValueView::history);
     }

@@ -59,27 +59,27 @@ final class ImportCommand implements Callable<Integer> {
         this.invocation = invocation;
     }
 
-    private record Imported(long written, long unchanged, long leases, long revision) {}
+    private record ImportSummary(long written, long unchanged, long leases, long revision) {}
 
     @Override
     public Integer call() throws CommandException, RequestException {
         Cluster cluster = invocation.cluster();
         try (InputStream in = open();
                 BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()))) {
-            long number = 0;
+            long lineNumber = 0;
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                number++;
+                lineNumber++;
                 if (!line.isBlank()) {
-                    add(cluster, parse(line, number));
+                    add(cluster, parse(line, lineNumber));
                 }
             }
             flush(cluster);
         } catch (CharacterCodingException e) {
             throw malformed("the input is not UTF-8");
         } catch (IOException e) {
-            throw FileDownload.io("cannot read " + (file == null ? "standard input" : file), e);
+            throw FileDownload.ioError("cannot read " + (file == null ? "standard input" : file), e);
         }
-        return invocation.show(new Imported(written, unchanged, grantedLeases.size(), revision),
+        return invocation.show(new ImportSummary(written, unchanged, grantedLeases.size(), revision),
                 (done, out) -> out.line(
                         "wrote " + done.written + " keys, " + done.unchanged + " were unchanged  revision " + done.revision));
     }
@@ -95,7 +95,7 @@ final class ImportCommand implements Callable<Integer> {
         return in;
     }
 
-    private ExportedKey parse(String text, long number) throws CommandException {
+    private ExportedKey parse(String text, long lineNumber) throws CommandException {
         try {
             ExportedKey line = reader.readValue(text);
             if (line != null && line.key() != null && !line.key().isEmpty() && line.value() != null) {
@@ -104,11 +104,11 @@ final class ImportCommand implements Callable<Integer> {
         } catch (JsonProcessingException e) {
             // reported below, like JSON with the wrong fields
         }
-        throw malformed("line " + number + " is not of the form {\"key\":\"...\",\"value\":\"...\"}");
+        throw malformed("line " + lineNumber + " is not of the form {\"key\":\"...\",\"value\":\"...\"}");
     }
 
     private CommandException malformed(String sentence) {
-        return CommandException.usage("malformed_import", sentence + "; " + written + " keys were written before it",
+        return CommandException.usage("malformed_import", sentence + "; " + written + " keys were written before this error",
                 "correct the file and import it again");
     }
 
@@ -141,9 +141,9 @@ final class ImportCommand implements Callable<Integer> {
             grantedLeases.clear();
             done = putBatch(cluster);
         }
-        long same = done.results().stream().filter(result -> result.txn() != null && result.txn().succeeded()).count();
-        unchanged += same;
-        written += batch.size() - same;
+        long skipped = done.results().stream().filter(result -> result.txn() != null && result.txn().succeeded()).count();
+        unchanged += skipped;
+        written += batch.size() - skipped;
         revision = done.revision();
         batch.clear();
         batchBytes = 0;
@@ -174,7 +174,8 @@ final class ImportCommand implements Callable<Integer> {
             grant(cluster, line);
         }
         return cluster.transaction(new TxnRequest(null, batch.values().stream()
-                .map(line -> TxnOperation.change(line.key(), line.value(), line.lease() == null ? "0" : line.lease())).toList(), null));
+                .map(line -> TxnOperation.putIfChanged(line.key(), line.value(), line.lease() == null ? "0" : line.lease()))
+                .toList(), null));
     }
 
     private static void grant(Cluster cluster, String id, long ttlSeconds) throws RequestException {

@@ -32,26 +32,26 @@ final class IncidentSurvey {
 
     private IncidentSurvey() {}
 
-    /// Prints the incidents since a time, in milliseconds since 1970.
+    /// Prints the incidents since the given time, in epoch milliseconds.
     static int show(Invocation invocation, long sinceMillis) throws CommandException {
         Cluster cluster = invocation.cluster();
-        ClusterEvidence answered = new ClusterSurvey(cluster, 0).collect();
-        List<IncidentsResponse> members = collect(cluster, answered, sinceMillis);
-        return invocation.show(new IncidentReport(sinceMillis, members, silentMembers(answered, members)), IncidentsView::print);
+        ClusterEvidence survey = new ClusterSurvey(cluster, 0).collect();
+        List<IncidentsResponse> members = collect(cluster, survey, sinceMillis);
+        return invocation.show(new IncidentReport(sinceMillis, members, silentMembers(survey, members)), IncidentsView::print);
     }
 
-    private static List<Long> silentMembers(ClusterEvidence answered, List<IncidentsResponse> members) {
+    private static List<Long> silentMembers(ClusterEvidence survey, List<IncidentsResponse> members) {
         Set<Long> silent = new TreeSet<>(Long::compareUnsigned);
-        answered.evidence().forEach(evidence -> evidence.members().forEach(member -> silent.add(member.id())));
+        survey.evidence().forEach(evidence -> evidence.members().forEach(member -> silent.add(member.id())));
         members.forEach(member -> silent.remove(member.id()));
         return List.copyOf(silent);
     }
 
-    /// @param answered evidence that the members have just returned
-    static List<IncidentsResponse> collect(Cluster cluster, ClusterEvidence answered, long sinceMillis) {
+    /// @param survey evidence that the members have just returned
+    static List<IncidentsResponse> collect(Cluster cluster, ClusterEvidence survey, long sinceMillis) {
         Map<Long, IncidentsResponse> byMember = new ConcurrentHashMap<>();
         List<Runnable> requests = new ArrayList<>();
-        for (Endpoint endpoint : endpoints(cluster, answered)) {
+        for (Endpoint endpoint : endpoints(cluster, survey)) {
             requests.add(() -> {
                 try {
                     IncidentsResponse response = cluster.with(List.of(endpoint), TIMEOUT).incidents(sinceMillis);
@@ -65,9 +65,9 @@ final class IncidentSurvey {
         return List.copyOf(new TreeMap<>(byMember).values());
     }
 
-    private static Set<Endpoint> endpoints(Cluster cluster, ClusterEvidence answered) {
+    private static Set<Endpoint> endpoints(Cluster cluster, ClusterEvidence survey) {
         Set<Endpoint> endpoints = new LinkedHashSet<>(cluster.endpoints());
-        for (Evidence evidence : answered.evidence()) {
+        for (Evidence evidence : survey.evidence()) {
             for (Member member : evidence.members()) {
                 Endpoint endpoint = ClusterSurvey.endpoint(member);
                 if (endpoint != null) {
@@ -78,7 +78,7 @@ final class IncidentSurvey {
         return endpoints;
     }
 
-    /// Parses a time such as `02:50` or `02:50:30`, or a duration before now such as `30m`. A time later than now refers to yesterday.
+    /// Parses a time such as `02:50` or `02:50:30`, or a duration such as `30m` (30 minutes ago). A time in the future means yesterday.
     static long millis(String since, LocalDateTime now) {
         ZoneId zone = ZoneId.systemDefault();
         if (!since.contains(":")) {

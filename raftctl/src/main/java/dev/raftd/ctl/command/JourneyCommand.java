@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "journey", description = {"Shows when an entry passed each stage on each member.",
-        "A bar starts when the stage before it ended; '*' marks the critical path. All times use the leader's "
+        "Each bar starts where the previous stage ends; '*' marks the critical path. All times use the leader's "
                 + "clock. The offsets of the other clocks are estimated from messages in both directions."})
 final class JourneyCommand implements Callable<Integer> {
     private final Invocation invocation;
@@ -62,7 +62,7 @@ final class JourneyCommand implements Callable<Integer> {
         if (invocation.isJson()) {
             session.out().json(journey);
         } else {
-            JourneyView.print(journey, Glyphs.of(session.environment()), session.picture());
+            JourneyView.print(journey, Glyphs.of(session.environment()), session.diagramOut());
         }
     }
 }

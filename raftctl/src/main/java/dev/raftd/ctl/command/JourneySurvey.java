@@ -18,7 +18,7 @@ final class JourneySurvey {
         this.cluster = cluster;
     }
 
-    Journey of(WriteResponse written) throws RequestException, CommandException {
+    Journey fetch(WriteResponse written) throws RequestException, CommandException {
         long endNanos = System.nanoTime() + WAIT_NANOS_MAX;
         Journey journey = cluster.journey(written.index(), null);
         while (!isComplete(journey) && System.nanoTime() < endNanos && !Thread.currentThread().isInterrupted()) {

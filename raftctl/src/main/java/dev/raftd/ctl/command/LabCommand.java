@@ -1,8 +1,8 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.ctl.command.CommandTree.Configured;
+import dev.raftd.ctl.lab.DiagramStyle;
 import dev.raftd.ctl.lab.LabLanguage;
-import dev.raftd.ctl.lab.PictureStyle;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Style;
 import dev.raftd.lab.DataFile.DataFileException;
@@ -19,9 +19,9 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "lab", description = {"Runs a Raft group in one thread, step by step, with the same code as raftd.",
         "Reads commands in etcd-io/raft's test language from the terminal, or one per line from standard "
-                + "input, and prints their results. Adds partitions, crashes, undo, branches and pictures to that "
+                + "input, and prints their results. Adds partitions, crashes, undo, branches and diagrams to that "
                 + "language; 'help' lists all commands.",
-        "'lab learn' teaches Raft with lessons."})
+        "'lab learn' offers interactive Raft lessons."})
 final class LabCommand implements Callable<Integer>, Configured {
     private final Invocation invocation;
 
@@ -48,7 +48,7 @@ final class LabCommand implements Callable<Integer>, Configured {
 
     private LabLanguage language(Session session, Lab lab, LineOutput out, String difference) {
         LineOutput err = session.isTerminal() ? out : session.err();
-        LabLanguage language = new LabLanguage(lab, out, err, pictureStyle(session, out));
+        LabLanguage language = new LabLanguage(lab, out, err, diagramStyle(session, out));
         if (session.isTerminal()) {
             out.line(Style.FAINT, "a Raft group in one thread; 'help' lists commands, Ctrl-D exits");
         }
@@ -61,15 +61,15 @@ final class LabCommand implements Callable<Integer>, Configured {
         return language;
     }
 
-    static PictureStyle pictureStyle(Session session, LineOutput out) {
-        return session.isTerminal() ? PictureStyle.forTerminal(session.environment(), out.colour()) : PictureStyle.PLAIN;
+    static DiagramStyle diagramStyle(Session session, LineOutput out) {
+        return session.isTerminal() ? DiagramStyle.forTerminal(session.environment(), out.colour()) : DiagramStyle.PLAIN;
     }
 
     private static String load(Lab lab, Path file) throws CommandException {
         try {
             return lab.load(file.toString(), Files.readString(file));
         } catch (IOException e) {
-            throw FileDownload.io("cannot read " + file, e);
+            throw FileDownload.ioError("cannot read " + file, e);
         } catch (DataFileException | TestFailureException e) {
             throw CommandException.usage("no_scenario", String.valueOf(e.getMessage()),
                     "use a file of etcd-io/raft's interaction tests, or one saved by 'lab'");

@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "learn", description = {"Teaches Raft with tasks in the lab and checks the solutions.",
+@Command(name = "learn", description = {"Teaches Raft through lab exercises and checks your solutions.",
         "Lessons: election, replication, figure8, probing, joint, reads. 'help' lists the commands, such as "
                 + "'hint' and 'solution'."})
 final class LabLearnCommand implements Callable<Integer> {
@@ -39,7 +39,7 @@ final class LabLearnCommand implements Callable<Integer> {
         }
         return LineInput.run(session, "lab", out -> {
             LineOutput err = session.isTerminal() ? out : session.err();
-            return new LessonLanguage(lesson, out, err, LabCommand.pictureStyle(session, out)).begin();
+            return new LessonLanguage(lesson, out, err, LabCommand.diagramStyle(session, out)).begin();
         });
     }
 }

@@ -29,7 +29,7 @@ final class LeaseCommand implements Callable<Integer>, Configured {
         self.addSubcommand("keep-alive", new KeepAlive(invocation), "keepalive");
         self.addSubcommand("ttl", new Ttl(invocation), "timetolive");
         self.addSubcommand("revoke", new Revoke(invocation));
-        self.addSubcommand("list", new ListAll(invocation));
+        self.addSubcommand("list", new ListLeases(invocation));
     }
 
     @Override
@@ -38,7 +38,7 @@ final class LeaseCommand implements Callable<Integer>, Configured {
     }
 
     @Command(name = "list", description = "Lists leases.")
-    private record ListAll(Invocation invocation) implements Callable<Integer> {
+    private record ListLeases(Invocation invocation) implements Callable<Integer> {
         @Override
         public Integer call() throws CommandException, RequestException {
             return new LeaseCommand(invocation).call();
@@ -62,7 +62,7 @@ final class LeaseCommand implements Callable<Integer>, Configured {
         }
     }
 
-    @Command(name = "ttl", description = "Prints the remaining time of a lease and its keys.")
+    @Command(name = "ttl", description = "Prints a lease's remaining time and attached keys.")
     private static final class Ttl implements Callable<Integer> {
         private final Invocation invocation;
 

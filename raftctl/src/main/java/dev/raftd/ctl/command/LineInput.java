@@ -16,7 +16,7 @@ import org.jline.terminal.Terminal.Signal;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.utils.ShutdownHooks;
 
-/// Input handling of `shell`, `lab` and `replay`, which read lines from the terminal or from standard input.
+/// Input handling for `shell`, `lab` and `replay`, which read lines from the terminal or from standard input.
 final class LineInput {
     private LineInput() {}
 
@@ -48,7 +48,7 @@ final class LineInput {
         // The [Repl] receives SIGINT and triggers these interrupts.
         Interrupts interrupts = new Interrupts(_ -> () -> {});
         ShutdownActions shutdown = new ShutdownActions();
-        // JLine runs its hooks in the order of registration. This one must run before the terminal's own hook, which closes the terminal.
+        // JLine runs its hooks in registration order. This one must run before the terminal's own hook, which closes the terminal.
         ShutdownHooks.Task hook = ShutdownHooks.add(shutdown::begin);
         try (Terminal terminal = TerminalBuilder.builder().name("raftctl").system(true).dumb(true).nativeSignals(false)
                 .encoding(StandardCharsets.UTF_8).stdoutEncoding(StandardCharsets.UTF_8).build();
@@ -63,7 +63,7 @@ final class LineInput {
             throw new CommandException(ExitCode.BUG, "terminal", "terminal error: " + e.getMessage(),
                     "pass the commands as arguments or on standard input");
         } finally {
-            shutdown.blockIfBegun();
+            shutdown.blockIfShuttingDown();
             ShutdownHooks.remove(hook);
         }
     }

@@ -22,7 +22,7 @@ sealed interface LoadClient extends AutoCloseable {
     @Override
     void close();
 
-    /// Uses raftd's HTTP API on a connection of its own.
+    /// Uses raftd's HTTP API over a dedicated connection.
     final class Http implements LoadClient {
         private final MemberConnections connections = new MemberConnections();
         private final Duration timeout;
@@ -65,7 +65,7 @@ sealed interface LoadClient extends AutoCloseable {
         }
     }
 
-    /// Uses etcd's gRPC API. Many clients share the connection, as the goroutines or threads of one program do.
+    /// Uses etcd's gRPC API. Many clients share the connection, like goroutines or threads in a single program.
     record Grpc(GrpcCalls calls, Duration timeout) implements LoadClient {
         @Override
         public CallOutcome put(Endpoint endpoint, Bytes key, Bytes value) {

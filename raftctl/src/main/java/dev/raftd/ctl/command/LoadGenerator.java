@@ -27,17 +27,17 @@ import java.util.stream.Stream;
 /// even if they finish later.
 ///
 /// With a rate, each request has a scheduled start. Its latency is measured from then, even if it was sent late because all clients were
-/// busy. Otherwise, a pause of the cluster would delay the requests that should measure it ("coordinated omission").
+/// busy. Otherwise, a cluster stall would delay the very requests that should measure it ("coordinated omission").
 final class LoadGenerator implements AutoCloseable {
     static final String KEY_PREFIX = "bench/";
     private static final long SEED = 42;
     private static final int KEY_DIGITS = 8;
     /// Pause after a failed request. A refused connection takes only microseconds, so clients without a pause would take CPU time from the
     /// member that is restarting.
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long FAILURE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int CALLS_PER_CONNECTION = 64;
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /// Interval at which a client that waits for its next request checks for [#stop].
+    /// How often a client checks for [#stop] while waiting to send its next request.
     private static final long STOP_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final LoadPlan plan;
@@ -45,7 +45,7 @@ final class LoadGenerator implements AutoCloseable {
     private final boolean[] written;
     /// The shared gRPC connections; empty if the plan uses HTTP.
     private final List<GrpcCalls> connections;
-    /// Number of requests that were scheduled so far. Only used with a rate.
+    /// Number of requests scheduled so far. Only used with a rate.
     private final AtomicLong scheduled = new AtomicLong();
     private volatile boolean stopped;
 
@@ -67,19 +67,19 @@ final class LoadGenerator implements AutoCloseable {
     /// @param timeout timeout of one request
     record LoadTarget(List<Endpoint> endpoints, boolean grpc, Duration timeout) {}
 
-    /// @param rate requests per second of all clients, 0 for no limit
+    /// @param rate total requests per second, 0 for no limit
     record LoadPlan(LoadRequests requests, LoadTarget target, int clients, int rate, Duration warmup, Duration duration) {}
 
     LoadGenerator(LoadPlan plan) {
         this.plan = plan;
         written = new boolean[plan.requests.keys];
-        int shared = plan.target.grpc ? Math.ceilDiv(plan.clients, CALLS_PER_CONNECTION) : 0;
-        connections = Stream.generate(GrpcCalls::new).limit(shared).toList();
+        int connectionCount = plan.target.grpc ? Math.ceilDiv(plan.clients, CALLS_PER_CONNECTION) : 0;
+        connections = Stream.generate(GrpcCalls::new).limit(connectionCount).toList();
     }
 
-    private LoadClient open(int number) {
+    private LoadClient open(int clientId) {
         return plan.target.grpc
-                ? new LoadClient.Grpc(connections.get(number / CALLS_PER_CONNECTION), plan.target.timeout)
+                ? new LoadClient.Grpc(connections.get(clientId / CALLS_PER_CONNECTION), plan.target.timeout)
                 : new LoadClient.Http(plan.target.endpoints, plan.target.timeout);
     }
 
@@ -125,7 +125,7 @@ final class LoadGenerator implements AutoCloseable {
     LoadReport run() {
         LoadPeriod period = LoadPeriod.of(plan);
         LoadReport.LoadCounters counts = new LoadReport.LoadCounters();
-        runClients(number -> runClient(number, period, counts));
+        runClients(clientId -> runClient(clientId, period, counts));
         return LoadReport.of(plan, counts, System.nanoTime() - period.fromNanos);
     }
 
@@ -134,16 +134,16 @@ final class LoadGenerator implements AutoCloseable {
     /// @return the number of keys that may still exist
     int cleanUp() {
         AtomicInteger left = new AtomicInteger();
-        for (boolean key : written) {
-            left.addAndGet(key ? 1 : 0);
+        for (boolean wasWritten : written) {
+            left.addAndGet(wasWritten ? 1 : 0);
         }
-        runClients(number -> deleteKeys(number, left));
+        runClients(clientId -> deleteKeys(clientId, left));
         return left.get();
     }
 
-    private void deleteKeys(int number, AtomicInteger left) {
-        try (LoadClient client = open(number)) {
-            for (int i = number; i < plan.requests.keys; i += plan.clients) {
+    private void deleteKeys(int clientId, AtomicInteger left) {
+        try (LoadClient client = open(clientId)) {
+            for (int i = clientId; i < plan.requests.keys; i += plan.clients) {
                 Bytes key = key(i);
                 if (written[i]) {
                     if (!onAnyEndpoint(endpoint -> client.delete(endpoint, key))) {
@@ -160,14 +160,14 @@ final class LoadGenerator implements AutoCloseable {
         try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> clients = new ArrayList<>();
             for (int i = 0; i < plan.clients; i++) {
-                int number = i;
-                clients.add(executor.submit(() -> work.accept(number)));
+                int clientId = i;
+                clients.add(executor.submit(() -> work.accept(clientId)));
             }
             for (Future<?> client : clients) {
                 client.get();
             }
         } catch (ExecutionException e) {
-            throw new IllegalStateException("unexpected failure of a client", e.getCause());
+            throw new IllegalStateException("a client failed unexpectedly", e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -190,11 +190,11 @@ final class LoadGenerator implements AutoCloseable {
         }
     }
 
-    private void runClient(int number, LoadPeriod period, LoadReport.LoadCounters counts) {
-        SplittableRandom random = new SplittableRandom(SEED + number);
+    private void runClient(int clientId, LoadPeriod period, LoadReport.LoadCounters counts) {
+        SplittableRandom random = new SplittableRandom(SEED + clientId);
         Bytes value = value(random);
-        int endpoint = number;
-        try (LoadClient client = open(number)) {
+        int endpoint = clientId;
+        try (LoadClient client = open(clientId)) {
             boolean hasMeasured = false;
             for (long start = nextStart(period); !isOver(start, period, hasMeasured); start = nextStart(period)) {
                 sleepUntil(start);
@@ -210,7 +210,7 @@ final class LoadGenerator implements AutoCloseable {
                 }
                 if (result != CallOutcome.ANSWERED) {
                     endpoint++;
-                    LockSupport.parkNanos(PAUSE_NANOS);
+                    LockSupport.parkNanos(FAILURE_PAUSE_NANOS);
                 }
             }
         }

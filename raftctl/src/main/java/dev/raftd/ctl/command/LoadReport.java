@@ -17,29 +17,29 @@ record LoadReport(String operation, int clients, int sizeBytes, long durationMil
 
     /// @param notApplied  refused by the cluster
     /// @param unknown     may have been applied
-    /// @param unreachable not received by any member, or reads without a response
+    /// @param unreachable requests that no member received, and reads that got no response
     record Errors(long notApplied, long unknown, long unreachable) {}
 
     /// Shared by all clients.
     static final class LoadCounters {
         private static final long MICROS_MAX = TimeUnit.HOURS.toMicros(1);
-        private static final int DIGITS = 3;
+        private static final int SIGNIFICANT_DIGITS = 3;
 
-        private final Histogram micros = new AtomicHistogram(MICROS_MAX, DIGITS);
+        private final Histogram micros = new AtomicHistogram(MICROS_MAX, SIGNIFICANT_DIGITS);
         final LongAdder notApplied = new LongAdder();
         final LongAdder unknown = new LongAdder();
         final LongAdder unreachable = new LongAdder();
 
         void add(GrpcCalls.CallOutcome result, long nanos) {
             switch (result) {
-                case ANSWERED -> answered(nanos);
+                case ANSWERED -> recordLatency(nanos);
                 case REFUSED -> notApplied.increment();
                 case UNKNOWN -> unknown.increment();
                 case UNREACHABLE -> unreachable.increment();
             }
         }
 
-        void answered(long nanos) {
+        void recordLatency(long nanos) {
             micros.recordValue(Math.min(MICROS_MAX, TimeUnit.NANOSECONDS.toMicros(nanos)));
         }
     }

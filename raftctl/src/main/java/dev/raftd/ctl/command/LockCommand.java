@@ -11,9 +11,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-@Command(name = "lock", description = {"Waits for a lock, and holds it while a command runs, or until Ctrl-C.",
-        "Exits with the command's status. If raftctl is killed, the lock is released when --ttl has passed."}, footer = {"",
-                "A program that was paused may have lost the lock without noticing it. So the",
+@Command(name = "lock", description = {"Waits for a lock, then holds it until the command exits or you press Ctrl-C.",
+        "Exits with the command's status. If raftctl is killed, the lock is released once --ttl expires."}, footer = {"",
+                "A program that was paused may have lost the lock without noticing. So the",
                 "program should send its fencing token with each write, and the receiver should",
                 "reject tokens smaller than the largest one it has seen. The token grows with",
                 "each holder. The command finds it in the environment variable RAFTCTL_TOKEN."})

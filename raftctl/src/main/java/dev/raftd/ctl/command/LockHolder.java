@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Holds a lock or leads an election while a command runs, or until Ctrl-C.
+/// Holds a lock or leads an election until a command exits or the user presses Ctrl-C.
 final class LockHolder {
     /// Time between SIGTERM and SIGKILL for a command whose lock is lost.
     private static final long GRACE_SECONDS = 2;
@@ -24,11 +24,11 @@ final class LockHolder {
     private final LockRequest request;
     private final CountDownLatch end = new CountDownLatch(1);
 
-    /// @param what       [#LOCK] or [#ELECTION]
+    /// @param kind       [#LOCK] or [#ELECTION]
     /// @param name       name of the lock or election
     /// @param value      text that other clients can read while this client holds the lock
     /// @param ttlSeconds time after which the lock of a dead holder is released
-    record LockRequest(String what, String name, String value, long ttlSeconds) {}
+    record LockRequest(String kind, String name, String value, long ttlSeconds) {}
 
     private record OwnedLock(String what, String name, long token, String lease) {}
 
@@ -41,7 +41,7 @@ final class LockHolder {
     /// @return the command's exit status
     int run(List<String> command) throws CommandException, RequestException {
         if (request.name.isEmpty()) {
-            throw CommandException.usage("usage", "the name of the " + request.what + " is empty", "check the variable that contains it");
+            throw CommandException.usage("usage", "the name of the " + request.kind + " is empty", "check the variable that contains it");
         }
         Cluster cluster = invocation.cluster();
         Runnable stop = () -> {
@@ -53,7 +53,7 @@ final class LockHolder {
                 Registration _ = invocation.session().isShell() ? () -> {} : Interrupts.onTermination(stop)) {
             try {
                 long token = acquire(cluster, lease);
-                report(new OwnedLock(request.what, request.name, token, lease.id()), lease.ttlSeconds());
+                report(new OwnedLock(request.kind, request.name, token, lease.id()), lease.ttlSeconds());
                 int status = command.isEmpty() ? holdUntilStopped() : run(command, token, lease);
                 if (lease.isLost()) {
                     throw lost(lease);
@@ -80,7 +80,7 @@ final class LockHolder {
 
     private CommandException lost(LeaseKeepAlive lease) {
         return new CommandException(ExitCode.LOST, "lock_lost",
-                "the " + request.what + " " + request.name + " was lost: its lease was revoked or could not be renewed within "
+                "the " + request.kind + " " + request.name + " was lost: its lease was revoked or could not be renewed within "
                         + lease.ttlSeconds() + " s",
                 "check 'raftctl status', then try again");
     }
@@ -94,7 +94,7 @@ final class LockHolder {
         String held = owned.what.equals(ELECTION) ? "elected leader of " + owned.name : owned.what + " " + owned.name + " held";
         invocation.session().err().line(Printable.line(held + ", fencing token " + owned.token));
         invocation.session().err().line("Exclusive while this client renews its lease. If it pauses for more than " + ttlSeconds
-                + " s, another client can take over; use the token to reject its late writes.");
+                + " s, another client can take over; use the token to reject the old holder's late writes.");
     }
 
     private int holdUntilStopped() {
@@ -131,7 +131,7 @@ final class LockHolder {
     private void release(LeaseKeepAlive lease) {
         if (!lease.revoke() && !lease.isLost()) {
             invocation.session().err().line(Printable.line("raftctl: not_released: no member confirmed the release of the "
-                    + request.what + " " + request.name + "; it will be released within " + lease.ttlSeconds() + " s"));
+                    + request.kind + " " + request.name + "; it will be released within " + lease.ttlSeconds() + " s"));
         }
     }
 }

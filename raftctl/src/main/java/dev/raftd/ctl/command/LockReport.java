@@ -13,7 +13,7 @@ import dev.raftd.ctl.output.TextTable;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The clients of a lock or an election, the holder first.
+/// The clients queued for a lock or an election, starting with the holder.
 record LockReport(String name, List<Client> clients) {
     /// @param token the client's fencing token once it holds the lock
     record Client(Bytes key, Bytes value, long token, LeaseReport lease) {}
@@ -36,14 +36,14 @@ record LockReport(String name, List<Client> clients) {
 
     void print(LineOutput out) {
         if (clients.isEmpty()) {
-            out.line(Style.GOOD, Printable.line(name + " is free, and no client waits for it"));
+            out.line(Style.GOOD, Printable.line(name + " is free, and no client is waiting for it"));
             return;
         }
         Client holder = clients.getFirst();
         out.line(Printable.line(name + " is held by the client of " + Printable.word(holder.key) + "; "
                 + (clients.size() == 1
-                        ? "no client waits"
-                        : clients.size() - 1 + (clients.size() == 2 ? " client waits" : " clients wait"))));
+                        ? "no client is waiting"
+                        : clients.size() - 1 + (clients.size() == 2 ? " client is waiting" : " clients are waiting"))));
         out.line("");
         TextTable table = new TextTable("CLIENT", "TOKEN", "LEASE ENDS IN", "RENEWED", "VALUE").cut("CLIENT", "VALUE");
         for (Client client : clients) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "log", description = {"Shows log entries of the connected member, and whether they are durable, committed and applied.",
+@Command(name = "log", description = {"Shows the connected member's log entries and whether they are durable, committed and applied.",
         "Without --from, shows the last entries."})
 final class LogCommand implements Callable<Integer> {
     private static final int DEFAULT_LIMIT = 20;
@@ -41,7 +41,7 @@ final class LogCommand implements Callable<Integer> {
                 LogView::print);
     }
 
-    /// Fetches the last `count` entries up to `--to`, or up to the end of the log. A first request finds out where the log ends.
+    /// Fetches the last `count` entries up to `--to`, or up to the end of the log. An initial request finds out where the log ends.
     private LogResponse lastEntries(Cluster cluster, int count) throws RequestException {
         RaftLogStatus logStatus = cluster.log(null, null, 1).log();
         long end = to != null ? Math.min(to, logStatus.lastIndex()) : logStatus.lastIndex();

@@ -15,6 +15,6 @@ final class MemberIdConverter implements ITypeConverter<Long> {
         } catch (NumberFormatException e) {
             // reported below, like zero and negative numbers
         }
-        throw new TypeConversionException("'" + text + "' is not a member id; ids are whole numbers from 1");
+        throw new TypeConversionException("'" + text + "' is not a member id; ids are positive integers");
     }
 }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
 @Command(name = "add", description = {"Adds a member, then lists the members.",
-        "Then start its raftd with --join. The member automatically becomes a voter when it has caught up."})
+        "Afterwards, start the new member's raftd with --join. The member automatically becomes a voter when it has caught up."})
 final class MembersAddCommand implements Callable<Integer> {
     private final Invocation invocation;
 
@@ -20,7 +20,7 @@ final class MembersAddCommand implements Callable<Integer> {
             description = "Id of the new member, which must never have been used before, and its peer URL.")
     private NewMember member = new NewMember(0, "");
 
-    @Option(names = "--learner", description = "Keep the member a learner, which does not vote, until it is promoted.")
+    @Option(names = "--learner", description = "Keep the member as a non-voting learner until it is promoted.")
     private boolean learner;
 
     @Mixin

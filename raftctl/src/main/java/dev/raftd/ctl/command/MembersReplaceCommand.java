@@ -12,13 +12,13 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "replace", description = {"Begins replacing a voter with a new member, and lists the members.",
         "Afterwards, start the new member's raftd with --join. When it has caught up, a single joint "
-                + "configuration change makes it a voter and removes the old member. The old member can be down, or be "
+                + "configuration change makes it a voter and removes the old member. This works even if the old member is down or is "
                 + "the leader. To cancel the replacement before that change, remove the new member."})
 final class MembersReplaceCommand implements Callable<Integer> {
     private final Invocation invocation;
 
     @Parameters(index = "0", paramLabel = "OLD", converter = MemberIdConverter.class, description = "Id of the member to replace.")
-    private long old;
+    private long oldId;
 
     @Parameters(index = "1", paramLabel = "NEW=PEERURL", converter = NewMemberConverter.class, //
             description = "Id of the new member, which must never have been used before, and its peer URL.")
@@ -33,6 +33,6 @@ final class MembersReplaceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        return options.run(invocation, MembershipChange.replace(old, new MemberReplaceRequest(member.id(), member.peerUrl())));
+        return options.run(invocation, MembershipChange.replace(oldId, new MemberReplaceRequest(member.id(), member.peerUrl())));
     }
 }

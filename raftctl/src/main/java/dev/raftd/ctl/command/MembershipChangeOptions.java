@@ -10,7 +10,7 @@ import dev.raftd.ctl.view.ChangeView;
 import dev.raftd.ctl.view.MembersView;
 import picocli.CommandLine.Option;
 
-/// Options of all commands that change the membership.
+/// Options shared by all commands that change the membership.
 final class MembershipChangeOptions {
     @Option(names = "--dry-run", description = "Show the effect of the change without making it: the configurations, their quorums, and how many "
             + "failures they survive. Exits with status 1 if the cluster would reject the change.")
@@ -35,7 +35,7 @@ final class MembershipChangeOptions {
         return invocation.show(invocation.cluster().change(change, force), MembersView::changed);
     }
 
-    /// Asks for confirmation if the cluster survives a failure now but not after the change.
+    /// Asks for confirmation if the cluster can survive a failure now but could not after the change.
     void confirmLostFaultTolerance(Invocation invocation, MembershipChange change) throws CommandException, RequestException {
         if (dryRun || force || yes) {
             return;
@@ -53,7 +53,7 @@ final class MembershipChangeOptions {
             throw new CommandException(ExitCode.REFUSED, "not_confirmed", risk, "nothing was changed; use --yes to do it anyway");
         }
         session.err().line(Printable.line(risk));
-        if (!session.confirms("Remove the member?")) {
+        if (!session.confirm("Remove the member?")) {
             throw notConfirmed();
         }
     }
@@ -71,7 +71,7 @@ final class MembershipChangeOptions {
         LineOutput err = session.err();
         err.line(Printable.line("forced: " + preview.change() + ": " + preview.refusal()));
         err.line(Printable.line("risk: " + preview.risk()));
-        if (session.isTerminal() && !yes && !session.confirms("Continue anyway?")) {
+        if (session.isTerminal() && !yes && !session.confirm("Continue anyway?")) {
             throw notConfirmed();
         }
     }

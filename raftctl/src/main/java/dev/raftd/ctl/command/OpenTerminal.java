@@ -12,7 +12,7 @@ import org.jline.utils.NonBlockingInputStream;
 record OpenTerminal(Terminal terminal, ShutdownActions shutdown) {
     private static final long WAIT_MILLIS = 60_000;
 
-    /// Reads one byte; -1 at the end of the input. Unlike JLine's read without a time limit, it can be interrupted.
+    /// Reads one byte; -1 at the end of the input. Unlike JLine's untimed read, this method can be interrupted.
     int read() throws IOException {
         if (!(terminal.input() instanceof NonBlockingInputStream input)) {
             return terminal.input().read();
@@ -25,7 +25,7 @@ record OpenTerminal(Terminal terminal, ShutdownActions shutdown) {
     }
 
     /// Turns on echo and line editing until the registration is closed. A shell keeps them off between its prompts.
-    Registration editing() {
+    Registration enableLineEditing() {
         Attributes before = terminal.getAttributes();
         Attributes attributes = new Attributes(before);
         attributes.setLocalFlags(EnumSet.of(LocalFlag.ICANON, LocalFlag.ECHO), true);

@@ -28,7 +28,7 @@ final class PutCommand implements Callable<Integer> {
     private @Nullable Path file;
 
     @Option(names = "--if-revision", paramLabel = "N", //
-            description = "Write only if the last change of the key has this revision. With 0, write only if the key does not exist.")
+            description = "Write only if the key was last modified at this revision. With 0, write only if the key does not exist.")
     private @Nullable Long ifRevision;
 
     @Option(names = "--lease", paramLabel = "ID", description = "Delete the key when this lease ends; see 'raftctl lease'.")
@@ -60,13 +60,13 @@ final class PutCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /// The result of a write, with the previous value. That value is null if the key did not exist.
-    private record Replaced(long index, long term, long revision, @Nullable Bytes previous) {}
+    /// The result of a write, with the previous value. `previous` is null if the key did not exist.
+    private record PutResult(long index, long term, long revision, @Nullable Bytes previous) {}
 
     private void showWithPrevious(Cluster cluster, WriteResponse written) {
         try {
-            Replaced replaced = new Replaced(written.index(), written.term(), written.revision(), previousValue(cluster, written));
-            invocation.show(replaced, (done, out) -> {
+            PutResult result = new PutResult(written.index(), written.term(), written.revision(), previousValue(cluster, written));
+            invocation.show(result, (done, out) -> {
                 KeyValueView.written(written, out);
                 out.line("was " + (done.previous == null ? "(no key)" : Printable.word(done.previous)));
             });
@@ -85,7 +85,7 @@ final class PutCommand implements Callable<Integer> {
     /// Reports failures, including Ctrl-C, without changing the exit status, because the write itself has succeeded.
     private void showJourney(Cluster cluster, WriteResponse written) {
         try {
-            JourneyCommand.show(invocation, new JourneySurvey(cluster).of(written));
+            JourneyCommand.show(invocation, new JourneySurvey(cluster).fetch(written));
         } catch (RequestException e) {
             warn("journey_not_shown", "its journey cannot be shown: " + e.problem().detail(),
                     "try 'raftctl journey " + written.index() + "'");

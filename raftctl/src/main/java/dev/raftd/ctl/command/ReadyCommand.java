@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "ready", description = {"Shows the latest Readys of the connected member's Raft core, in etcd's text format.",
+@Command(name = "ready", description = {"Shows the latest Readys from the connected member's Raft core, in etcd's text format.",
         "A Ready is a batch of work that the core produces: entries to store, messages to send and entries to apply.",
         "With --follow, also shows each new one until Ctrl-C; with -o json, one object per line.",
         "An idle cluster produces about ten heartbeats per second; --no-heartbeats hides them."})
@@ -27,7 +27,7 @@ final class ReadyCommand implements Callable<Integer> {
     @Option(names = "--last", paramLabel = "N", description = "Number of past Readys to show (default: 10, or none with --follow).")
     private @Nullable Integer last;
 
-    @Option(names = "--follow", description = "Continue with new Readys as they happen.")
+    @Option(names = "--follow", description = "Keep printing new Readys as they occur.")
     private boolean follow;
 
     @Option(names = "--no-heartbeats", description = "Hide Readys that contain only heartbeats or their responses.")
@@ -47,10 +47,10 @@ final class ReadyCommand implements Callable<Integer> {
         if (follow) {
             return follow(cluster);
         }
-        return invocation.show(last(cluster, last == null ? DEFAULT_LAST : last), ReadyView::print);
+        return invocation.show(fetchLast(cluster, last == null ? DEFAULT_LAST : last), ReadyView::print);
     }
 
-    private ReadyResponse last(Cluster cluster, int count) throws RequestException {
+    private ReadyResponse fetchLast(Cluster cluster, int count) throws RequestException {
         if (!noHeartbeats) {
             return cluster.readys(count);
         }
@@ -66,9 +66,9 @@ final class ReadyCommand implements Callable<Integer> {
     /// Opens the stream before it requests the past Readys, so that none is missed. Skips duplicates by their sequence number.
     private int follow(Cluster cluster) throws RequestException {
         try (JsonLines<ReadyTrace> stream = cluster.followReadys(); Registration _ = invocation.session().interrupts().on(stream::cancel)) {
-            long seen = last == null || last == 0 ? 0 : show(last(cluster, last));
+            long lastSeq = last == null || last == 0 ? 0 : show(fetchLast(cluster, last));
             for (ReadyTrace trace = stream.next(); trace != null && !invocation.out().isBroken(); trace = stream.next()) {
-                if (trace.seq() > seen && isShown(trace)) {
+                if (trace.seq() > lastSeq && isShown(trace)) {
                     invocation.show(trace, ReadyView::print);
                 }
             }

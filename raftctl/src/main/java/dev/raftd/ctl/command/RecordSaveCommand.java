@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "save", description = {"Saves the recent inputs and outputs of the connected member's Raft core.",
-        "Creates the file only when the recording is complete, verified and synced. It contains values written "
+        "Creates the file only when the recording is complete, verified and synced. The file contains values written "
                 + "by clients.",
         "'-o FILE' also works, unless FILE is 'table' or 'json'."})
 final class RecordSaveCommand implements Callable<Integer> {
@@ -27,7 +27,7 @@ final class RecordSaveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        RecordingView.Saved saved = new FileDownload(invocation, file, force).save((cluster, _) -> cluster.recording(),
+        RecordingView.RecordingSummary saved = new FileDownload(invocation, file, force).save((cluster, _) -> cluster.recording(),
                 (temporary, name) -> RecordingView.of(RecordingFiles.read(temporary, name), name));
         return invocation.show(saved, RecordingView::print);
     }

@@ -28,7 +28,7 @@ final class RecordingFiles {
         } catch (RecordingException e) {
             throw damaged(name.toString(), e);
         } catch (IOException e) {
-            throw FileDownload.io("cannot read " + name, e);
+            throw FileDownload.ioError("cannot read " + name, e);
         }
     }
 
@@ -47,18 +47,18 @@ final class RecordingFiles {
         Map<Long, List<Recording>> byMember = new TreeMap<>(Long::compareUnsigned);
         for (Path file : files) {
             Recording recording = read(file, file);
-            byMember.computeIfAbsent(recording.about().node(), _ -> new ArrayList<>()).add(recording);
+            byMember.computeIfAbsent(recording.origin().node(), _ -> new ArrayList<>()).add(recording);
         }
         List<Recording> joined = new ArrayList<>();
-        for (List<Recording> ofMember : byMember.values()) {
-            joined.add(joined(ofMember));
+        for (List<Recording> memberFiles : byMember.values()) {
+            joined.add(join(memberFiles));
         }
         return joined;
     }
 
-    private static Recording joined(List<Recording> files) throws CommandException {
+    private static Recording join(List<Recording> files) throws CommandException {
         try {
-            return Recording.joined(files);
+            return Recording.join(files);
         } catch (OutOfMemoryError e) {
             throw tooLarge("the recording of one member");
         } catch (IllegalArgumentException e) {

@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-@Command(name = "replay", description = {"Replays recordings of members, event by event, with raftctl's own Raft core.",
-        "Compares each Ready with the recorded one and reports the first difference. Recordings of several "
+@Command(name = "replay", description = {"Replays members' recordings, event by event, with raftctl's own Raft core.",
+        "Compares each Ready with the recorded one and reports the first difference. Recordings from several "
                 + "members are merged so that every message is sent before it is received.",
         "Reads commands from the terminal, or one per line from standard input; 'help' lists them."})
 final class ReplayCommand implements Callable<Integer> {
@@ -110,7 +110,7 @@ final class ReplayCommand implements Callable<Integer> {
         return status;
     }
 
-    /// Replays the recordings under the control of commands from the terminal or standard input.
+    /// Replays the recordings, driven by commands from the terminal or standard input.
     static int interactive(Invocation invocation, List<Recording> recordings) throws CommandException {
         try {
             return interactive(invocation, player(recordings));
@@ -124,7 +124,7 @@ final class ReplayCommand implements Callable<Integer> {
     }
 
     private static void requireNoGap(Player player) throws CommandException {
-        String gap = player.gap();
+        String gap = player.describeGap();
         if (gap != null) {
             throw CommandException.usage("gap", gap, "a trace needs every step; use a recording without gaps");
         }
@@ -153,12 +153,12 @@ final class ReplayCommand implements Callable<Integer> {
         Replay replay = new Replay(recording);
         long events = 0;
         String difference = null;
-        long at = 0;
+        long differenceSeq = 0;
         for (Replay.ReplayStep step = replay.next(); step != null && difference == null; step = replay.next()) {
             events++;
             difference = step.difference();
-            at = difference == null ? 0 : step.event().seq();
+            differenceSeq = difference == null ? 0 : step.event().seq();
         }
-        return new CheckedRecording(recording.about().node(), events, at, difference);
+        return new CheckedRecording(recording.origin().node(), events, differenceSeq, difference);
     }
 }

@@ -36,12 +36,12 @@ final class RootCommand implements Callable<Integer> {
     EndpointsConverter.@Nullable Endpoints endpoints;
 
     @Option(names = {"-o", "--output"}, paramLabel = "table|json", scope = ScopeType.INHERIT, converter = FormatConverter.class, //
-            description = "Output format, for people or for programs (default: table).")
+            description = "Output format: table for people, json for scripts (default: table).")
     @Nullable
     Format format;
 
     @Option(names = "--timeout", paramLabel = "DURATION", scope = ScopeType.INHERIT, converter = DurationConverter.class, //
-            description = "Request timeout, including retries at other endpoints (default: 6s).")
+            description = "Request timeout, including retries on other endpoints (default: 6s).")
     @Nullable
     Duration timeout;
 

@@ -20,7 +20,7 @@ import org.jline.terminal.Terminal.Signal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
 
-/// State that commands share: streams, environment, defaults of the global options, and connections. The process has one session, and
+/// State that commands share: streams, environment, defaults for the global options, and connections. The process has one session, and
 /// each shell has another. Confined to the thread that executes commands, except [#transport].
 public final class Session implements AutoCloseable {
     /// Longer than a member's default request timeout (5 s), so that the member times out first and can report the reason.
@@ -38,7 +38,7 @@ public final class Session implements AutoCloseable {
     private @Nullable MemberConnections transport;
     private @Nullable Cluster cluster;
 
-    /// Defaults of the global options.
+    /// Defaults for the global options.
     ///
     /// @param endpoints empty to use RAFTCTL_ENDPOINTS, or the built-in default
     record SessionDefaults(List<Endpoint> endpoints, Format format, Duration timeout) {}
@@ -75,7 +75,7 @@ public final class Session implements AutoCloseable {
         return new Session(null, script, out, terminal ? out : err, terminal, null, environment, shellSettings, interrupts);
     }
 
-    /// A copy with other defaults.
+    /// A copy with different defaults.
     Session with(SessionDefaults defaults) {
         return new Session(in, confirmations, out, err, terminal, shellTerminal, environment, defaults, interrupts);
     }
@@ -108,9 +108,9 @@ public final class Session implements AutoCloseable {
         return out;
     }
 
-    /// Output for pictures, which need the terminal's width. A shell's output knows the width. Otherwise, this method opens the terminal to
-    /// get it. Other output does not need the width, and opening the terminal takes longer than most commands.
-    LineOutput picture() {
+    /// Output for text diagrams, which need the terminal's width. A shell already knows the width; elsewhere, this method opens the
+    /// terminal to get it. [#out] skips that step, because opening the terminal takes longer than most commands.
+    LineOutput diagramOut() {
         if (!terminal || isShell()) {
             return out;
         }
@@ -131,7 +131,7 @@ public final class Session implements AutoCloseable {
     }
 
     /// Asks the user at the terminal. Only `y` and `yes` confirm.
-    boolean confirms(String question) {
+    boolean confirm(String question) {
         String line;
         try (Registration _ = interruptible()) {
             err.stream().print(question + " [y/N] ");
@@ -153,7 +153,7 @@ public final class Session implements AutoCloseable {
     @Nullable
     String readLine() throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
-        try (Registration _ = shellTerminal == null ? () -> {} : shellTerminal.editing()) {
+        try (Registration _ = shellTerminal == null ? () -> {} : shellTerminal.enableLineEditing()) {
             int c = readByte();
             if (c < 0) {
                 return null;

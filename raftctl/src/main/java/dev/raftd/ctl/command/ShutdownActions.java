@@ -8,7 +8,7 @@ final class ShutdownActions {
     private static final Runnable NOTHING = () -> {};
 
     private volatile Runnable action = NOTHING;
-    private volatile boolean begun;
+    private volatile boolean shuttingDown;
 
     /// Replaces the action until the registration is closed.
     Registration onShutdown(Runnable restore) {
@@ -18,14 +18,14 @@ final class ShutdownActions {
     }
 
     void begin() {
-        begun = true;
+        shuttingDown = true;
         action.run();
     }
 
-    /// Blocks forever if the process is shutting down. The terminal is then closed while a command uses it, and the command must not report
-    /// the resulting errors.
-    void blockIfBegun() {
-        while (begun) {
+    /// Blocks forever if the process is shutting down. Shutdown closes the terminal while a command is still using it, and the command must
+    /// not report the resulting errors.
+    void blockIfShuttingDown() {
+        while (shuttingDown) {
             LockSupport.park();
         }
     }

@@ -16,7 +16,7 @@ final class SnapshotVerifier {
 
     /// Reads the whole file and checks it.
     ///
-    /// @param name file name for error messages, because the file may still have a temporary name
+    /// @param name name to show to the user; the file itself may still have a temporary name
     static SnapshotView.SnapshotSummary verify(Path file, Path name) throws CommandException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             BackupReader reader = new BackupReader(channel::read, channel.size());
@@ -30,7 +30,7 @@ final class SnapshotVerifier {
         } catch (BackupException e) {
             throw damaged(name, e);
         } catch (IOException e) {
-            throw FileDownload.io("cannot read " + name, e);
+            throw FileDownload.ioError("cannot read " + name, e);
         }
     }
 

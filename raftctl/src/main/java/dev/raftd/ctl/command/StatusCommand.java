@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
                 + "APPLIED is behind the leader's COMMITTED."})
 final class StatusCommand implements Callable<Integer> {
     /// Keeps the whole command, including JVM startup, under two seconds.
-    private static final Duration DURATION_MAX = Duration.ofMillis(1_700);
+    private static final Duration SURVEY_TIMEOUT = Duration.ofMillis(1_700);
 
     private final Invocation invocation;
 
@@ -21,6 +21,6 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException {
-        return invocation.show(ClusterStatus.of(ClusterSurvey.within(DURATION_MAX, invocation.cluster()).collect()), StatusView::print);
+        return invocation.show(ClusterStatus.of(ClusterSurvey.within(SURVEY_TIMEOUT, invocation.cluster()).collect()), StatusView::print);
     }
 }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(name = "top", description = {"Shows a live full-screen view of members, logs and replication.",
-        "Press '?' for the keys that sort, zoom, freeze, show one member, transfer leadership and quit."})
+        "Press '?' to list the keyboard shortcuts: sort, zoom, freeze, show one member, transfer leadership and quit."})
 final class TopCommand implements Callable<Integer> {
     private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
@@ -24,7 +24,7 @@ final class TopCommand implements Callable<Integer> {
     private final Invocation invocation;
 
     @Option(names = "--interval", paramLabel = "DURATION", converter = DurationConverter.class, //
-            description = "Time between two frames, at least 100ms (default: 1s).")
+            description = "Refresh interval, at least 100ms (default: 1s).")
     private Duration interval = Duration.ofSeconds(1);
 
     @Option(names = "--once", description = "Print one frame after one interval and exit. Needs no terminal.")
@@ -77,7 +77,7 @@ final class TopCommand implements Callable<Integer> {
             throw new CommandException(ExitCode.IO_ERROR, "terminal", "terminal error: " + e.getMessage(),
                     "use 'raftctl top --once' or 'raftctl status'");
         } finally {
-            open.shutdown().blockIfBegun();
+            open.shutdown().blockIfShuttingDown();
         }
     }
 
@@ -85,8 +85,8 @@ final class TopCommand implements Callable<Integer> {
         Cluster cluster = invocation.cluster();
         Duration timeout = interval.compareTo(TIMEOUT_MIN) < 0 ? TIMEOUT_MIN : interval;
         timeout = timeout.compareTo(cluster.timeout()) < 0 ? timeout : cluster.timeout();
-        boolean inAscii = ascii || !isUtf8(invocation.session().environment());
-        return new Top(new StatusPoller(cluster, timeout), cluster, interval, invocation.out().colour(), inAscii);
+        boolean asciiOnly = ascii || !isUtf8(invocation.session().environment());
+        return new Top(new StatusPoller(cluster, timeout), cluster, interval, invocation.out().colour(), asciiOnly);
     }
 
     private static CommandException noTerminal() {
@@ -94,7 +94,7 @@ final class TopCommand implements Callable<Integer> {
                 "use 'raftctl top --once' or 'raftctl status'");
     }
 
-    /// Determines the locale like the C library: from the first of the three variables that is not empty.
+    /// Determines the locale as the C library does: the first non-empty variable wins.
     private static boolean isUtf8(Map<String, String> environment) {
         String locale = Stream.of("LC_ALL", "LC_CTYPE", "LANG").map(name -> environment.getOrDefault(name, ""))
                 .filter(value -> !value.isEmpty()).findFirst().orElse("");

@@ -6,7 +6,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "transfer", description = "Transfers the leadership to a member, then prints the leader.")
+@Command(name = "transfer", description = "Transfers leadership to a member, then prints the new leader.")
 final class TransferCommand implements Callable<Integer> {
     private final Invocation invocation;
 

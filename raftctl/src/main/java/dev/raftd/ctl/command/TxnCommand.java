@@ -11,13 +11,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "txn", description = {"Runs a transaction: one list of operations if all conditions hold, and a second list if not.",
-        "On a terminal, asks for conditions and operations. Otherwise, reads them from a file or from standard input. Exits with status 5 if a"
-                + " condition did not hold."}, footer = {"",
+@Command(name = "txn", description = {"Runs a transaction: one list of operations if all conditions hold, and another if they do not.",
+        "On a terminal, prompts for conditions and operations. Otherwise, reads them from a file or from standard input."
+                + " Exits with status 5 if a condition did not hold."}, footer = {"",
                         "The input has three parts: conditions, operations to run if all hold, and",
                         "operations to run if not. An empty line ends a part. Conditions compare value,",
                         "version, create, mod or lease with =, !=, < or >. Operations are put, get and",
-                        "del; get and del accept --prefix. The JSON body of 'POST /v1/txn' works, too.", "",
+                        "del; get and del accept --prefix. The JSON body of 'POST /v1/txn' also works.", "",
                         "Example:",
                         "  value(\"owner\") = \"\"", "",
                         "  put owner me --lease 1a2b", "",
@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
 final class TxnCommand implements Callable<Integer> {
     private final Invocation invocation;
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "JSON", description = "Transaction as JSON, or '-' to read it from standard input.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "JSON", //
+            description = "Transaction as JSON, or '-' to read it from standard input.")
     private @Nullable String json;
 
     @Option(names = {"-f", "--file"}, paramLabel = "FILE", description = "Read the transaction from this file.")
@@ -39,11 +40,11 @@ final class TxnCommand implements Callable<Integer> {
     public Integer call() throws CommandException, RequestException {
         Session session = invocation.session();
         boolean interactive = json == null && file == null && session.isTerminal();
-        TxnResponse answer = interactive
+        TxnResponse response = interactive
                 ? invocation.cluster().transaction(TxnParser.ask(session))
                 : run(new ValueSource(session.in()).of(json == null && file == null ? "-" : json, file));
-        invocation.show(answer, KeyValueView::transaction);
-        return answer.succeeded() ? ExitCode.OK : ExitCode.COMPARE_FAILED;
+        invocation.show(response, KeyValueView::transaction);
+        return response.succeeded() ? ExitCode.OK : ExitCode.COMPARE_FAILED;
     }
 
     private TxnResponse run(Bytes text) throws CommandException, RequestException {

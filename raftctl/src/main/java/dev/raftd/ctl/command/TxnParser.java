@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a transaction in the syntax of `etcdctl txn`: conditions, operations if they all hold, and operations otherwise. An empty line
-/// ends each part.
+/// Reads a transaction in the syntax of `etcdctl txn`: the conditions, the operations to run if they all hold, and the operations to run
+/// otherwise. An empty line ends each part.
 final class TxnParser {
     private static final Pattern CONDITION = Pattern
             .compile(
@@ -39,7 +39,7 @@ final class TxnParser {
 
     private TxnParser() {}
 
-    /// Asks the user for each part. The user can correct a line with a syntax error.
+    /// Prompts for each part. After a syntax error, the user can retype the line.
     static TxnRequest ask(Session session) throws CommandException {
         try (Registration _ = session.interruptible()) {
             Prompter prompter = new Prompter(session);
@@ -91,40 +91,40 @@ final class TxnParser {
             } catch (InterruptedIOException e) {
                 throw cancelled();
             } catch (IOException e) {
-                throw new CommandException(ExitCode.IO_ERROR, "io", "the terminal cannot be read: " + e.getMessage(), "use --file");
+                throw new CommandException(ExitCode.IO_ERROR, "io", "cannot read from the terminal: " + e.getMessage(), "use --file");
             }
         }
     }
 
     static TxnRequest read(String text) throws CommandException {
-        int[] number = {0};
+        int[] lineNumber = {0};
         Iterator<String> lines = text.lines().iterator();
-        TxnRequest request = new TxnRequest(part(lines, number, TxnParser::condition), part(lines, number, TxnParser::operation),
-                part(lines, number, TxnParser::operation));
+        TxnRequest request = new TxnRequest(part(lines, lineNumber, TxnParser::condition), part(lines, lineNumber, TxnParser::operation),
+                part(lines, lineNumber, TxnParser::operation));
         while (lines.hasNext()) {
             String line = lines.next();
-            number[0]++;
+            lineNumber[0]++;
             if (!line.isBlank()) {
                 throw CommandException.usage("malformed_transaction",
-                        "line " + number[0] + ": '" + line.strip() + "' comes after the third part",
+                        "line " + lineNumber[0] + ": '" + line.strip() + "' comes after the third part",
                         "each empty line ends a part, so remove the extra ones");
             }
         }
         return request;
     }
 
-    private static <T> List<T> part(Iterator<String> lines, int[] number, LineParser<T> parser) throws CommandException {
+    private static <T> List<T> part(Iterator<String> lines, int[] lineNumber, LineParser<T> parser) throws CommandException {
         List<T> part = new ArrayList<>();
         while (lines.hasNext()) {
             String line = lines.next();
-            number[0]++;
+            lineNumber[0]++;
             if (line.isBlank()) {
                 return part;
             }
             try {
                 part.add(parser.parse(line));
             } catch (TxnSyntaxException e) {
-                throw CommandException.usage("malformed_transaction", "line " + number[0] + ": " + e.getMessage(),
+                throw CommandException.usage("malformed_transaction", "line " + lineNumber[0] + ": " + e.getMessage(),
                         "see 'raftctl txn --help'");
             }
         }
@@ -183,7 +183,7 @@ final class TxnParser {
                 "'" + line.strip() + "' is not an operation; use put KEY VALUE [--lease ID], get KEY [--prefix], del KEY [--prefix]");
     }
 
-    /// Takes `--lease ID` or `--lease=ID` out of the words.
+    /// Removes `--lease ID` or `--lease=ID` from the words and returns the id.
     private static @Nullable String removeLeaseOption(List<String> words) throws TxnSyntaxException {
         for (int i = 0; i < words.size(); i++) {
             String word = words.get(i);
@@ -193,7 +193,7 @@ final class TxnParser {
             }
             if (word.equals("--lease")) {
                 if (i + 1 == words.size()) {
-                    throw new TxnSyntaxException("--lease needs the id of a lease");
+                    throw new TxnSyntaxException("--lease needs a lease id");
                 }
                 words.remove(i);
                 return words.remove(i);

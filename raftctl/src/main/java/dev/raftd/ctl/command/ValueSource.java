@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads a value from an argument, standard input or a file.
 ///
-/// @param in standard input, or null if a shell reads it
+/// @param in standard input, or null if the raftctl shell is reading its commands from it
 record ValueSource(@Nullable InputStream in) {
-    /// Stops an endless stream from filling the memory. No member accepts a value this large.
+    /// Stops an endless stream from exhausting memory. No member accepts a value this large.
     private static final int BYTES_MAX = 64 << 20;
 
     Bytes of(@Nullable String argument, @Nullable Path file) throws CommandException {

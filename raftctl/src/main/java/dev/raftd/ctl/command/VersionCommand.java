@@ -16,7 +16,7 @@ final class VersionCommand implements Callable<Integer> {
         static ProgramVersion current() {
             try (InputStream resource = ProgramVersion.class.getResourceAsStream("/dev/raftd/ctl/version")) {
                 if (resource == null) {
-                    throw new IllegalStateException("the resource with the version is missing");
+                    throw new IllegalStateException("the version resource is missing");
                 }
                 return new ProgramVersion(new String(resource.readAllBytes(), StandardCharsets.UTF_8).strip());
             } catch (IOException e) {

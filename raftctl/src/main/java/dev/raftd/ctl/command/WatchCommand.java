@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-@Command(name = "watch", description = {"Prints changes of keys as they happen, until Ctrl-C.",
-        "If the connected member fails, the watch continues at another member, or after the restart, without losing or"
+@Command(name = "watch", description = {"Prints key changes as they happen, until Ctrl-C.",
+        "If the connected member fails, the watch resumes on another member, or once the member restarts, without losing or"
                 + " repeating a change."}, footer = {"",
                         "With a command after '--', runs the command for each change. The command",
                         "receives the new value on standard input, and the environment variables",
@@ -59,7 +59,7 @@ final class WatchCommand implements Callable<Integer> {
     private boolean initial;
 
     @Option(names = {"--prev", "--prev-kv"}, description = "Also print the previous value of each key.")
-    private boolean previous;
+    private boolean showPrevious;
 
     WatchCommand(Invocation invocation) {
         this.invocation = invocation;
@@ -73,7 +73,7 @@ final class WatchCommand implements Callable<Integer> {
         if (key().isEmpty() && !prefix) {
             throw CommandException.usage("usage", "the key is missing", "use a key, or watch all keys with: raftctl watch --prefix");
         }
-        if (previous && !command.isEmpty()) {
+        if (showPrevious && !command.isEmpty()) {
             throw CommandException.usage("usage", "--prev and COMMAND cannot be combined", "remove --prev");
         }
         if (initial && from != null) {
@@ -97,17 +97,18 @@ final class WatchCommand implements Callable<Integer> {
 
     /// Shows changes until the user ends the command.
     ///
-    /// @return false if changes were compacted before they were reported, so that the keys must be read again
+    /// @return false if changes were compacted before they were reported; the caller must then read the keys again
     private boolean follow(Cluster cluster, @Nullable Long after) throws CommandException, RequestException {
-        KeyWatch.Keys keys = new KeyWatch.Keys(key(), prefix, previous);
-        try (KeyWatch watch = new KeyWatch(cluster, keys, after, this::disconnected)) {
+        KeyWatch.Keys keys = new KeyWatch.Keys(key(), prefix, showPrevious);
+        try (KeyWatch watch = new KeyWatch(cluster, keys, after, this::reportDisconnect)) {
             for (WatchFrame frame = watch.next(); frame != null && !invocation.out().isBroken(); frame = watch.next()) {
                 if (frame.compacted() != null && initial) {
                     return false;
                 }
                 if (frame.compacted() != null) {
                     throw new CommandException(ExitCode.REFUSED, "revision_compacted",
-                            "changes before revision " + frame.compacted() + " are compacted", "use --initial to read the keys first");
+                            "changes before revision " + frame.compacted() + " have been compacted",
+                            "use --initial to read the keys first");
                 }
                 for (KeyChange change : frame.changes()) {
                     show(change);
@@ -132,7 +133,7 @@ final class WatchCommand implements Callable<Integer> {
         return keys.revision();
     }
 
-    private void disconnected(RequestException e) {
+    private void reportDisconnect(RequestException e) {
         invocation.session().err().line(Printable.line("raftctl: " + e.problem().detail() + "; reconnecting"));
     }
 

@@ -15,6 +15,6 @@ final class WatchHealthCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException {
-        return new FollowedDiagnosis(invocation, new WhyQuestion.Newest()).run();
+        return new DiagnosisWatcher(invocation, new WhyQuestion.Newest()).run();
     }
 }

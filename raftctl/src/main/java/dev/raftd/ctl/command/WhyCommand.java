@@ -45,13 +45,15 @@ final class WhyCommand implements Callable<Integer> {
             description = "Repeat the diagnosis every second until Ctrl-C, and print a line when the first cause changes.")
     private boolean follow;
 
-    @Option(names = "--since", paramLabel = "TIME", description = "Show the incidents that members noticed since this time, such as 02:50, or 30m for the last 30 minutes.")
+    @Option(names = "--since", paramLabel = "TIME", //
+            description = "Show the incidents that members have detected since this time, such as 02:50, or 30m for the last 30 minutes.")
     private @Nullable String since;
 
-    @Option(names = "--lock", paramLabel = "NAME", description = "Show which client holds a lock or leads an election, and which clients wait.")
+    @Option(names = "--lock", paramLabel = "NAME", //
+            description = "Show which client holds a lock or leads an election, and which clients wait.")
     private @Nullable String lock;
 
-    @Option(names = "--lease", paramLabel = "ID", description = "Show when a lease ends, and whether its client still renews it.")
+    @Option(names = "--lease", paramLabel = "ID", description = "Show when a lease expires, and whether its client is still renewing it.")
     private @Nullable String lease;
 
     @Option(names = "--watches", description = "Show watches that are behind, or that ended because of a compaction.")
@@ -93,7 +95,7 @@ final class WhyCommand implements Callable<Integer> {
                 ? new WhyQuestion.AboutReads()
                 : index == null ? new WhyQuestion.Newest() : new WhyQuestion.AboutEntry(index);
         if (follow) {
-            return new FollowedDiagnosis(invocation, question).run();
+            return new DiagnosisWatcher(invocation, question).run();
         }
         ClusterSurvey survey = new ClusterSurvey(invocation.cluster(), index == null ? 0 : index);
         return invocation.show(Why.diagnose(survey.collect(), question), WhyView::print);
@@ -136,8 +138,8 @@ final class WhyCommand implements Callable<Integer> {
             return invocation.show(new CauseExplanation.Index(Stream.of(CauseCode.values()).map(CauseExplanation::brief).toList()),
                     WhyView::index);
         }
-        CauseCode known = CauseCode.of(code).orElseThrow(() -> CommandException.usage("usage", "unknown code '" + code + "'",
+        CauseCode cause = CauseCode.of(code).orElseThrow(() -> CommandException.usage("usage", "unknown code '" + code + "'",
                 "'raftctl why --explain' lists them"));
-        return invocation.show(CauseExplanation.of(known), WhyView::explanation);
+        return invocation.show(CauseExplanation.of(cause), WhyView::explanation);
     }
 }

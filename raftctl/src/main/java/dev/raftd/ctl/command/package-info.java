@@ -8,7 +8,7 @@
 /// 2. Only the commands named in the line are created, which makes startup faster.
 /// 3. [FailureMapper] reports every failure as one line with a code and the next step. Each [ExitCode] has one meaning.
 ///
-/// Commands leave HTTP to [dev.raftd.ctl.client], and keep no state outside [Session].
+/// Commands delegate HTTP to [dev.raftd.ctl.client] and keep no state outside [Session].
 ///
 /// Threads: a command runs on the thread that executes its line. `status`, `why` and `bench` send requests on virtual threads.
 @NullMarked

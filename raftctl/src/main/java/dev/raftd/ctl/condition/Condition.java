@@ -24,7 +24,7 @@ public final class Condition<S> {
             this.column = column;
         }
 
-        /// Position of the error, from 0.
+        /// Zero-based position of the error.
         public int column() {
             return column;
         }
@@ -43,7 +43,7 @@ public final class Condition<S> {
         this.fields = List.copyOf(fields);
     }
 
-    /// @param fields finds a field by name; null if it does not exist
+    /// @param fields looks up a field by name; returns null for an unknown name
     public static <S> Condition<S> parse(String text, Function<String, @Nullable Field<S>> fields) throws SyntaxException {
         return new ConditionParser<>(text, fields).parse();
     }
@@ -52,7 +52,7 @@ public final class Condition<S> {
         return test.holds.test(subject);
     }
 
-    /// Whether the condition can never hold again, such as `term == 2` in term 3.
+    /// Whether the condition can never hold again, such as `term == 2` once the term is 3.
     public boolean isImpossible(S subject) {
         return test.impossible.test(subject);
     }
@@ -70,9 +70,9 @@ public final class Condition<S> {
     private static final class ConditionParser<S> {
         private static final List<String> OPERATORS = List.of("==", "!=", "<=", ">=", "<", ">");
         private static final String WORD_PUNCTUATION = ".@,";
-        /// Protects the stack, because the parser is recursive.
+        /// Prevents a stack overflow in the recursive parser.
         private static final int DEPTH_MAX = 100;
-        private static final int TEXT_MAX = 10_000;
+        private static final int LENGTH_MAX = 10_000;
 
         private final String text;
         private final Function<String, @Nullable Field<S>> fields;
@@ -86,8 +86,8 @@ public final class Condition<S> {
         }
 
         Condition<S> parse() throws SyntaxException {
-            if (text.length() > TEXT_MAX) {
-                throw new SyntaxException("the expression is longer than " + TEXT_MAX + " characters", TEXT_MAX);
+            if (text.length() > LENGTH_MAX) {
+                throw new SyntaxException("the expression is longer than " + LENGTH_MAX + " characters", LENGTH_MAX);
             }
             Test<S> test = or();
             skipWhitespace();
@@ -156,10 +156,10 @@ public final class Condition<S> {
                 return new Test<>(s -> matches(field, s, "true"::equals), _ -> false);
             }
             skipWhitespace();
-            return field.words() == null ? number(field, operator) : word(name, field, field.words(), operator);
+            return field.words() == null ? numberTest(field, operator) : wordTest(name, field, field.words(), operator);
         }
 
-        private Test<S> number(Field<S> field, String operator) throws SyntaxException {
+        private Test<S> numberTest(Field<S> field, String operator) throws SyntaxException {
             int start = position;
             String literal = word();
             try {
@@ -186,7 +186,7 @@ public final class Condition<S> {
             }
         }
 
-        private Test<S> word(String name, Field<S> field, List<String> words, String operator) throws SyntaxException {
+        private Test<S> wordTest(String name, Field<S> field, List<String> words, String operator) throws SyntaxException {
             int start = position;
             String literal = word();
             if (literal.isEmpty() || !words.isEmpty() && !words.contains(literal)) {
@@ -201,13 +201,13 @@ public final class Condition<S> {
 
         private static <S> boolean matches(Field<S> field, S subject, Predicate<Object> comparison) {
             List<?> values = field.values().apply(subject);
-            return field.all() ? !values.isEmpty() && values.stream().allMatch(comparison) : values.stream().anyMatch(comparison);
+            return field.matchAll() ? !values.isEmpty() && values.stream().allMatch(comparison) : values.stream().anyMatch(comparison);
         }
 
         /// If the comparison must hold for all values, one value that is too large makes it impossible. Otherwise, all must be too large.
         private static <S> boolean isImpossible(Field<S> field, S subject, Predicate<Object> tooLarge) {
             List<?> minimums = field.minimums().apply(subject);
-            return field.all() ? minimums.stream().anyMatch(tooLarge) : !minimums.isEmpty() && minimums.stream().allMatch(tooLarge);
+            return field.matchAll() ? minimums.stream().anyMatch(tooLarge) : !minimums.isEmpty() && minimums.stream().allMatch(tooLarge);
         }
 
         private @Nullable String operator() throws SyntaxException {

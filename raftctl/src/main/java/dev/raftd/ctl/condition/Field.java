@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A field that conditions can compare.
 ///
-/// @param values   reads the field's values, as [Long] or [String]: none if the subject lacks the field, several if it has several members
-/// @param all      whether a comparison must hold for all values instead of at least one
+/// @param values   reads the field's values as [Long] or [String]: none if the field is absent, several if it covers several members
+/// @param matchAll whether a comparison must hold for all values instead of at least one
 /// @param words    possible values; empty for any word, null for a number
-/// @param minimums reads a lower bound that each value can never fall below again; empty if there is no such bound
-public record Field<S>(Function<S, List<?>> values, boolean all, @Nullable List<String> words, Function<S, List<?>> minimums) {
+/// @param minimums reads a permanent lower bound for each value; empty if there is no such bound
+public record Field<S>(Function<S, List<?>> values, boolean matchAll, @Nullable List<String> words, Function<S, List<?>> minimums) {
     public static final List<String> BOOLEANS = List.of("false", "true");
 
     /// Reads the single value of a field; null if there is none.

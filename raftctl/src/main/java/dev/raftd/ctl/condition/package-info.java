@@ -1,7 +1,7 @@
-/// The expression language of breakpoints in `replay` and of tasks in `lab learn`: `role == Leader && committed >= 100`.
+/// The expression language for `replay` breakpoints and `lab learn` tasks, such as `role == Leader && committed >= 100`.
 ///
 ///     text ──> Condition.parse(text, fields) ──> holds(subject)
-///                                  └─ Field: how a value is read from the subject, and what it can be
+///                                  └─ Field: how to read a value from the subject, and which values are allowed
 ///
 /// 1. Breakpoints and tasks have the same syntax; only the fields differ.
 /// 2. Every comparison with a missing value is false, including `!=`.

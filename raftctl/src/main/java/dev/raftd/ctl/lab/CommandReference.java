@@ -16,7 +16,7 @@ final class CommandReference {
 
     private final Map<String, CommandPage> pages = new LinkedHashMap<>();
 
-    /// @param arguments as in a usage line; a word in capitals is a placeholder, whose name determines the values for completion
+    /// @param arguments as in a usage line; an uppercase word is a placeholder, and its name determines how it is completed
     /// @param options   `name=VALUE`, with placeholders as in the arguments
     /// @param example   a complete example line
     record CommandPage(CommandGroup kind, String name, String arguments, List<String> options, String text, String example) {
@@ -40,8 +40,8 @@ final class CommandReference {
             return usage.toString();
         }
 
-        /// The first argument that the command does not accept, or an empty string. etcd's test language would silently ignore it.
-        /// A plural placeholder at the end, such as IDS, accepts any number of arguments.
+        /// The first argument that the command does not accept, or an empty string. etcd's test language would silently ignore such an
+        /// argument. A trailing plural placeholder, such as IDS, accepts any number of arguments.
         String firstExtraArgument(String line) {
             List<String> given = Arrays.stream(line.strip().split("\\s+")).skip(1).filter(word -> !word.contains("=")).toList();
             int accepted = arguments.isEmpty() ? 0 : arguments.split(" ").length;
@@ -53,7 +53,7 @@ final class CommandReference {
         }
     }
 
-    private static final String FLAG = "true|false";
+    private static final String BOOLEAN = "true|false";
 
     static CommandReference ofLab() {
         CommandReference reference = new CommandReference();
@@ -73,25 +73,25 @@ final class CommandReference {
         CommandGroup group = CommandGroup.GROUP;
         add(group, "add-nodes N",
                 "Adds N members. With voters or learners, they start from a snapshot with that configuration; this requires index > 1.",
-                "add-nodes 3 voters=(1,2,3) index=2", "voters=IDLIST", "learners=IDLIST", "index=INDEX", "prevote=" + FLAG,
-                "checkquorum=" + FLAG, "async-storage-writes=" + FLAG, "read-only=safe|lease-based", "inflight=COUNT",
-                "max-size-per-msg=BYTES", "max-committed-size-per-ready=BYTES", "step-down-on-removal=" + FLAG,
-                "disable-conf-change-validation=" + FLAG);
+                "add-nodes 3 voters=(1,2,3) index=2", "voters=IDLIST", "learners=IDLIST", "index=INDEX", "prevote=" + BOOLEAN,
+                "checkquorum=" + BOOLEAN, "async-storage-writes=" + BOOLEAN, "read-only=safe|lease-based", "inflight=COUNT",
+                "max-size-per-msg=BYTES", "max-committed-size-per-ready=BYTES", "step-down-on-removal=" + BOOLEAN,
+                "disable-conf-change-validation=" + BOOLEAN);
         add(group, "campaign ID", "Makes a member start an election.", "campaign 1");
-        add(group, "propose ID DATA", "Proposes an entry at a member. A follower forwards it to its leader.", "propose 1 hello");
+        add(group, "propose ID DATA", "Proposes an entry on a member. A follower forwards it to its leader.", "propose 1 hello");
         add(group, "propose-conf-change ID",
                 "Proposes a configuration change. Give the changes after the id or on the next line: v4 makes 4 a"
                         + " voter, l4 a learner, r4 removes it. An empty line proposes to leave the joint configuration.",
-                "propose-conf-change 1 v4 r1", "transition=auto|implicit|explicit", "v1=" + FLAG);
+                "propose-conf-change 1 v4 r1", "transition=auto|implicit|explicit", "v1=" + BOOLEAN);
         add(group, "stabilize IDS", "Processes the Readys, messages and storage work of all members, or only of the given ones,"
                 + " until nothing is left to do.", "stabilize 1 2", "log-level=LEVEL");
-        add(group, "process-ready IDS", "Takes one Ready of each member and processes it: stores, sends, applies.", "process-ready 1");
+        add(group, "process-ready IDS", "Takes one Ready from each member and processes it: stores, sends, applies.", "process-ready 1");
         add(group, "deliver-msgs IDS", "Delivers the messages in flight to these members, or drops them.", "deliver-msgs 2 type=MsgApp",
                 "type=TYPE",
                 "drop=IDLIST");
-        add(group, "process-append-thread IDS", "Processes one item of a member's append queue, with asynchronous storage writes.",
+        add(group, "process-append-thread IDS", "Processes one item from a member's append queue, with asynchronous storage writes.",
                 "process-append-thread 1");
-        add(group, "process-apply-thread IDS", "Processes one item of a member's apply queue, with asynchronous storage writes.",
+        add(group, "process-apply-thread IDS", "Processes one item from a member's apply queue, with asynchronous storage writes.",
                 "process-apply-thread 1");
         add(group, "tick-heartbeat ID", "Advances a member's clock by one heartbeat interval, 1 tick.", "tick-heartbeat 1");
         add(group, "tick-election ID", "Advances a member's clock by one election timeout, 3 ticks.", "tick-election 2");
@@ -104,8 +104,8 @@ final class CommandReference {
         add(group, "compact ID INDEX", "Removes a member's log entries up to an applied index.", "compact 1 5");
         add(group, "raft-log ID", "Prints a member's stable log.", "raft-log 1");
         add(group, "raft-state", "Prints each member's role, term and leader.", "raft-state");
-        add(group, "status ID", "Prints a leader's Progress of each peer.", "status 1");
-        add(group, "log-level LEVEL", "Sets the level of the printed log lines; with none, directives print nothing.", "log-level warn");
+        add(group, "status ID", "Prints a leader's Progress for each peer.", "status 1");
+        add(group, "log-level LEVEL", "Sets the log level; at level none, directives print nothing.", "log-level warn");
         add(group, "_breakpoint", "Does nothing.", "_breakpoint");
     }
 
@@ -125,7 +125,7 @@ final class CommandReference {
 
     private void addLabCommands() {
         CommandGroup group = CommandGroup.LAB;
-        add(group, "draw", "Draws all logs side by side, and the leaders' Progress of their peers.", "draw");
+        add(group, "draw", "Draws all logs side by side, and each leader's Progress for its peers.", "draw");
         add(group, "diagram", "Draws the messages since the group was last idle. With --mermaid, prints a Mermaid diagram.",
                 "diagram", "--mermaid");
         add(group, "undo N", "Undoes the last directive, or the last N.", "undo 3");
@@ -174,12 +174,12 @@ final class CommandReference {
         return wrapped(page.usage(), 4) + wrapped("  " + page.text, 2) + "  Example: " + page.example + "\n";
     }
 
-    /// Wraps text at 80 characters and indents the following lines.
+    /// Wraps text at 80 characters and indents the continuation lines.
     static String wrapped(String text, int indent) {
         List<String> lines = new ArrayList<>();
         String rest = text;
-        while (rest.length() > PictureStyle.COLUMNS) {
-            int at = rest.lastIndexOf(' ', PictureStyle.COLUMNS);
+        while (rest.length() > DiagramStyle.COLUMNS) {
+            int at = rest.lastIndexOf(' ', DiagramStyle.COLUMNS);
             if (at <= indent) {
                 break;
             }

@@ -31,7 +31,7 @@ final class Completions {
         return Stream.concat(placeholder == null ? Stream.of() : values(placeholder, word), options);
     }
 
-    /// The placeholder of the next argument. The last one repeats if it is a list.
+    /// The placeholder of the next argument. A trailing IDS placeholder repeats.
     private static @Nullable String placeholder(CommandReference.CommandPage page, List<String> before) {
         List<String> placeholders = List.of(page.arguments().split(" "));
         int index = (int) before.stream().filter(w -> w.indexOf('=') < 0).count();

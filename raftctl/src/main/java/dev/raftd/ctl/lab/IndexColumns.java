@@ -3,8 +3,8 @@ package dev.raftd.ctl.lab;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The log indexes that a picture shows. If there are too many, it omits the middle of the longest run of entries that all nodes share.
-/// If that run is too short, it omits the indexes right after the first one instead.
+/// The log indexes that a diagram shows. If there are too many, the diagram omits the middle of the longest run of entries that all nodes
+/// share. If that run is too short, it omits the indexes right after the first one instead.
 ///
 /// @param indexes ascending, with [#GAP] in place of the omitted ones
 record IndexColumns(List<Long> indexes, long firstElided, long lastElided, boolean identicalOnAllNodes) {
@@ -19,7 +19,7 @@ record IndexColumns(List<Long> indexes, long firstElided, long lastElided, boole
         return lastElided >= firstElided;
     }
 
-    String elision(String mark) {
+    String elisionNote(String mark) {
         return mark + " stands for " + firstElided + ".." + lastElided + (identicalOnAllNodes ? ", identical on all members" : "");
     }
 

@@ -2,8 +2,8 @@ package dev.raftd.ctl.lab;
 
 import dev.raftd.api.StateName;
 import dev.raftd.ctl.condition.Field;
+import dev.raftd.lab.Lab.LabEvent.MessageEvent;
 import dev.raftd.lab.Lab.LabEvent.MessageFate;
-import dev.raftd.lab.Lab.LabEvent.MessagePassed;
 import dev.raftd.lab.Lab;
 import dev.raftd.lab.NodeState.PendingWork;
 import dev.raftd.lab.NodeState;
@@ -26,8 +26,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Fields for the conditions of tasks: `2.role`, `all.term`, `any.committed` or `group.messages`. `@` adds a log index, as in `1.term@5`,
-/// or a peer, as in `1.match@3`.
+/// Fields for task conditions, such as `2.role`, `all.term`, `any.committed` or `group.messages`. `@` adds a log index, as in
+/// `1.term@5`, or a peer, as in `1.match@3`.
 final class LabFields {
     private static final Pattern NAME = Pattern.compile("(\\d{1,9}|all|any|group)\\.([a-zA-Z]+)(?:@(\\d{1,9}))?");
     private static final String DOWN = "Down";
@@ -107,7 +107,7 @@ final class LabFields {
         };
     }
 
-    /// A number that never decreases once the node has stored it. Before that, a crash can restore an older value, so the lower bound is 0.
+    /// A number that never decreases once it is durable. Until then, a crash can restore an older value, so the lower bound is 0.
     private static Field<LabSubject> monotonic(Field.ValueReader<LabSubject> read) {
         Function<LabSubject, List<?>> values = Field.number(read).values();
         return new Field<>(values, false, null, s -> s.node.work().equals(PendingWork.NONE) ? values.apply(s) : List.of(0L));
@@ -128,7 +128,7 @@ final class LabFields {
     /// Type of the last message delivered to the node since the group was last idle.
     private static @Nullable String received(LabSubject s) {
         return s.lab.events().stream()
-                .map(event -> event instanceof MessagePassed(Message m, MessageFate fate) && fate == MessageFate.DELIVERED
+                .map(event -> event instanceof MessageEvent(Message m, MessageFate fate) && fate == MessageFate.DELIVERED
                         && m.to() == s.node.id()
                                 ? m.type().toString()
                                 : null)

@@ -18,27 +18,27 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Runs the lines of `raftctl lab`: directives of etcd's interaction language, and the lab's own commands.
+/// Interprets `raftctl lab` input: directives in etcd's interaction language, and the lab's own commands.
 public final class LabLanguage implements LineInterpreter {
     private static final int USAGE = 2;
     private static final int IO_ERROR = 74;
-    /// Configuration changes on the line of the directive. The interaction language expects them on the next line.
+    /// Matches configuration changes on the same line as the directive. The interaction language expects them on the next line.
     private static final Pattern INLINE_CHANGES = Pattern.compile("(propose-conf-change\\s.*?)((?:\\s+[vlru]\\d+)+)\\s*");
 
     private final Lab lab;
     private final LineOutput out;
     private final LineOutput err;
-    private final PictureStyle style;
+    private final DiagramStyle style;
     private final CommandReference reference;
     private final Completions completions;
-    /// The directive that waits for its input on the next line; empty if there is none.
+    /// The directive that is waiting for its input line; empty if there is none.
     private String pending = "";
 
-    public LabLanguage(Lab lab, LineOutput out, LineOutput err, PictureStyle style) {
+    public LabLanguage(Lab lab, LineOutput out, LineOutput err, DiagramStyle style) {
         this(lab, out, err, style, CommandReference.ofLab());
     }
 
-    LabLanguage(Lab lab, LineOutput out, LineOutput err, PictureStyle style, CommandReference reference) {
+    LabLanguage(Lab lab, LineOutput out, LineOutput err, DiagramStyle style, CommandReference reference) {
         this.lab = lab;
         this.out = out;
         this.err = err;
@@ -56,7 +56,7 @@ public final class LabLanguage implements LineInterpreter {
         return "lab" + branch + " " + lab.size() + "> ";
     }
 
-    boolean isInsideDirective() {
+    boolean isAwaitingInput() {
         return !pending.isEmpty();
     }
 
@@ -131,11 +131,11 @@ public final class LabLanguage implements LineInterpreter {
         if (!extra.isEmpty()) {
             return refuse("unexpected argument '" + extra + "'; expected: " + page.usage(), "see 'help " + name + "'");
         }
-        LineResult answer = lab.run(line, input);
-        if (!answer.done()) {
-            return refuse(answer.text(), reference.page(name) == null ? "see 'help'" : "see 'help " + name + "'");
+        LineResult result = lab.run(line, input);
+        if (!result.executed()) {
+            return refuse(result.text(), reference.page(name) == null ? "see 'help'" : "see 'help " + name + "'");
         }
-        return print(answer.text());
+        return print(result.text());
     }
 
     private int print(String text) {
@@ -143,12 +143,12 @@ public final class LabLanguage implements LineInterpreter {
         return 0;
     }
 
-    private int refuse(String sentence, String next) {
-        return fail(USAGE, "usage", sentence, next);
+    private int refuse(String message, String nextStep) {
+        return fail(USAGE, "usage", message, nextStep);
     }
 
-    private int fail(int status, String code, String sentence, String next) {
-        err.line(Printable.line("raftctl: " + code + ": " + sentence + "; " + next));
+    private int fail(int status, String code, String message, String nextStep) {
+        err.line(Printable.line("raftctl: " + code + ": " + message + "; " + nextStep));
         return status;
     }
 
@@ -168,7 +168,7 @@ public final class LabLanguage implements LineInterpreter {
     }
 
     String draw() {
-        return new LogPicture(lab, style).draw();
+        return new LogDiagram(lab, style).draw();
     }
 
     private int diagram(List<String> words) {

@@ -15,7 +15,7 @@ import java.util.List;
 
 /// A lesson: an introduction and a sequence of tasks. Each task has a prepared state, a check, a hint, a solution and a summary.
 ///
-/// Lessons are stored as scenario files. A comment that starts with `#!` starts a part. The other comments are the part's text, and its
+/// Lessons are stored as scenario files. A `#!` comment begins a new part. The other comments are the part's text, and its
 /// directives prepare the state or solve the task:
 ///
 ///     #! lesson How a leader is elected
@@ -32,7 +32,7 @@ import java.util.List;
 ///     #! done
 ///     # text ...
 ///
-/// Each task starts from the state after the previous task's solution, even if the user solved it differently.
+/// Each task starts from the state that the previous task's solution produces, even if the user solved that task differently.
 record Lesson(String name, String title, String text, List<Task> tasks) {
     /// Ordered so that later lessons build on earlier ones.
     static final List<String> NAMES = List.of("election", "replication", "figure8", "probing", "joint", "reads");
@@ -55,7 +55,7 @@ record Lesson(String name, String title, String text, List<Task> tasks) {
                 throw new IllegalStateException("no lesson " + name);
             }
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            return new LessonParts().lesson(name, DataDriven.parse(name + ".txt", text));
+            return new LessonParser().lesson(name, DataDriven.parse(name + ".txt", text));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (DataFileException e) {
@@ -65,7 +65,7 @@ record Lesson(String name, String title, String text, List<Task> tasks) {
 
     /// Creates a lab in the initial state of a task.
     ///
-    /// @param task index of the task, from 0
+    /// @param task zero-based task index
     Lab begin(int task) {
         Lab lab = new Lab();
         for (Task before : tasks.subList(0, task)) {
@@ -80,22 +80,22 @@ record Lesson(String name, String title, String text, List<Task> tasks) {
     static void run(Lab lab, List<String> directives) {
         for (String directive : directives) {
             String[] lines = directive.split("\n", 2);
-            Lab.LineResult answer = lab.run(lines[0], lines.length == 1 ? "" : lines[1]);
-            if (!answer.done()) {
-                throw new IllegalStateException(directive + ": " + answer.text());
+            Lab.LineResult result = lab.run(lines[0], lines.length == 1 ? "" : lines[1]);
+            if (!result.executed()) {
+                throw new IllegalStateException(directive + ": " + result.text());
             }
         }
     }
 
     /// Parser for lesson files.
-    private static final class LessonParts {
+    private static final class LessonParser {
         private String title = "";
         private final StringBuilder intro = new StringBuilder();
-        private final List<TaskParts> tasks = new ArrayList<>();
+        private final List<TaskBuilder> tasks = new ArrayList<>();
         private StringBuilder text = intro;
         private List<String> directives = new ArrayList<>();
 
-        private static final class TaskParts {
+        private static final class TaskBuilder {
             private final StringBuilder text = new StringBuilder();
             private final StringBuilder hint = new StringBuilder();
             private final StringBuilder done = new StringBuilder();
@@ -119,7 +119,7 @@ record Lesson(String name, String title, String text, List<Task> tasks) {
                 directives.add(line(block));
             }
             file.rest().stream().filter(line -> line.startsWith("#")).forEach(this::comment);
-            return new Lesson(name, title, intro.toString(), tasks.stream().map(TaskParts::task).toList());
+            return new Lesson(name, title, intro.toString(), tasks.stream().map(TaskBuilder::task).toList());
         }
 
         /// The original text of a directive, with its input.
@@ -142,7 +142,7 @@ record Lesson(String name, String title, String text, List<Task> tasks) {
             switch (part) {
                 case "lesson" -> title = rest;
                 case "task" -> {
-                    tasks.add(new TaskParts());
+                    tasks.add(new TaskBuilder());
                     text = tasks.getLast().text;
                 }
                 case "prepare" -> directives = tasks.getLast().prepare;
@@ -150,7 +150,7 @@ record Lesson(String name, String title, String text, List<Task> tasks) {
                 case "hint" -> text = tasks.getLast().hint;
                 case "solution" -> directives = tasks.getLast().solution;
                 case "done" -> text = tasks.getLast().done;
-                default -> throw new IllegalStateException("a lesson has no part " + part);
+                default -> throw new IllegalStateException("unknown lesson part: " + part);
             }
         }
     }

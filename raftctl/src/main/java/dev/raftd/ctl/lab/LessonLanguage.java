@@ -14,13 +14,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the lines of `raftctl lab learn`: all commands of the lab, and those that control the lessons. Checks the task after each line.
+/// Interprets `raftctl lab learn` input: all lab commands, plus the lesson commands. Checks the task after each line.
 public final class LessonLanguage implements LineInterpreter {
     private static final int USAGE = 2;
 
     private final LineOutput out;
     private final LineOutput err;
-    private final PictureStyle style;
+    private final DiagramStyle style;
     private final CommandReference reference = reference();
     private final Set<String> solved = new HashSet<>();
     private Lesson lesson;
@@ -31,7 +31,7 @@ public final class LessonLanguage implements LineInterpreter {
     private boolean impossible;
 
     /// @param name name of the first lesson
-    public LessonLanguage(String name, LineOutput out, LineOutput err, PictureStyle style) {
+    public LessonLanguage(String name, LineOutput out, LineOutput err, DiagramStyle style) {
         this.out = out;
         this.err = err;
         this.style = style;
@@ -69,7 +69,7 @@ public final class LessonLanguage implements LineInterpreter {
 
     @Override
     public String prompt() {
-        return language.isInsideDirective()
+        return language.isAwaitingInput()
                 ? language.prompt()
                 : lesson.name() + " " + (taskIndex + 1) + "/" + lesson.tasks().size() + "> ";
     }
@@ -91,7 +91,7 @@ public final class LessonLanguage implements LineInterpreter {
 
     @Override
     public Stream<String> candidates(List<String> before, String word) {
-        if (language.isInsideDirective()) {
+        if (language.isAwaitingInput()) {
             return Stream.of();
         }
         boolean wantsLesson = before.size() == 1 && before.getFirst().equals("lesson");
@@ -101,7 +101,7 @@ public final class LessonLanguage implements LineInterpreter {
     @Override
     public int run(String line) {
         List<String> words = List.of(line.strip().split("\\s+"));
-        if (language.isInsideDirective()) {
+        if (language.isAwaitingInput()) {
             return runInLab(line);
         }
         return switch (words.getFirst()) {
@@ -143,8 +143,8 @@ public final class LessonLanguage implements LineInterpreter {
         solved.add(key(lesson, taskIndex));
         out.line(Style.GOOD, "Done.");
         print(task().done());
-        boolean last = taskIndex + 1 == lesson.tasks().size();
-        out.line(Style.FAINT, !last
+        boolean isLastTask = taskIndex + 1 == lesson.tasks().size();
+        out.line(Style.FAINT, !isLastTask
                 ? "'next' continues."
                 : nextLesson() == null
                         ? "This was the last lesson. 'quit' exits. 'raftctl lab' lets you continue on your own."
@@ -166,8 +166,8 @@ public final class LessonLanguage implements LineInterpreter {
         return 0;
     }
 
-    private int refuse(String sentence, String next) {
-        err.line(Printable.line("raftctl: usage: " + sentence + "; " + next));
+    private int refuse(String message, String nextStep) {
+        err.line(Printable.line("raftctl: usage: " + message + "; " + nextStep));
         return USAGE;
     }
 

@@ -2,15 +2,15 @@ package dev.raftd.ctl.lab;
 
 import dev.raftd.ctl.view.MermaidSequence;
 import dev.raftd.ctl.view.MessageLabel;
+import dev.raftd.lab.Lab.LabEvent.MessageEvent;
 import dev.raftd.lab.Lab.LabEvent.MessageFate;
-import dev.raftd.lab.Lab.LabEvent.MessagePassed;
 import dev.raftd.lab.Lab.LabEvent.Note;
 import dev.raftd.lab.Lab.LabEvent;
 import dev.raftd.raftpb.Message;
 import java.util.List;
 import java.util.Locale;
 
-/// Draws the messages between the nodes, one line per event, in the order of their arrival.
+/// Draws the messages between the nodes, one line per event, in arrival order.
 ///
 ///     1       2       3
 ///     |------>|       |       MsgVote term 1, last 1/2
@@ -18,18 +18,18 @@ import java.util.Locale;
 final class SequenceDiagram {
     private static final int SPACING_MAX = 9;
     private static final int SPACING_MIN = 4;
-    private static final int PICTURE_MAX = 36;
+    private static final int WIDTH_MAX = 36;
 
-    private final PictureStyle style;
+    private final DiagramStyle style;
     private final int nodes;
     private final List<LabEvent> events;
     private final int spacing;
 
-    SequenceDiagram(int nodes, List<LabEvent> events, PictureStyle style) {
+    SequenceDiagram(int nodes, List<LabEvent> events, DiagramStyle style) {
         this.style = style;
         this.nodes = nodes;
         this.events = events;
-        this.spacing = Math.clamp(nodes == 0 ? 0 : PICTURE_MAX / nodes, SPACING_MIN, SPACING_MAX);
+        this.spacing = Math.clamp(nodes == 0 ? 0 : WIDTH_MAX / nodes, SPACING_MIN, SPACING_MAX);
     }
 
     String draw() {
@@ -39,8 +39,8 @@ final class SequenceDiagram {
         StringBuilder text = new StringBuilder(header()).append('\n');
         for (LabEvent event : events) {
             text.append(style.cut(switch (event) {
-                case MessagePassed passed -> arrow(passed) + "  " + MessageLabel.of(passed.message()) + outsideRecipient(passed.message())
-                        + suffix(passed.fate());
+                case MessageEvent sent -> arrow(sent) + "  " + MessageLabel.of(sent.message()) + outsideRecipient(sent.message())
+                        + suffix(sent.fate());
                 case Note note -> note(note) + "  " + note.node() + " " + note.text();
             })).append('\n');
         }
@@ -73,21 +73,21 @@ final class SequenceDiagram {
         return new String(line);
     }
 
-    private String arrow(MessagePassed passed) {
-        long from = passed.message().from();
-        long to = passed.message().to();
+    private String arrow(MessageEvent sent) {
+        long from = sent.message().from();
+        long to = sent.message().to();
         char[] line = lifelines();
-        if (isOutsideGroup(passed.message())) {
+        if (isOutsideGroup(sent.message())) {
             return new String(line);
         }
         int step = from < to ? 1 : -1;
-        boolean delivered = passed.fate() == MessageFate.DELIVERED;
+        boolean delivered = sent.fate() == MessageFate.DELIVERED;
         // The arrow of a lost message ends before its recipient.
         int end = column(to) - step * (delivered ? 1 : spacing / 2);
         for (int i = column(from) + step; i != end; i += step) {
             line[i] = i % spacing == 0 ? style.unicode() ? '┼' : '|' : style.unicode() ? '─' : '-';
         }
-        line[end] = arrowhead(passed.fate(), step);
+        line[end] = arrowhead(sent.fate(), step);
         return new String(line);
     }
 
@@ -124,7 +124,7 @@ final class SequenceDiagram {
         }
         for (LabEvent event : events) {
             switch (event) {
-                case MessagePassed(Message m, MessageFate fate) ->
+                case MessageEvent(Message m, MessageFate fate) ->
                     diagram.message(m.from(), arrow(fate), m.to(), MessageLabel.of(m) + suffix(fate).replace(":", ","));
                 case Note(long node, String text) -> diagram.note(node, text);
             }

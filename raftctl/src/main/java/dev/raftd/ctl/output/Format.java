@@ -4,9 +4,9 @@ import java.util.Locale;
 
 /// Output format.
 public enum Format {
-    /// Text for people.
+    /// Human-readable text.
     TABLE,
-    /// For programs: one JSON object per line, with the API's field names.
+    /// Machine-readable: one JSON object per line, with the API's field names.
     JSON;
 
     @Override

@@ -45,7 +45,7 @@ public enum Glyphs {
         return this == BLOCKS ? blocks : ascii;
     }
 
-    /// A duration with about three digits, such as `85 µs` and `2.41 ms`.
+    /// A duration with about three significant digits, such as `85 µs` or `2.41 ms`.
     public String nanos(long nanos) {
         long n = Math.abs(nanos);
         String sign = nanos < 0 ? "-" : "";

@@ -14,7 +14,7 @@ final class JsonOutput {
         try {
             return Printable.json(MAPPER.writeValueAsString(value));
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("every API record can be written as JSON", e);
+            throw new IllegalStateException("cannot serialize an API record as JSON", e);
         }
     }
 }

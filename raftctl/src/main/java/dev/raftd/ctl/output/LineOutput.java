@@ -57,7 +57,7 @@ public final class LineOutput {
         return known > 0 ? known : Integer.MAX_VALUE;
     }
 
-    /// Width for a picture.
+    /// Width available for a diagram.
     ///
     /// @param fallback width to use if the terminal's width is unknown
     public int columns(int fallback) {
@@ -69,7 +69,7 @@ public final class LineOutput {
         return colour;
     }
 
-    /// Whether writing has failed, for example because the reader of a pipe such as `| head` has exited.
+    /// Whether writing has failed, for example because the output is piped to `head`, which has exited.
     public boolean isBroken() {
         return stream.checkError();
     }

@@ -9,20 +9,20 @@ public final class Paragraph {
 
     private Paragraph() {}
 
-    /// @param start start of the first line; the other lines are indented by its length
-    /// @param text  the text; words longer than a line are not broken
-    public static List<String> lines(String start, String text) {
+    /// @param prefix start of the first line; the other lines are indented by its length
+    /// @param text   the text; words longer than a line are not broken
+    public static List<String> lines(String prefix, String text) {
         List<String> lines = new ArrayList<>();
-        StringBuilder line = new StringBuilder(start);
-        boolean isEmpty = true;
+        StringBuilder line = new StringBuilder(prefix);
+        boolean isLineEmpty = true;
         for (String word : text.strip().split("\\s+")) {
-            if (!isEmpty && line.length() + 1 + word.length() > COLUMNS) {
+            if (!isLineEmpty && line.length() + 1 + word.length() > COLUMNS) {
                 lines.add(line.toString());
-                line = new StringBuilder(" ".repeat(start.length()));
-                isEmpty = true;
+                line = new StringBuilder(" ".repeat(prefix.length()));
+                isLineEmpty = true;
             }
-            line.append(isEmpty ? "" : " ").append(word);
-            isEmpty = false;
+            line.append(isLineEmpty ? "" : " ").append(word);
+            isLineEmpty = false;
         }
         lines.add(line.toString());
         return List.copyOf(lines);

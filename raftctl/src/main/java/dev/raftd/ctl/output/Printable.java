@@ -12,7 +12,7 @@ public final class Printable {
 
     private Printable() {}
 
-    /// The bytes in double quotes. `"` and `\` get a backslash; bytes that are not UTF-8 become `\x..`.
+    /// The bytes in double quotes. `"` and `\` are escaped with a backslash; invalid UTF-8 bytes become `\x..`.
     public static String quoted(Bytes bytes) {
         StringBuilder out = new StringBuilder(bytes.size() + 2).append('"');
         byte[] array = bytes.array();
@@ -39,18 +39,18 @@ public final class Printable {
         return plain && text != null ? text : quoted(bytes);
     }
 
-    /// A value printed on its own: unchanged if it is text, which may have several lines, otherwise [#quoted].
+    /// A value printed on its own: unchanged if it is text (even multi-line text), otherwise [#quoted].
     public static String value(Bytes bytes) {
         String text = bytes.asUtf8();
         return text != null && text.codePoints().allMatch(c -> isPrintable(c) || c == '\n' || c == '\t') ? text : quoted(bytes);
     }
 
-    /// Text from a server, on one line.
+    /// Escapes text from a server so that it stays on one line.
     public static String line(String text) {
         return escape(text, Printable::isPrintable);
     }
 
-    /// Text from a server that may have several lines.
+    /// Escapes text from a server, but keeps its line breaks.
     public static String lines(String text) {
         return escape(text, c -> isPrintable(c) || c == '\n');
     }

@@ -33,7 +33,7 @@ public final class StandardOutput extends FilterOutputStream {
         }
     }
 
-    /// The first write error, or null. Errors on a pipe do not count, because its reader may stop early, as `| head` does.
+    /// The first write error, or null. Errors on a pipe do not count, because the reader may exit early, as `| head` does.
     public @Nullable IOException writeError() {
         return failure == null || isPipe() ? null : failure;
     }

@@ -9,14 +9,14 @@ import java.util.List;
 /// that makes the table fit on the screen.
 public final class TextTable {
     private static final int GAP = 2;
-    private static final int CUT_COLUMNS_MIN = 10;
-    /// In a file, cells are never cut. Columns are padded up to this width, and a longer cell only shifts the rest of its own row.
-    private static final int PADDED_COLUMNS_MAX = 60;
+    private static final int TRUNCATED_WIDTH_MIN = 10;
+    /// Output to a file is never truncated. Columns are padded up to this width, and a longer cell only shifts the rest of its own row.
+    private static final int PADDED_WIDTH_MAX = 60;
 
     private final List<String> headings;
     private final List<TextRow> rows = new ArrayList<>();
     private final boolean[] rightAligned;
-    private List<String> cut = List.of();
+    private List<String> truncatable = List.of();
     private List<String> optional = List.of();
 
     private record TextRow(List<String> cells, Style style) {}
@@ -26,9 +26,9 @@ public final class TextTable {
         this.rightAligned = new boolean[headings.length];
     }
 
-    /// Cuts the cells of these columns if the table does not fit on the screen.
+    /// Truncates the cells in these columns if the table does not fit on the screen.
     public TextTable cut(String... columns) {
-        cut = List.of(columns);
+        truncatable = List.of(columns);
         return this;
     }
 
@@ -46,12 +46,12 @@ public final class TextTable {
         if (cells.length != headings.size()) {
             throw new IllegalArgumentException(cells.length + " cells under " + headings.size() + " headings");
         }
-        List<String> texts = new ArrayList<>(cells.length);
+        List<String> strings = new ArrayList<>(cells.length);
         for (int i = 0; i < cells.length; i++) {
             rightAligned[i] |= cells[i] instanceof Number;
-            texts.add(Printable.line(cells[i].toString()));
+            strings.add(Printable.line(cells[i].toString()));
         }
-        rows.add(new TextRow(texts, style));
+        rows.add(new TextRow(strings, style));
         return this;
     }
 
@@ -74,25 +74,25 @@ public final class TextTable {
             isScreen = columnsMax != Integer.MAX_VALUE;
             for (String column : optional) {
                 int i = headings.indexOf(column);
-                widths[i] = columns(1) > columnsMax ? 0 : widths[i];
+                widths[i] = totalWidth(1) > columnsMax ? 0 : widths[i];
             }
-            for (String column : cut) {
+            for (String column : truncatable) {
                 int i = headings.indexOf(column);
-                widths[i] = isScreen ? widths[i] : Math.min(widths[i], PADDED_COLUMNS_MAX);
+                widths[i] = isScreen ? widths[i] : Math.min(widths[i], PADDED_WIDTH_MAX);
             }
-            for (int i = widestCuttableColumn(); i >= 0 && columns(1) > columnsMax; i = widestCuttableColumn()) {
+            for (int i = widestTruncatableColumn(); i >= 0 && totalWidth(1) > columnsMax; i = widestTruncatableColumn()) {
                 widths[i]--;
             }
-            gap = " ".repeat(columns(GAP) > columnsMax && columns(1) <= columnsMax ? 1 : GAP);
+            gap = " ".repeat(totalWidth(GAP) > columnsMax && totalWidth(1) <= columnsMax ? 1 : GAP);
         }
 
-        private int columns(int gapColumns) {
+        private int totalWidth(int gapColumns) {
             return Arrays.stream(widths).filter(w -> w > 0).map(w -> w + gapColumns).sum() - gapColumns;
         }
 
-        /// Index of the widest column that can still be cut, or -1.
-        private int widestCuttableColumn() {
-            return cut.stream().map(headings::indexOf).filter(i -> widths[i] > CUT_COLUMNS_MIN)
+        /// Index of the widest column that can still be truncated, or -1.
+        private int widestTruncatableColumn() {
+            return truncatable.stream().map(headings::indexOf).filter(i -> widths[i] > TRUNCATED_WIDTH_MIN)
                     .max(Comparator.comparingInt(i -> widths[i])).orElse(-1);
         }
 
@@ -131,7 +131,7 @@ public final class TextTable {
         return widths;
     }
 
-    /// Width on a screen: East Asian wide characters and emoji take two columns, combining marks none.
+    /// Width on a screen: East Asian wide characters and emoji take two columns, and combining marks take none.
     static int width(String text) {
         return text.codePoints().map(TextTable::width).sum();
     }

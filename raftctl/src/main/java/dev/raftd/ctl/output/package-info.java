@@ -3,14 +3,14 @@
 ///     record ──┬─ table ──> TextTable      ──> Printable ──> LineOutput
 ///              └─ json  ──> JsonOutput ──> Printable ──> LineOutput
 ///
-/// 1. Keys, values and texts from servers pass through [Printable], which escapes control characters. The only exception is output that the
+/// 1. Keys, values and text from servers pass through [Printable], which escapes control characters. The only exception is output that the
 ///    user requested as raw bytes.
-/// 2. Tables and JSON are made from the same record. JSON contains all of it, a table contains what fits.
+/// 2. Tables and JSON are built from the same record. JSON contains every field; a table contains only what fits.
 /// 3. [LineOutput] prints colour only if the user wants it.
 ///
 /// This package does not depend on commands.
 ///
-/// Threads: several threads may use a [LineOutput]; lines are not mixed. The other types are immutable or confined to one thread.
+/// Threads: several threads may use a [LineOutput]; lines are never interleaved. The other types are immutable or confined to one thread.
 @NullMarked
 package dev.raftd.ctl.output;
 

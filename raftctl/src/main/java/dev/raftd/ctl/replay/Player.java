@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class Player {
     /// A replayed event.
     ///
-    /// @param number number of the event; see [Player#number]
-    /// @param member index of the member
-    /// @param sent   number of the event that sent the received message, 0 if there is none
-    public record ReplayedStep(long number, int member, Replay.ReplayStep step, long sent) {}
+    /// @param number event number; see [Player#number]
+    /// @param member member index
+    /// @param sentAt if this event received a message, the number of the event that sent it; otherwise 0
+    public record ReplayedStep(long number, int member, Replay.ReplayStep step, long sentAt) {}
 
     private final MergedTimeline timeline;
     private final List<Replay> replays = new ArrayList<>();
@@ -51,11 +51,11 @@ public final class Player {
     }
 
     /// Describes the first recording that has missing events; null if all are complete.
-    public @Nullable String gap() {
+    public @Nullable String describeGap() {
         for (Replay replay : replays) {
             Recording r = replay.recording();
             if (r.lastSeq() - r.firstSeq() + 1 != r.eventCount()) {
-                return "the recording of " + MemberIds.member(r.about().node()) + " is missing events between " + r.firstSeq()
+                return "the recording of " + MemberIds.member(r.origin().node()) + " is missing events between " + r.firstSeq()
                         + " and "
                         + r.lastSeq();
             }
@@ -77,7 +77,7 @@ public final class Player {
 
     /// The id of a member.
     long id(int member) {
-        return replays.get(member).recording().about().node();
+        return replays.get(member).recording().origin().node();
     }
 
     String name(int member) {
@@ -97,7 +97,7 @@ public final class Player {
         return position == timeline.size();
     }
 
-    /// The number of the event at a position of the timeline. For position -1, returns the number of the first event minus one.
+    /// The event number at a timeline position. Position -1 gives the first event number minus one.
     long number(int at) {
         if (replays.size() > 1) {
             return at + 1;
@@ -105,12 +105,12 @@ public final class Player {
         return at < 0 ? timeline.at(0).seq() - 1 : timeline.at(at).seq();
     }
 
-    /// The number of the last replayed event.
+    /// The event number of the last replayed event.
     long number() {
         return number(position - 1);
     }
 
-    /// The number of events to replay up to and including the event with this number.
+    /// The position just after the event with this number: how many events must be replayed to include it.
     ///
     /// @throws IllegalArgumentException if no event has this number
     int positionOf(long number) {
@@ -168,7 +168,7 @@ public final class Player {
         position = target;
     }
 
-    /// Number of a member's events before a position of the timeline.
+    /// Counts a member's events before a timeline position.
     private int eventsBefore(int member, int at) {
         int found = Arrays.binarySearch(eventPositions[member], at);
         return found < 0 ? -found - 1 : found;
@@ -176,7 +176,7 @@ public final class Player {
 
     /// The position after the first event at which the predicate holds for the event's member, or -1. Uses binary search, so the predicate
     /// must stay true once it holds.
-    int first(Predicate<RawNode> reached) throws RecordingException {
+    int firstPositionWhere(Predicate<RawNode> reached) throws RecordingException {
         int first = -1;
         for (int i = 0; i < replays.size(); i++) {
             Recording recording = replays.get(i).recording();
@@ -207,7 +207,7 @@ public final class Player {
         interrupted = true;
     }
 
-    boolean takeInterrupted() {
+    boolean getAndClearInterrupted() {
         boolean wasInterrupted = interrupted;
         interrupted = false;
         return wasInterrupted;

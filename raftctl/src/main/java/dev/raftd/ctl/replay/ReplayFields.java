@@ -45,7 +45,7 @@ final class ReplayFields {
         return FIELDS.get(ALIASES.getOrDefault(name, name));
     }
 
-    /// Whether the field belongs to the event and not to the member.
+    /// Whether the field describes the event rather than the member.
     static boolean isEventField(String name) {
         String full = ALIASES.getOrDefault(name, name);
         return full.startsWith("event.") || full.startsWith("message.");
@@ -75,7 +75,7 @@ final class ReplayFields {
         number(fields, "firstIndex", s -> log(s).firstIndex());
         number(fields, "lastIndex", s -> log(s).lastIndex());
         List<String> kinds = List.of("tick", "step", "applied", "request", "propose", "conf", "timeout", "ready", "advance");
-        fields.put("event.kind", Field.word(kinds, s -> s.input().word()));
+        fields.put("event.kind", Field.word(kinds, s -> s.input().kindName()));
         fields.put("event.number", Field.number(ReplaySubject::number));
         List<String> types = Arrays.stream(MessageType.values()).map(MessageType::toString).toList();
         message(fields, "message.type", types, m -> m.type().toString());

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the lines of `raftctl replay`.
+/// Interprets `raftctl replay` input.
 public final class ReplayLanguage implements LineInterpreter {
     private static final int OK = 0;
     private static final int REFUSED = 1;
@@ -40,7 +40,7 @@ public final class ReplayLanguage implements LineInterpreter {
             state [ID]         show term, vote, leader, log positions and configuration
             log [ID]           show the last entries of the log
             ready              show the last Ready and whether it matches the recorded one
-            progress [ID]      show a leader's Progress of each member
+            progress [ID]      show a leader's Progress for each member
             diff A B           compare the states after events A and B
             help               show this help
             quit               exit
@@ -49,8 +49,8 @@ public final class ReplayLanguage implements LineInterpreter {
               role == Leader      committed >= 100      message.type == MsgVote && from == 2
             """;
 
-    /// A breakpoint, with the members for which its condition held after the last event. If the condition uses an event field, the
-    /// breakpoint stops at every event for which it holds.
+    /// A breakpoint. It tracks, per member, whether its condition held after the last event. If the condition uses an event field, the
+    /// replay stops at every matching event.
     private static final class Breakpoint {
         private final Condition<ReplaySubject> condition;
         private final boolean usesEventField;
@@ -97,15 +97,15 @@ public final class ReplayLanguage implements LineInterpreter {
         player.interrupt();
     }
 
-    /// A command with wrong arguments.
+    /// A command with invalid arguments.
     private static final class ReplayUsageException extends Exception {
         private static final long serialVersionUID = 1;
 
-        private final String next;
+        private final String nextStep;
 
-        ReplayUsageException(String sentence, String next) {
-            super(sentence);
-            this.next = next;
+        ReplayUsageException(String message, String nextStep) {
+            super(message);
+            this.nextStep = nextStep;
         }
     }
 
@@ -116,10 +116,10 @@ public final class ReplayLanguage implements LineInterpreter {
             return OK;
         }
         try {
-            player.takeInterrupted();
+            player.getAndClearInterrupted();
             return command(text, List.of(text.split("\\s+")));
         } catch (ReplayUsageException e) {
-            err.line("raftctl: usage: " + Printable.line(String.valueOf(e.getMessage())) + "; " + e.next);
+            err.line("raftctl: usage: " + Printable.line(String.valueOf(e.getMessage())) + "; " + e.nextStep);
             return USAGE;
         } catch (RecordingException e) {
             err.line("raftctl: corrupt: the recording is damaged at byte " + e.offset() + ": " + Printable.line(e.getMessage())
@@ -150,9 +150,9 @@ public final class ReplayLanguage implements LineInterpreter {
         return OK;
     }
 
-    private static void require(boolean holds, String sentence) throws ReplayUsageException {
+    private static void require(boolean holds, String message) throws ReplayUsageException {
         if (!holds) {
-            throw new ReplayUsageException(sentence, "see 'help'");
+            throw new ReplayUsageException(message, "see 'help'");
         }
     }
 
@@ -172,7 +172,7 @@ public final class ReplayLanguage implements LineInterpreter {
     }
 
     private int step(int count) throws RecordingException {
-        for (int i = 0; i < count && !player.takeInterrupted(); i++) {
+        for (int i = 0; i < count && !player.getAndClearInterrupted(); i++) {
             Player.ReplayedStep replayed = player.next();
             if (replayed == null) {
                 return reportEnd();
@@ -212,7 +212,7 @@ public final class ReplayLanguage implements LineInterpreter {
             case "term" -> node -> node.basicStatus().term() >= wanted;
             default -> throw new ReplayUsageException("'goto' takes a number, 'index I' or 'term T'", "see 'help'");
         };
-        int position = player.first(reached);
+        int position = player.firstPositionWhere(reached);
         require(position >= 0, "no event reaches " + words.get(1) + " " + wanted);
         return position;
     }
@@ -237,7 +237,7 @@ public final class ReplayLanguage implements LineInterpreter {
         require(words.size() > 2 && words.get(1).equals("when"), "'break' takes 'when' and an expression, or 'clear'");
         String expression = line.substring(line.indexOf("when", "break".length()) + "when".length());
         try {
-            breakpoints.add(initialized(new Breakpoint(Condition.parse(expression, ReplayFields::named), player.members())));
+            breakpoints.add(withBaseline(new Breakpoint(Condition.parse(expression, ReplayFields::named), player.members())));
             return OK;
         } catch (Condition.SyntaxException e) {
             int column = line.length() - expression.length() + e.column();
@@ -245,8 +245,8 @@ public final class ReplayLanguage implements LineInterpreter {
         }
     }
 
-    /// Records for which members the condition already holds, so that only a change stops the replay.
-    private Breakpoint initialized(Breakpoint b) {
+    /// Notes which members already satisfy the condition, so that the replay stops only when the condition becomes true.
+    private Breakpoint withBaseline(Breakpoint b) {
         Player.ReplayedStep last = player.last();
         for (int i = 0; i < player.members() && last != null && !b.usesEventField; i++) {
             b.held[i] = b.condition.holds(new ReplaySubject(player.id(i), player.node(i), last.step().event().input(), last.number()));
@@ -256,10 +256,10 @@ public final class ReplayLanguage implements LineInterpreter {
 
     private int continueReplay(List<String> words) throws ReplayUsageException, RecordingException {
         require(words.size() == 1, "'continue' takes no arguments");
-        breakpoints.forEach(this::initialized);
+        breakpoints.forEach(this::withBaseline);
         for (Player.ReplayedStep replayed = player.next(); replayed != null; replayed = player.next()) {
             Breakpoint hit = findHit(replayed);
-            if (hit != null || replayed.step().difference() != null || player.takeInterrupted()) {
+            if (hit != null || replayed.step().difference() != null || player.getAndClearInterrupted()) {
                 if (hit != null) {
                     out.line(Style.HEADING, hit.condition.toString());
                 }
@@ -289,7 +289,7 @@ public final class ReplayLanguage implements LineInterpreter {
     }
 
     private int printMembers(List<String> words, MemberPrinter printer) throws ReplayUsageException {
-        require(words.size() <= 2, "'" + words.getFirst() + "' takes the id of a member");
+        require(words.size() <= 2, "'" + words.getFirst() + "' takes a member id");
         int printed = 0;
         for (int i = 0; i < player.members(); i++) {
             if (words.size() == 1 || player.name(i).equals(words.get(1))) {
@@ -313,12 +313,12 @@ public final class ReplayLanguage implements LineInterpreter {
 
     private int diff(List<String> words) throws ReplayUsageException, RecordingException {
         require(words.size() == 3, "'diff' takes the numbers of two events");
-        int here = player.position();
+        int savedPosition = player.position();
         int first = position(number(words.get(1)));
         int second = position(number(words.get(2)));
         List<Map<String, String>> before = states(first);
         List<Map<String, String>> after = states(second);
-        player.goTo(here);
+        player.goTo(savedPosition);
         int differences = 0;
         for (int i = 0; i < before.size(); i++) {
             String member = player.members() > 1 ? "member " + player.name(i) + "  " : "";
@@ -349,7 +349,7 @@ public final class ReplayLanguage implements LineInterpreter {
         return shown;
     }
 
-    /// The names of the commands, for tests of the help text.
+    /// The command names, for testing the help text.
     static List<String> commands() {
         return COMMANDS;
     }

@@ -37,7 +37,7 @@ final class ReplayText {
         long micros = replayed.step().event().timeMicros();
         String time = TIME.format(Instant.ofEpochSecond(micros / 1_000_000, micros % 1_000_000 * 1_000));
         String member = player.members() > 1 ? "  member " + player.name(replayed.member()) : "";
-        String sent = replayed.sent() == 0 ? "" : "  (sent at " + replayed.sent() + ")";
+        String sent = replayed.sentAt() == 0 ? "" : "  (sent at " + replayed.sentAt() + ")";
         out.line(Printable.line(replayed.number() + "  " + time + member + "  " + input(replayed.step().event().input()) + sent + "  | "
                 + brief(player.node(replayed.member()))));
         if (replayed.step().difference() != null) {
@@ -82,7 +82,7 @@ final class ReplayText {
                 + log.applied();
     }
 
-    /// All values of a member's state, by name.
+    /// A member's state as named values.
     static Map<String, String> state(RawNode node) {
         Status status = node.status();
         BasicStatus s = status.basic();
@@ -116,7 +116,7 @@ final class ReplayText {
         state(player.node(member)).forEach((name, value) -> out.line(String.format(Locale.ROOT, "%-20s %s", name, value)));
     }
 
-    /// Prints the last entries of the log, as far as the recording contains them.
+    /// Prints the last log entries, if the recording contains them.
     static void log(Player player, int member, LineOutput out) {
         RawNode node = player.node(member);
         LogState log = node.logState();
@@ -166,12 +166,12 @@ final class ReplayText {
         }
         TextTable table = new TextTable("MEMBER", "STATE", "MATCH", "NEXT", "INFLIGHT", "PAUSED", "ACTIVE", "LEARNER");
         status.progress().visit((id, pr) -> table.row(id, StateName.shortName(pr.state().toString()), pr.match(), pr.next(),
-                pr.inflights().count(), yes(pr.isPaused()), yes(pr.recentActive()), yes(pr.isLearner())));
+                pr.inflights().count(), yesOrBlank(pr.isPaused()), yesOrBlank(pr.recentActive()), yesOrBlank(pr.isLearner())));
         out.table(table);
     }
 
-    private static String yes(boolean is) {
-        return is ? "yes" : "";
+    private static String yesOrBlank(boolean value) {
+        return value ? "yes" : "";
     }
 
     static void ready(Player.ReplayedStep replayed, LineOutput out) {

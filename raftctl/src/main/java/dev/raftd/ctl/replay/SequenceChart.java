@@ -13,25 +13,25 @@ import dev.raftd.recording.RecordingException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A Mermaid sequence diagram of the received messages and the members' changes of role and term.
+/// A Mermaid sequence diagram of the received messages and each member's role and term changes.
 public final class SequenceChart {
     private final Player player;
     private final MermaidSequence diagram;
-    private final boolean heartbeats;
-    private final BasicStatus[] before;
+    private final boolean includeHeartbeats;
+    private final BasicStatus[] previousStatus;
 
-    /// @param linesMax   maximum number of lines; the last ones are kept
-    /// @param heartbeats whether to include heartbeats and their responses
-    public SequenceChart(Player player, int linesMax, boolean heartbeats) {
+    /// @param linesMax          maximum number of lines; the last ones are kept
+    /// @param includeHeartbeats whether to include heartbeats and their responses
+    public SequenceChart(Player player, int linesMax, boolean includeHeartbeats) {
         this.player = player;
-        this.heartbeats = heartbeats;
+        this.includeHeartbeats = includeHeartbeats;
         diagram = new MermaidSequence(linesMax);
-        before = new BasicStatus[player.members()];
+        previousStatus = new BasicStatus[player.members()];
     }
 
     public void print(Consumer<String> out) throws RecordingException {
-        for (int i = 0; i < before.length; i++) {
-            before[i] = player.node(i).basicStatus();
+        for (int i = 0; i < previousStatus.length; i++) {
+            previousStatus[i] = player.node(i).basicStatus();
             diagram.member(player.id(i), "");
         }
         for (Player.ReplayedStep replayed = player.next(); replayed != null; replayed = player.next()) {
@@ -43,15 +43,15 @@ public final class SequenceChart {
     private void draw(Player.ReplayedStep replayed) {
         long member = player.id(replayed.member());
         Message m = received(replayed.step().event().input());
-        if (m != null && (heartbeats || m.type() != MessageType.MSG_HEARTBEAT && m.type() != MessageType.MSG_HEARTBEAT_RESP)) {
+        if (m != null && (includeHeartbeats || m.type() != MessageType.MSG_HEARTBEAT && m.type() != MessageType.MSG_HEARTBEAT_RESP)) {
             diagram.message(m.from(), Arrow.ARRIVED, member, MessageLabel.of(m));
         }
         BasicStatus now = player.node(replayed.member()).basicStatus();
-        BasicStatus was = before[replayed.member()];
+        BasicStatus was = previousStatus[replayed.member()];
         if (now.state() != was.state() || now.term() != was.term() && now.state() != StateType.FOLLOWER) {
             diagram.note(member, ReplayFields.role(now.state()) + ", term " + now.term());
         }
-        before[replayed.member()] = now;
+        previousStatus[replayed.member()] = now;
     }
 
     private static @Nullable Message received(RecordedInput input) {

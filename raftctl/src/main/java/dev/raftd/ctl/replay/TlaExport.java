@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Writes the steps of all members as one TLA+ trace, in the order of the timeline.
+/// Writes the steps of all members as one TLA+ trace, in timeline order.
 public final class TlaExport {
     private final Player player;
 

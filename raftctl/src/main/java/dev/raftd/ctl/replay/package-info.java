@@ -4,8 +4,8 @@
 ///                  │  break when ──> Condition (dev.raftd.ctl.condition) over ReplayFields
 ///                  └─> ReplayText (state, log, progress)      SequenceChart, TlaExport ──> Player
 ///
-/// 1. Events of a single recording have their recorded numbers. In a merged timeline, the number of an event is its position.
-/// 2. Commands that show state do not change it. A difference between recording and replay stops every command.
+/// 1. With a single recording, events keep their recorded numbers. In a merged timeline, events are numbered by position.
+/// 2. Commands that show state do not change it. `step` and `continue` stop when the replay differs from the recording.
 ///
 /// This package never connects to a cluster or changes a recording.
 ///

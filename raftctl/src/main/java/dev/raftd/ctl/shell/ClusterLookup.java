@@ -46,8 +46,8 @@ final class ClusterLookup implements AutoCloseable {
         Duration timeout = promptTimeout;
         promptTimeout = PROMPT_TIMEOUT;
         StatusResponse status = status(timeout);
-        long endNanos = System.nanoTime() + LEADER_TIMEOUT.toNanos();
-        while (status != null && status.raft().lead() == 0 && System.nanoTime() < endNanos) {
+        long deadlineNanos = System.nanoTime() + LEADER_TIMEOUT.toNanos();
+        while (status != null && status.raft().lead() == 0 && System.nanoTime() < deadlineNanos) {
             LockSupport.parkNanos(LEADER_POLL_NANOS);
             status = status(timeout);
         }
@@ -60,9 +60,9 @@ final class ClusterLookup implements AutoCloseable {
 
     static String prompt(StatusResponse status) {
         RaftLogStatus log = status.log();
-        boolean leads = status.raft().lead() == status.self().id();
+        boolean isLeader = status.raft().lead() == status.self().id();
         String lead = status.raft().lead() == 0 ? "no leader, " : "lead " + Long.toUnsignedString(status.raft().lead()) + ", ";
-        return "raft " + Long.toUnsignedString(status.self().id()) + (leads ? "* (" : " (" + lead) + "c=" + log.committed() + " a="
+        return "raft " + Long.toUnsignedString(status.self().id()) + (isLeader ? "* (" : " (" + lead) + "c=" + log.committed() + " a="
                 + log.applied()
                 + ")> ";
     }
@@ -81,9 +81,9 @@ final class ClusterLookup implements AutoCloseable {
     }
 
     private <T> @Nullable T callWithin(Duration timeout, Callable<T> request) {
-        Future<T> answer = executor.submit(request);
+        Future<T> future = executor.submit(request);
         try {
-            return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             return null;
         } catch (ExecutionException e) {

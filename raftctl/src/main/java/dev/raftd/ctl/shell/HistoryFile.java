@@ -8,8 +8,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Location of the history files. The shell's is `RAFTCTL_HISTORY`, otherwise `$XDG_STATE_HOME/raftctl/history`, otherwise
-/// `~/.raftctl_history`. The histories of `lab` and `replay` are stored next to it, with their name appended.
+/// Location of the history files. The shell uses `RAFTCTL_HISTORY`, falling back to `$XDG_STATE_HOME/raftctl/history` and then
+/// `~/.raftctl_history`. `lab` and `replay` use the same path with `-lab` or `-replay` appended.
 public final class HistoryFile {
     private HistoryFile() {}
 
@@ -43,14 +43,14 @@ public final class HistoryFile {
     }
 
     static @Nullable Path path(Map<String, String> environment) {
-        String named = environment.getOrDefault("RAFTCTL_HISTORY", "");
-        String state = environment.getOrDefault("XDG_STATE_HOME", "");
+        String explicitPath = environment.getOrDefault("RAFTCTL_HISTORY", "");
+        String stateHome = environment.getOrDefault("XDG_STATE_HOME", "");
         String home = environment.getOrDefault("HOME", "");
-        if (!named.isEmpty()) {
-            return Path.of(named);
+        if (!explicitPath.isEmpty()) {
+            return Path.of(explicitPath);
         }
-        if (!state.isEmpty()) {
-            return Path.of(state, "raftctl", "history");
+        if (!stateHome.isEmpty()) {
+            return Path.of(stateHome, "raftctl", "history");
         }
         return home.isEmpty() ? null : Path.of(home, ".raftctl_history");
     }

@@ -10,10 +10,10 @@ public final class Interrupts {
     private final ConcurrentLinkedDeque<Runnable> actions = new ConcurrentLinkedDeque<>();
     private final InterruptSource source;
 
-    /// Where interrupts come from, such as the signal SIGINT.
+    /// Where interrupts come from, such as SIGINT.
     @FunctionalInterface
     public interface InterruptSource {
-        /// Runs the action at each interrupt until the registration is closed.
+        /// Runs the action on each interrupt until the registration is closed.
         Registration register(Runnable action);
     }
 
@@ -32,7 +32,7 @@ public final class Interrupts {
         return () -> Signals.unregister(signal.name(), previous);
     }
 
-    /// Runs the action instead of ending the process when it receives SIGTERM, until the registration is closed.
+    /// Runs the action on SIGTERM instead of terminating the process, until the registration is closed.
     public static Registration onTermination(Runnable action) {
         Object previous = Signals.register("TERM", action);
         return () -> Signals.unregister("TERM", previous);
@@ -44,7 +44,7 @@ public final class Interrupts {
         return onSignal(signal, () -> terminal.raise(signal));
     }
 
-    /// Makes interrupts run only this action until the registration is closed.
+    /// Routes interrupts to this action alone until the registration is closed.
     public Registration on(Runnable action) {
         actions.addLast(action);
         Registration registration = source.register(this::fire);

@@ -14,7 +14,7 @@ public interface LineInterpreter {
     /// @return the exit status
     int run(String line);
 
-    /// Completions for the word at the cursor. The caller removes those that do not start with it.
+    /// Completions for the word at the cursor. The caller filters out candidates that do not start with that word.
     ///
     /// @param before the words before the current one
     /// @param word   the current word up to the cursor
@@ -26,7 +26,7 @@ public interface LineInterpreter {
         return !words.isEmpty() && (words.getFirst().equals("exit") || words.getFirst().equals("quit"));
     }
 
-    /// Called for Ctrl-C while a line runs, on the terminal's signal thread.
+    /// Called on the terminal's signal thread when the user presses Ctrl-C while a command is running.
     default void interrupt() {}
 
     /// Called when the user presses Ctrl-C at the prompt, or the input ends there.
@@ -39,7 +39,7 @@ public interface LineInterpreter {
         return 0;
     }
 
-    /// Splits a line into words for completion; by default at white space, without quotes.
+    /// Splits a line into words for completion; by default on whitespace, without quoting.
     default Parser parser() {
         return new PlainParser();
     }

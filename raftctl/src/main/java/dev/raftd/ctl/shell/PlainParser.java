@@ -6,7 +6,7 @@ import org.jline.reader.CompletingParsedLine;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.Parser;
 
-/// Splits a line at white space, without quoting.
+/// Splits a line on whitespace, without quoting.
 final class PlainParser implements Parser {
     @Override
     public ParsedLine parse(String line, int cursor, ParseContext context) {

@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 public final class Repl {
     private static final int HISTORY_LINES_MAX = 10_000;
 
-    private final LineInterpreter language;
+    private final LineInterpreter interpreter;
 
-    public Repl(LineInterpreter language) {
-        this.language = language;
+    public Repl(LineInterpreter interpreter) {
+        this.interpreter = interpreter;
     }
 
     /// Runs a script with one command per line. A failed command does not stop the script.
@@ -39,11 +39,11 @@ public final class Repl {
         int status = 0;
         BufferedReader reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
         try {
-            for (String line = reader.readLine(); line != null && !language.ends(line); line = reader.readLine()) {
-                int result = language.run(line);
+            for (String line = reader.readLine(); line != null && !interpreter.ends(line); line = reader.readLine()) {
+                int result = interpreter.run(line);
                 status = result == 0 ? status : result;
             }
-            int end = language.end();
+            int end = interpreter.end();
             return end == 0 ? status : end;
         } catch (IOException e) {
             throw new UncheckedIOException("standard input", e);
@@ -52,7 +52,7 @@ public final class Repl {
 
     /// Reads lines from the user at a terminal.
     ///
-    /// @param history file that keeps the lines between runs, null for none
+    /// @param history file that stores the command history between runs, or null for none
     public int interactive(Terminal terminal, Interrupts interrupts, @Nullable Path history) {
         // JLine replaces this handler while it reads a line, so it is only active while a command runs.
         terminal.handle(Signal.INT, _ -> {
@@ -63,16 +63,16 @@ public final class Repl {
         disableLineEditing(terminal);
         LineReader reader = reader(terminal, history);
         try (Interrupts.Registration _ = Interrupts.forward(Signal.INT, terminal)) {
-            for (String line = next(reader); line != null && !language.ends(line); line = next(reader)) {
-                try (Interrupts.Registration _ = interrupts.on(language::interrupt)) {
-                    language.run(line);
+            for (String line = next(reader); line != null && !interpreter.ends(line); line = next(reader)) {
+                try (Interrupts.Registration _ = interrupts.on(interpreter::interrupt)) {
+                    interpreter.run(line);
                 }
             }
         }
         return 0;
     }
 
-    /// Turns off the terminal's line editing while a command runs, so that keys typed meanwhile reach the next prompt unchanged. Otherwise
+    /// Turns off the terminal's line editing while a command runs, so that type-ahead reaches the next prompt unchanged. Otherwise
     /// the terminal would turn Ctrl-D into a zero byte.
     private static void disableLineEditing(Terminal terminal) {
         Attributes attributes = new Attributes(terminal.getAttributes());
@@ -81,7 +81,7 @@ public final class Repl {
     }
 
     private LineReader reader(Terminal terminal, @Nullable Path history) {
-        LineReader reader = LineReaderBuilder.builder().terminal(terminal).appName("raftctl").parser(language.parser())
+        LineReader reader = LineReaderBuilder.builder().terminal(terminal).appName("raftctl").parser(interpreter.parser())
                 .completer(completer()).history(new DefaultHistory()).variable(LineReader.SECONDARY_PROMPT_PATTERN, "> ")
                 .variable(LineReader.HISTORY_SIZE, HISTORY_LINES_MAX).variable(LineReader.HISTORY_FILE_SIZE, HISTORY_LINES_MAX)
                 .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true).option(LineReader.Option.HISTORY_IGNORE_SPACE, true)
@@ -95,7 +95,7 @@ public final class Repl {
     private Completer completer() {
         return (_, line, candidates) -> {
             String beforeCursor = line.word().substring(0, Math.min(line.wordCursor(), line.word().length()));
-            language.candidates(line.words().subList(0, line.wordIndex()), beforeCursor)
+            interpreter.candidates(line.words().subList(0, line.wordIndex()), beforeCursor)
                     .forEach(text -> candidates.add(candidate(text)));
         };
     }
@@ -110,16 +110,16 @@ public final class Repl {
     private @Nullable String next(LineReader reader) {
         while (true) {
             try {
-                String line = reader.readLine(language.prompt());
+                String line = reader.readLine(interpreter.prompt());
                 if (!Thread.interrupted()) {
                     return line;
                 }
-                language.lineCancelled(); // Ctrl-C right after Enter
+                interpreter.lineCancelled(); // Ctrl-C right after Enter
             } catch (UserInterruptException e) {
-                language.lineCancelled(); // Ctrl-C at the prompt
+                interpreter.lineCancelled(); // Ctrl-C at the prompt
             } catch (EndOfFileException e) {
-                language.lineCancelled();
-                // JLine ends the line itself on other terminals.
+                interpreter.lineCancelled();
+                // JLine prints the newline itself, except on dumb terminals.
                 if (reader.getTerminal().getType().startsWith(Terminal.TYPE_DUMB)) {
                     newLine(reader.getTerminal());
                 }
@@ -128,7 +128,7 @@ public final class Repl {
         }
     }
 
-    /// Turns off bracketed paste mode, as JLine does at the end of a line. Needed if the process ends during a line, because the
+    /// Turns off bracketed paste mode, as JLine does at the end of a line. Needed if the process exits mid-line, because the
     /// terminal would otherwise stay in that mode.
     public static void leave(Terminal terminal) {
         if (!terminal.getType().startsWith(Terminal.TYPE_DUMB)) {

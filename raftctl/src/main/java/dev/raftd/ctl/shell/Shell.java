@@ -33,7 +33,7 @@ public final class Shell {
         }
     }
 
-    /// Runs lines as commands of the command tree. A script has neither a prompt nor completion, so it needs no cluster here.
+    /// Runs each line through the command tree. The cluster and lookup are null for a script, which has no prompt or completion.
     private final class Commands implements LineInterpreter {
         private final @Nullable Cluster cluster;
         private final @Nullable ClusterLookup lookup;
@@ -56,12 +56,12 @@ public final class Shell {
             resume();
             ShellWords words = ShellWords.of(line);
             if (words.unclosed() != null) {
-                return unclosed(line);
+                return reportUnclosedQuote(line);
             }
             return words.texts().isEmpty() ? 0 : runner.execute(words.texts());
         }
 
-        private int unclosed(String line) {
+        private int reportUnclosedQuote(String line) {
             err.line("raftctl: usage: unclosed quote in: " + Printable.line(line) + "; close it on the same line");
             return 2;
         }

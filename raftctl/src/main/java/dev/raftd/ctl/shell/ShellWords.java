@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A line split into words like in a POSIX shell, without expansion. Text in `'...'` is literal. In `"..."`, a backslash escapes `"`, `\`,
-/// `$` and a backquote. Outside quotes, it escapes any character. `#` at the start of a word starts a comment.
+/// A line split into words as in a POSIX shell, without expansion. Text in `'...'` is literal. In `"..."`, a backslash escapes `"`, `\`,
+/// `$` and a backquote. Outside quotes, a backslash escapes any character. `#` at the start of a word starts a comment.
 ///
 /// @param unclosed the quote or backslash that is still open at the end, or null
 public record ShellWords(List<Word> words, @Nullable Character unclosed) {
@@ -63,7 +63,7 @@ public record ShellWords(List<Word> words, @Nullable Character unclosed) {
 
         private void unquoted(char c) {
             if (c == '\\' && at + 1 < line.length() && line.charAt(at + 1) == '\n') {
-                at++; // a backslash before the end of a line joins it with the next
+                at++; // backslash-newline is a line continuation
                 return;
             }
             start = start < 0 ? at : start;

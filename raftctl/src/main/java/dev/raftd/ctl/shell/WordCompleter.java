@@ -23,13 +23,13 @@ final class WordCompleter {
         this.lookup = lookup;
     }
 
-    /// Position in the command model that the words before the cursor lead to.
-    private record CompletionContext(CommandSpec command, int positionals, @Nullable OptionSpec openOption) {}
+    /// The position in the command model after parsing the words before the cursor.
+    private record CompletionContext(CommandSpec command, int positionals, @Nullable OptionSpec optionAwaitingValue) {}
 
     Stream<String> candidates(List<String> before, String word) {
         CompletionContext context = walk(before);
-        if (context.openOption != null) {
-            return values(context.openOption, word);
+        if (context.optionAwaitingValue != null) {
+            return values(context.optionAwaitingValue, word);
         }
         if (word.startsWith("-")) {
             return context.command.options().stream().filter(o -> !o.hidden()).flatMap(o -> Stream.of(o.names()));
@@ -80,7 +80,7 @@ final class WordCompleter {
         }
         return switch (argument.paramLabel()) {
             case "KEY", "PREFIX" -> lookup.keys(word).stream();
-            // lease ids have the same label, but are text
+            // lease ids have the same label, but are strings
             case "ID" -> argument.type() == long.class ? lookup.memberIds().stream() : Stream.of();
             default -> Stream.of();
         };

@@ -3,7 +3,7 @@ package dev.raftd.ctl.top;
 import dev.raftd.api.StatusResponse.RaftLogStatus;
 import java.util.List;
 
-/// The common index axis of all log bars. Each cell covers one or more indexes.
+/// The index axis shared by all log bars. Each cell covers one or more indexes.
 ///
 /// @param from  first index of the axis
 /// @param span  number of indexes, at least the number of cells
@@ -49,7 +49,7 @@ record Axis(long from, long span, int cells) {
         return from + span / cells * (cell + 1L) + span % cells * (cell + 1L) / cells - 1;
     }
 
-    /// Region of a cell. The cell shows its last entry, which is the least advanced one.
+    /// The region to draw for a cell. A cell is represented by its last entry, which has made the least progress.
     Region region(RaftLogStatus log, int cell) {
         long first = cell == 0 ? from : lastOf(cell - 1) + 1;
         if (lastOf(cell) < 1 || first > log.lastIndex()) {

@@ -15,9 +15,9 @@ final class ChangeTracker {
 
     private Map<Long, ObservedStatus> previous = new TreeMap<>();
 
-    /// @param nanos time of the poll
-    /// @param since time of the first poll without an answer
-    private record ObservedStatus(@Nullable StatusResponse status, long nanos, long since) {}
+    /// @param nanos                 time of the poll
+    /// @param unreachableSinceNanos time of the first unanswered poll
+    private record ObservedStatus(@Nullable StatusResponse status, long nanos, long unreachableSinceNanos) {}
 
     Frame add(Poll poll) {
         Map<Long, ObservedStatus> next = new TreeMap<>();
@@ -30,7 +30,7 @@ final class ChangeTracker {
                 rows.add(MemberRow.of(status, rates(before, status, poll.nanos())));
             } else {
                 boolean wasUnreachable = before != null && before.status == null;
-                long since = wasUnreachable ? before.since : poll.nanos();
+                long since = wasUnreachable ? before.unreachableSinceNanos : poll.nanos();
                 next.put(answer.id(), new ObservedStatus(null, poll.nanos(), since));
                 rows.add(MemberRow.unreachable(answer.id(), (poll.nanos() - since) / SECOND_NANOS, answer.reason()));
             }

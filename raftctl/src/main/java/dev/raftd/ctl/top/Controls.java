@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// Maps keys to a new view state and an action. Keys refer to the visible frame, which may be frozen.
+/// Maps a key press to a new view state and an action. Keys act on the visible frame, which may be frozen.
 final class Controls {
     private static final int PAGE_LINES = 10;
 
     private Controls() {}
 
-    /// Effect of a key beyond the view state.
+    /// What a key press does besides changing the view state.
     sealed interface UserAction {
         record Stay() implements UserAction {}
 
@@ -56,7 +56,7 @@ final class Controls {
     }
 
     private static ViewState move(Special key, ViewState state, Frame frame) {
-        List<MemberRow> rows = state.sort().of(frame, state.reversed());
+        List<MemberRow> rows = state.sort().sortedRows(frame, state.reversed());
         if (rows.isEmpty()) {
             return state;
         }
@@ -73,7 +73,7 @@ final class Controls {
         };
     }
 
-    /// Position of the selected member. If it no longer exists, the first row is selected.
+    /// Row index of the selected member, or 0 if that member no longer exists.
     static int selected(List<MemberRow> rows, ViewState state) {
         return IntStream.range(0, rows.size()).filter(i -> rows.get(i).id() == state.selected()).findFirst().orElse(0);
     }
@@ -92,15 +92,15 @@ final class Controls {
             case 'j' -> move(Special.DOWN, state, frame);
             case 's' -> state.with(state.sort().next(), state.reversed());
             case 'r' -> state.with(state.sort(), !state.reversed());
-            case 'z' -> state.withEnd(!state.end());
-            case 'f', ' ' -> freeze(state, frame);
+            case 'z' -> state.withZoom(!state.zoomed());
+            case 'f', ' ' -> toggleFreeze(state, frame);
             case 't' -> transfer(state, frame);
             case '?', 'h' -> state.with(new Mode.Help(0));
             default -> c >= '1' && c <= '9' ? openById(c - '0', state, frame) : state.withMessage("");
         };
     }
 
-    private static ViewState freeze(ViewState state, Frame frame) {
+    private static ViewState toggleFreeze(ViewState state, Frame frame) {
         return state.freeze(state.frozen() == null ? frame : null);
     }
 
@@ -119,7 +119,7 @@ final class Controls {
         if (targets.isEmpty()) {
             return state.withMessage(MemberIds.member(leader.get().self().id()) + " is the only voter");
         }
-        List<MemberRow> rows = state.sort().of(frame, state.reversed());
+        List<MemberRow> rows = state.sort().sortedRows(frame, state.reversed());
         int chosen = Math.max(0, targets.indexOf(rows.get(selected(rows, state)).id()));
         return state.with(new Mode.Choose(leader.get().self().id(), targets, chosen));
     }
@@ -178,7 +178,7 @@ final class Controls {
         return key == Special.ESCAPE || key == Special.ENTER || key == Special.LEFT;
     }
 
-    /// The painter limits the position to the last line.
+    /// Applies no upper limit, because the painter clamps the position to the last line.
     private static int scroll(Key key, int top) {
         int moved = switch (key) {
             case Special.UP -> top - 1;

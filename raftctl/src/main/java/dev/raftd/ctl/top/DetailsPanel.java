@@ -135,13 +135,13 @@ final class DetailsPanel {
         String heading = " " + label;
         do {
             String part = rest.substring(0, lineBreak(rest, Math.max(1, width - LABEL_COLUMNS)));
-            lines.add(style.line().put(Tone.HEADING, heading).to(LABEL_COLUMNS).put(tone, part).end());
+            lines.add(style.line().put(Tone.HEADING, heading).padTo(LABEL_COLUMNS).put(tone, part).end());
             rest = rest.substring(part.length()).stripLeading();
             heading = "";
         } while (!rest.isEmpty());
     }
 
-    /// Finds the line break for the available width: at a space if there is one.
+    /// Returns the position at which to wrap the text, preferably at a space.
     private static int lineBreak(String text, int columnsMax) {
         if (text.length() <= columnsMax) {
             return text.length();

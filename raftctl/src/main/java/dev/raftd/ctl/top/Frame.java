@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Data of one screen update.
+/// The data for one screen update.
 record Frame(List<MemberRow> rows) {
     static final Frame EMPTY = new Frame(List.of());
 
@@ -23,10 +23,10 @@ record Frame(List<MemberRow> rows) {
 
     /// State of one member.
     ///
-    /// @param status             its answer, null if it did not answer
-    /// @param rates              null without a previous answer to compare with
-    /// @param unreachableSeconds time since the first poll without an answer
-    /// @param reason             why it did not answer
+    /// @param status             the member's response, null if it did not respond
+    /// @param rates              null if there is no previous response to compare with
+    /// @param unreachableSeconds time since the first failed poll
+    /// @param reason             why the member did not respond
     record MemberRow(long id, @Nullable StatusResponse status, @Nullable Rates rates, long unreachableSeconds, String reason) {
         static MemberRow of(StatusResponse status, @Nullable Rates rates) {
             return new MemberRow(status.self().id(), status, rates, 0, "");
@@ -36,7 +36,7 @@ record Frame(List<MemberRow> rows) {
             return new MemberRow(id, null, null, unreachableSeconds, reason);
         }
 
-        boolean leads() {
+        boolean isLeader() {
             return status != null && status.raft().role().equals(StateName.LEADER);
         }
     }

@@ -10,9 +10,8 @@ import org.jline.utils.AttributedString;
 final class Grid<T> {
     private final List<Column<T>> columns;
 
-    /// @param rank  columns with a higher rank are omitted first
-    /// @param right whether its cells are right-aligned
-    record Column<T>(String heading, int width, int rank, boolean right, Function<T, String> cell) {
+    /// @param rank columns with a higher rank are omitted first
+    record Column<T>(String heading, int width, int rank, boolean rightAligned, Function<T, String> cell) {
         static <T> Column<T> number(String heading, int width, int rank, Function<T, String> cell) {
             return new Column<>(heading, width, rank, true, cell);
         }
@@ -49,7 +48,7 @@ final class Grid<T> {
     }
 
     /// The cell of the first column, for rows that show a message instead of the other cells.
-    String first(T row) {
+    String firstCell(T row) {
         return cell(columns.getFirst(), columns.getFirst().cell.apply(row));
     }
 
@@ -67,6 +66,6 @@ final class Grid<T> {
 
     private static <T> String cell(Column<T> column, String text) {
         String padding = " ".repeat(Math.max(0, column.width - text.length()));
-        return column.right ? padding + text : text + padding;
+        return column.rightAligned ? padding + text : text + padding;
     }
 }

@@ -33,7 +33,7 @@ final class Keyboard {
         }
     }
 
-    /// Time after which an escape character is the Escape key and not the start of a sequence.
+    /// If nothing follows an escape character within this time, it is the Escape key and not the start of a sequence.
     private static final long ESCAPE_MILLIS = 80;
 
     private final NonBlockingReader reader;
@@ -61,7 +61,7 @@ final class Keyboard {
         bind(terminal, Special.PAGE_DOWN, Capability.key_npage, "\u001b[6~");
     }
 
-    /// Binds both common sequences, because terminals do not always send the one in their terminfo entry.
+    /// Binds both common sequences, because terminals do not always send the sequence that their terminfo entry lists.
     private void arrow(Terminal terminal, Key key, Capability capability, String letter) {
         bind(terminal, key, capability, "\u001b[" + letter, "\u001bO" + letter);
     }

@@ -22,18 +22,18 @@ final class LogPanel {
             return List.of();
         }
         int idColumns = CellText.idColumns(frame);
-        int barFrom = idColumns + 2;
-        Grid<RaftLogStatus> indexGrid = indexGrid(frame, width - barFrom - BAR_CELLS_MIN - 1);
-        int gridFrom = Math.max(barFrom + 2, width - indexGrid.width());
-        Axis axis = state.end() ? Axis.end(logs, gridFrom - barFrom - 1) : Axis.whole(logs, gridFrom - barFrom - 1);
+        int barStart = idColumns + 2;
+        Grid<RaftLogStatus> indexGrid = indexGrid(frame, width - barStart - BAR_CELLS_MIN - 1);
+        int gridStart = Math.max(barStart + 2, width - indexGrid.width());
+        Axis axis = state.zoomed() ? Axis.end(logs, gridStart - barStart - 1) : Axis.whole(logs, gridStart - barStart - 1);
         List<AttributedString> lines = new ArrayList<>();
-        lines.add(style.line().put(Tone.HEADING, heading(axis, state, gridFrom - 2)).to(gridFrom).put(indexGrid.heading(style)).end());
-        for (MemberRow row : state.sort().of(frame, state.reversed())) {
+        lines.add(style.line().put(Tone.HEADING, heading(axis, state, gridStart - 2)).padTo(gridStart).put(indexGrid.heading(style)).end());
+        for (MemberRow row : state.sort().sortedRows(frame, state.reversed())) {
             if (row.status() != null) {
                 lines.add(
                         bar(style.line().put(" ".repeat(idColumns + 1 - CellText.id(row.id()).length()) + CellText.id(row.id()) + " "),
                                 axis,
-                                row.status().log(), style).to(gridFrom).put(indexGrid.cells(row.status().log())).end());
+                                row.status().log(), style).padTo(gridStart).put(indexGrid.cells(row.status().log())).end());
             }
         }
         lines.add(legend(style));
@@ -42,7 +42,7 @@ final class LogPanel {
 
     private static String heading(Axis axis, ViewState state, int columnsMax) {
         String from = Long.toString(Math.max(1, axis.from()));
-        String text = (state.end() ? "END OF LOG " : "LOG ") + from + ".." + axis.to();
+        String text = (state.zoomed() ? "END OF LOG " : "LOG ") + from + ".." + axis.to();
         String scale = ", " + Numbers.count((double) axis.span() / axis.cells()) + " entries/cell";
         return text.length() + scale.length() <= columnsMax ? text + scale : text.substring(0, Math.min(text.length(), columnsMax));
     }

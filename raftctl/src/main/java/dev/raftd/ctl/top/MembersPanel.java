@@ -14,27 +14,27 @@ import org.jline.utils.AttributedString;
 final class MembersPanel {
     private MembersPanel() {}
 
-    /// @param rows   number of lines; if there are more members, those around the marker are shown
-    /// @param marked whether to show the marker; `top --once` does not
-    static List<AttributedString> lines(Frame frame, ViewState state, TextStyle style, int width, int rows, boolean marked) {
+    /// @param rows          available lines; if not all members fit, those around the selected member are shown
+    /// @param showSelection false for `top --once`
+    static List<AttributedString> lines(Frame frame, ViewState state, TextStyle style, int width, int rows, boolean showSelection) {
         Grid<MemberRow> grid = grid(frame, width - 1);
-        List<MemberRow> members = state.sort().of(frame, state.reversed());
+        List<MemberRow> members = state.sort().sortedRows(frame, state.reversed());
         int selected = Controls.selected(members, state);
         int visible = Math.min(members.size(), Math.max(1, rows - 1));
         int from = Math.clamp(selected - visible / 2L, 0, members.size() - visible);
         List<AttributedString> lines = new ArrayList<>();
         lines.add(style.line().put(" ").put(grid.heading(style)).end());
         for (int i = from; i < from + visible; i++) {
-            lines.add(line(grid, members.get(i), marked && i == selected, style, width));
+            lines.add(line(grid, members.get(i), showSelection && i == selected, style, width));
         }
         return lines;
     }
 
     private static AttributedString line(Grid<MemberRow> grid, MemberRow row, boolean selected, TextStyle style, int width) {
         String text = row.status() == null
-                ? grid.first(row) + " " + CellText.unreachable(row)
+                ? grid.firstCell(row) + " " + CellText.unreachable(row)
                 : grid.cells(row);
-        Tone tone = selected ? Tone.SELECTED : row.status() == null ? Tone.BAD : row.leads() ? Tone.GOOD : Tone.PLAIN;
+        Tone tone = selected ? Tone.SELECTED : row.status() == null ? Tone.BAD : row.isLeader() ? Tone.GOOD : Tone.PLAIN;
         TextStyle.StyledLine line = style.line().put(tone, (selected ? ">" : " ") + text);
         return selected ? line.put(tone, " ".repeat(Math.max(0, width - line.columns()))).end() : line.end();
     }
@@ -53,12 +53,12 @@ final class MembersPanel {
                 Column.number("ELECT", 5, 9, row -> statusCell(row, s -> Numbers.count(s.activity().totals().elections())))), width);
     }
 
-    private interface Text {
-        String of(StatusResponse member);
+    private interface StatusFormatter {
+        String format(StatusResponse member);
     }
 
-    private static String statusCell(MemberRow row, Text text) {
-        return row.status() == null ? "-" : text.of(row.status());
+    private static String statusCell(MemberRow row, StatusFormatter formatter) {
+        return row.status() == null ? "-" : formatter.format(row.status());
     }
 
     private static String rateCell(MemberRow row, ToDoubleFunction<Rates> value) {
@@ -69,7 +69,7 @@ final class MembersPanel {
         return activity.disk().syncNanosMaxRecent() == 0 ? "-" : Numbers.millis(activity.disk().syncNanosMaxRecent() / 1e6);
     }
 
-    /// Numbers of waiting writes and reads.
+    /// Counts of pending writes and reads.
     private static String waiting(ActivityStatus activity) {
         return Numbers.count(activity.queues().writesWaiting()) + "w " + Numbers.count(activity.queues().readsWaiting()) + "r";
     }

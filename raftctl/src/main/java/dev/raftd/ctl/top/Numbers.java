@@ -2,7 +2,7 @@ package dev.raftd.ctl.top;
 
 import java.util.Locale;
 
-/// Formats numbers in a few characters.
+/// Formats numbers compactly.
 final class Numbers {
     private static final String[] UNITS = {"", "k", "M", "G", "T", "P", "E"};
 

@@ -34,7 +34,7 @@ final class Painter {
     private final int rows;
     private final String interval;
 
-    /// @param interval time between two frames, as text
+    /// @param interval the formatted refresh interval
     Painter(TextStyle style, int columns, int rows, String interval) {
         this.style = style;
         this.columns = columns;
@@ -52,24 +52,24 @@ final class Painter {
         return lines;
     }
 
-    /// The whole overview, with as many lines as necessary.
-    static List<AttributedString> whole(Frame frame, TextStyle style, int columns, String interval) {
+    /// Paints the complete overview without a height limit.
+    static List<AttributedString> paintFullHeight(Frame frame, TextStyle style, int columns, String interval) {
         Painter painter = new Painter(style, columns, Integer.MAX_VALUE, interval);
         List<AttributedString> lines = new ArrayList<>(List.of(painter.header(frame, ViewState.START)));
         lines.addAll(painter.overview(frame, ViewState.START));
         return painter.cutOrPad(lines, lines.size());
     }
 
-    /// Limits the scroll position to the end of the text.
-    ViewState fit(Frame frame, ViewState state) {
+    /// Keeps the view from scrolling past the end of the text.
+    ViewState clampScroll(Frame frame, ViewState state) {
         return switch (state.mode()) {
-            case Mode.Details(long id, int top) -> state.mode(new Mode.Details(id, fit(top, details(frame, id).size())));
-            case Mode.Help(int top) -> state.mode(new Mode.Help(fit(top, HelpPanel.lines(style).size())));
+            case Mode.Details(long id, int top) -> state.scrollTo(new Mode.Details(id, clampScroll(top, details(frame, id).size())));
+            case Mode.Help(int top) -> state.scrollTo(new Mode.Help(clampScroll(top, HelpPanel.lines(style).size())));
             case Mode.Overview _,Mode.Choose _,Mode.Confirm _ -> state;
         };
     }
 
-    private int fit(int top, int lines) {
+    private int clampScroll(int top, int lines) {
         return Math.clamp(top, 0, Math.max(0, lines - bodyRows()));
     }
 
@@ -90,7 +90,7 @@ final class Painter {
     }
 
     private List<AttributedString> scrolled(int top, List<AttributedString> lines) {
-        return lines.subList(fit(top, lines.size()), lines.size());
+        return lines.subList(clampScroll(top, lines.size()), lines.size());
     }
 
     private List<AttributedString> overview(Frame frame, ViewState state) {
@@ -100,19 +100,19 @@ final class Painter {
         List<AttributedString> lines = new ArrayList<>(problems(frame));
         List<AttributedString> logs = LogPanel.lines(frame, state, style, columns);
         List<AttributedString> peers = frame.leader().map(leader -> PeersPanel.lines(leader, frame, style, columns)).orElse(List.of());
-        int wanted = lines.size() + frame.rows().size() + 1 + logs.size() + peers.size();
-        boolean blankLines = wanted + 2 <= bodyRows();
+        int rowsNeeded = lines.size() + frame.rows().size() + 1 + logs.size() + peers.size();
+        boolean addBlankLine = rowsNeeded + 2 <= bodyRows();
         lines.addAll(MembersPanel.lines(frame, state, style, columns, bodyRows() - lines.size(), rows < Integer.MAX_VALUE));
-        addPanel(lines, logs, blankLines);
-        addPanel(lines, peers, blankLines);
+        addPanel(lines, logs, addBlankLine);
+        addPanel(lines, peers, addBlankLine);
         return lines;
     }
 
-    private void addPanel(List<AttributedString> lines, List<AttributedString> panel, boolean blankLines) {
+    private void addPanel(List<AttributedString> lines, List<AttributedString> panel, boolean addBlankLine) {
         if (panel.isEmpty() || bodyRows() - lines.size() < PANEL_ROWS_MIN) {
             return;
         }
-        if (blankLines) {
+        if (addBlankLine) {
             lines.add(AttributedString.EMPTY);
         }
         lines.addAll(panel);
@@ -159,7 +159,7 @@ final class Painter {
         TextStyle.StyledLine line = style.line().put(Tone.HEADING, left);
         return left.length() + right.length() > columns
                 ? line.end()
-                : line.to(columns - right.length()).put(frozen ? Tone.SELECTED : Tone.FAINT, right).end();
+                : line.padTo(columns - right.length()).put(frozen ? Tone.SELECTED : Tone.FAINT, right).end();
     }
 
     private static String members(int count) {

@@ -4,7 +4,7 @@ import dev.raftd.api.StatusResponse.ActivityStatus;
 import dev.raftd.api.StatusResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Activity of a member per second, between two of its answers.
+/// A member's activity per second, measured between two status responses.
 ///
 /// @param applied  entries applied to the store
 /// @param appended entries appended to the log
@@ -18,11 +18,11 @@ record Rates(double applied, double appended, double writes, double reads, Messa
     /// @param entriesPerBatch average number of entries per fsync, 0 if there was no fsync
     record DiskRates(double syncs, double syncMillis, double entriesPerBatch) {}
 
-    /// Returns null if the member restarted between the answers, because that resets its counters.
+    /// Returns null if the member restarted between the responses, because that resets its counters.
     static @Nullable Rates between(StatusResponse before, StatusResponse after, long nanos) {
         ActivityStatus a = before.activity();
         ActivityStatus b = after.activity();
-        if (nanos <= 0 || after.uptimeMillis() < before.uptimeMillis() || anyCounterDecreased(b, a)) {
+        if (nanos <= 0 || after.uptimeMillis() < before.uptimeMillis() || anyCounterDecreased(a, b)) {
             return null;
         }
         double seconds = nanos / SECOND_NANOS;
@@ -37,8 +37,8 @@ record Rates(double applied, double appended, double writes, double reads, Messa
                         batches == 0 ? 0 : (double) (b.totals().entriesAppended() - a.totals().entriesAppended()) / batches));
     }
 
-    /// Counters only grow, so a smaller one reveals a restart even if the new uptime already exceeds the old one.
-    private static boolean anyCounterDecreased(ActivityStatus b, ActivityStatus a) {
+    /// Counters only grow, so a decrease reveals a restart even if the new uptime already exceeds the previous uptime.
+    private static boolean anyCounterDecreased(ActivityStatus a, ActivityStatus b) {
         return b.totals().entriesAppended() < a.totals().entriesAppended() || b.totals().entriesApplied() < a.totals().entriesApplied()
                 || b.totals().writes() < a.totals().writes()
                 || b.totals().reads() < a.totals().reads() || b.disk().syncs() < a.disk().syncs()

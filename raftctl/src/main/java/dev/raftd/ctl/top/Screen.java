@@ -14,13 +14,14 @@ import org.jline.utils.AttributedString;
 import org.jline.utils.Display;
 import org.jline.utils.InfoCmp.Capability;
 
-/// Takes over the whole terminal, sends only the changes of each frame, and restores the terminal at the end.
+/// Takes over the whole terminal, writes only what changed since the previous frame, and restores the terminal at the end.
 ///
 /// [#close] may be called repeatedly and from any thread; all other methods are confined to one thread.
 final class Screen implements AutoCloseable {
-    /// Limits the wait in [#close]: a terminal with stopped output must not keep the process from exiting.
+    /// Limits the wait in [#close]: a terminal whose output is suspended must not keep the process from exiting.
     private static final long CLOSE_WAIT_MILLIS = 1000;
-    /// Ends a synchronized update. Terminals show nothing until it arrives, and a failure may have prevented the display from sending it.
+    /// Ends a synchronized update. Terminals show nothing until they receive this sequence, which the display may not
+    /// have sent after a failure.
     private static final String END_SYNCHRONIZED_UPDATE = "\u001b[?2026l";
 
     private final Terminal terminal;
@@ -34,13 +35,13 @@ final class Screen implements AutoCloseable {
     private boolean restored;
     private Size size;
 
-    /// @param interrupted action for a Ctrl-C that arrives as a signal because it was typed before raw mode was on
-    Screen(Terminal terminal, Runnable interrupted) {
+    /// @param onInterrupt handles a Ctrl-C that arrives as a signal because it was typed before raw mode was enabled
+    Screen(Terminal terminal, Runnable onInterrupt) {
         this.terminal = terminal;
         display = new Display(terminal, true);
         previousAttributes = terminal.getAttributes();
         size = sizeOf(terminal);
-        previousIntHandler = terminal.handle(Signal.INT, _ -> interrupted.run());
+        previousIntHandler = terminal.handle(Signal.INT, _ -> onInterrupt.run());
         previousWinchHandler = terminal.handle(Signal.WINCH, _ -> needsRedraw.set(true));
         previousContHandler = terminal.handle(Signal.CONT, _ -> needsRedraw.set(true));
         enter();

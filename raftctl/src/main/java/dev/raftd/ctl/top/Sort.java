@@ -5,7 +5,7 @@ import dev.raftd.ctl.top.Frame.MemberRow;
 import java.util.Comparator;
 import java.util.List;
 
-/// Order of the members.
+/// Sort order of the member rows.
 enum Sort {
     ID("id"),
     ROLE("role"),
@@ -22,8 +22,8 @@ enum Sort {
         return values()[(ordinal() + 1) % values().length];
     }
 
-    /// Unreachable members come last, except when sorting by id. Equal members are ordered by id.
-    List<MemberRow> of(Frame frame, boolean reversed) {
+    /// Unreachable members come last, except when sorting by id. Ties are ordered by id.
+    List<MemberRow> sortedRows(Frame frame, boolean reversed) {
         Comparator<MemberRow> order = reversed ? order(frame).reversed() : order(frame);
         Comparator<MemberRow> unreachableLast = Comparator.comparing(r -> this != ID && r.status() == null);
         return frame.rows().stream().sorted(unreachableLast.thenComparing(order).thenComparing(MemberRow::id, Long::compareUnsigned))
@@ -41,7 +41,7 @@ enum Sort {
 
     /// The leader first, learners last.
     private static int rank(MemberRow row) {
-        if (row.status() == null || row.leads()) {
+        if (row.status() == null || row.isLeader()) {
             return 0;
         }
         if (row.status().config().learners().contains(row.id())) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Requests the status of all members. Confined to one thread at a time.
 public final class StatusPoller {
-    /// Answers of all members to one poll.
+    /// All members' responses to one poll.
     ///
     /// @param nanos monotonic time of the poll
     record Poll(long nanos, List<PolledMember> answers) {
@@ -25,14 +25,14 @@ public final class StatusPoller {
             answers = List.copyOf(answers);
         }
 
-        /// @param status null if it did not answer
-        /// @param reason why it did not answer, empty if it did
+        /// @param status null if the member did not respond
+        /// @param reason why the member did not respond, empty if it did
         record PolledMember(long id, @Nullable StatusResponse status, String reason) {
             static PolledMember of(StatusResponse status) {
                 return new PolledMember(status.self().id(), status, "");
             }
 
-            static PolledMember none(long id, String reason) {
+            static PolledMember unreachable(long id, String reason) {
                 return new PolledMember(id, null, reason);
             }
         }
@@ -44,7 +44,7 @@ public final class StatusPoller {
 
     /// Fetches the list of members.
     ///
-    /// @param timeout timeout of each member's answer
+    /// @param timeout how long to wait for each member
     /// @throws RequestException if no endpoint answers
     public StatusPoller(Cluster cluster, Duration timeout) throws RequestException {
         this.cluster = cluster;
@@ -53,11 +53,11 @@ public final class StatusPoller {
     }
 
     /// Asks all members in parallel, and also updates the list of members. The old list stays in use if that request fails.
-    Poll take() {
+    Poll poll() {
         List<Runnable> requests = new ArrayList<>();
         Map<Long, PolledMember> answers = new TreeMap<>(Long::compareUnsigned);
         List<Member> asked = members;
-        requests.add(this::askMembers);
+        requests.add(this::refreshMembers);
         for (Member member : asked) {
             requests.add(() -> put(answers, ask(member)));
         }
@@ -76,7 +76,7 @@ public final class StatusPoller {
         }
     }
 
-    private void askMembers() {
+    private void refreshMembers() {
         try {
             members = cluster.with(cluster.endpoints(), timeout).members().members();
         } catch (RequestException e) {
@@ -102,14 +102,14 @@ public final class StatusPoller {
     private PolledMember ask(Member member) {
         String url = member.clientUrl();
         if (url == null) {
-            return PolledMember.none(member.id(), "has not announced a client URL");
+            return PolledMember.unreachable(member.id(), "has not announced a client URL");
         }
         try {
             return PolledMember.of(status(new Endpoint(url)));
         } catch (RequestException e) {
-            return PolledMember.none(member.id(), reason(e, url));
+            return PolledMember.unreachable(member.id(), reason(e, url));
         } catch (IllegalArgumentException e) {
-            return PolledMember.none(member.id(), String.valueOf(e.getMessage()));
+            return PolledMember.unreachable(member.id(), String.valueOf(e.getMessage()));
         }
     }
 

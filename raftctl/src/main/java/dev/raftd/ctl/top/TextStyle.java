@@ -9,7 +9,7 @@ import org.jline.utils.AttributedStyle;
 /// @param colour whether to use colour; without it, bold and inverse text mark important lines
 /// @param ascii  whether the terminal only shows ASCII characters
 record TextStyle(boolean colour, boolean ascii) {
-    /// Meaning of a piece of text.
+    /// The role of a piece of text, which determines its style.
     enum Tone {
         PLAIN(-1),
         HEADING(-1),
@@ -55,7 +55,7 @@ record TextStyle(boolean colour, boolean ascii) {
         return drawable.toString();
     }
 
-    /// Builder for a line, from left to right.
+    /// Builds a line from left to right.
     final class StyledLine {
         private final AttributedStringBuilder builder = new AttributedStringBuilder();
 
@@ -77,7 +77,7 @@ record TextStyle(boolean colour, boolean ascii) {
             return builder.columnLength();
         }
 
-        StyledLine to(int column) {
+        StyledLine padTo(int column) {
             return put(" ".repeat(Math.max(0, column - columns())));
         }
 

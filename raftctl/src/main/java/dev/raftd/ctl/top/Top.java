@@ -23,7 +23,7 @@ public final class Top {
     /// Maximum time to wait for a key before new responses are painted. Users do not notice such a short delay.
     private static final long KEY_WAIT_MILLIS = 100;
     private static final int ONCE_COLUMNS = 80;
-    /// Capacity of the event queue. While the terminal's output is stopped, the queue fills up and the polling thread waits.
+    /// Capacity of the event queue. While the terminal's output is suspended, the queue fills up and the polling thread waits.
     private static final int EVENTS_MAX = 8;
 
     private final StatusPoller poller;
@@ -39,9 +39,9 @@ public final class Top {
 
     /// Results that request threads pass to the painting thread.
     private sealed interface TopEvent {
-        record Polled(Poll poll) implements TopEvent {}
+        record PollResult(Poll poll) implements TopEvent {}
 
-        record Transferred(String text) implements TopEvent {}
+        record TransferResult(String text) implements TopEvent {}
 
         record RequestThreadFailure(RuntimeException cause) implements TopEvent {}
     }
@@ -55,10 +55,10 @@ public final class Top {
 
     /// Prints one complete frame, with rates measured over one interval.
     public void once(LineOutput out) {
-        tracker.add(poller.take());
+        tracker.add(poller.poll());
         LockSupport.parkNanos(interval.toNanos());
-        Frame frame = tracker.add(poller.take());
-        Painter.whole(frame, style, ONCE_COLUMNS, formatInterval(interval))
+        Frame frame = tracker.add(poller.poll());
+        Painter.paintFullHeight(frame, style, ONCE_COLUMNS, formatInterval(interval))
                 .forEach(line -> out.line(style.colour() ? line.toAnsi() : line.toString().stripTrailing()));
     }
 
@@ -67,19 +67,19 @@ public final class Top {
         ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
         try (Screen openScreen = new Screen(terminal, this::stop)) {
             screen = openScreen;
-            executor.execute(this::poll);
+            executor.execute(this::pollLoop);
             show(openScreen, new Keyboard(terminal), executor);
         } finally {
             executor.shutdownNow();
         }
     }
 
-    /// Ends the view like `q`. If it has not started yet, it ends immediately.
+    /// Quits as if the user had pressed `q`. If the view has not started yet, it quits as soon as it starts.
     public void stop() {
         stopped = true;
     }
 
-    /// Restores the terminal if the view uses it.
+    /// Restores the terminal if the view has taken it over.
     public void restore() {
         Screen openScreen = screen;
         if (openScreen != null) {
@@ -104,32 +104,32 @@ public final class Top {
 
     private void paint(Screen openScreen) {
         Painter painter = new Painter(style, openScreen.columns(), openScreen.rows(), formatInterval(interval));
-        Frame frame = visible();
-        state = painter.fit(frame, state);
+        Frame frame = visibleFrame();
+        state = painter.clampScroll(frame, state);
         openScreen.show(painter.paint(frame, state));
     }
 
-    private Frame visible() {
+    private Frame visibleFrame() {
         Frame frozen = state.frozen();
         return frozen != null ? frozen : live;
     }
 
     private boolean readEvents() {
-        boolean any = false;
+        boolean hadEvents = false;
         for (TopEvent next = events.poll(); next != null; next = events.poll()) {
-            any = true;
+            hadEvents = true;
             switch (next) {
-                case TopEvent.Polled(Poll poll) -> live = tracker.add(poll);
-                case TopEvent.Transferred(String text) -> state = state.withMessage(text);
+                case TopEvent.PollResult(Poll poll) -> live = tracker.add(poll);
+                case TopEvent.TransferResult(String text) -> state = state.withMessage(text);
                 case TopEvent.RequestThreadFailure(RuntimeException cause) -> throw cause;
             }
         }
-        return any;
+        return hadEvents;
     }
 
     /// @return false if the user quits
     private boolean handle(Key key, Screen openScreen, ExecutorService executor) {
-        Controls.KeyPressResult result = Controls.press(key, state, visible());
+        Controls.KeyPressResult result = Controls.press(key, state, visibleFrame());
         state = result.state();
         switch (result.action()) {
             case UserAction.Stay _ -> {}
@@ -145,9 +145,9 @@ public final class Top {
     private void transfer(long to) {
         try {
             TransferResponse answer = cluster.transfer(to);
-            publish(new TopEvent.Transferred("member " + CellText.id(answer.leader()) + " leads term " + answer.term()));
+            publish(new TopEvent.TransferResult("member " + CellText.id(answer.leader()) + " leads term " + answer.term()));
         } catch (RequestException e) {
-            publish(new TopEvent.Transferred(e.problem().code() + ": " + e.problem().detail() + "; " + e.problem().next()));
+            publish(new TopEvent.TransferResult(e.problem().code() + ": " + e.problem().detail() + "; " + e.problem().next()));
         } catch (RuntimeException e) {
             publish(new TopEvent.RequestThreadFailure(e));
         }
@@ -161,11 +161,11 @@ public final class Top {
         }
     }
 
-    private void poll() {
+    private void pollLoop() {
         try {
             long dueNanos = System.nanoTime();
             while (!Thread.currentThread().isInterrupted()) {
-                publish(new TopEvent.Polled(poller.take()));
+                publish(new TopEvent.PollResult(poller.poll()));
                 dueNanos = Math.max(dueNanos + interval.toNanos(), System.nanoTime());
                 LockSupport.parkNanos(dueNanos - System.nanoTime());
             }

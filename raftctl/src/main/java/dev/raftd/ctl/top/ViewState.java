@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The user's view settings.
 ///
-/// @param selected id of the member at the marker, 0 for the first row
-/// @param end      whether the bars show only the end of the logs
+/// @param selected id of the selected member, 0 for the first row
+/// @param zoomed   whether the bars show only the end of the logs
 /// @param frozen   the frozen frame, null if the view is live
 /// @param message  result of the last action, or empty
-record ViewState(Mode mode, Sort sort, boolean reversed, long selected, boolean end, @Nullable Frame frozen, String message) {
+record ViewState(Mode mode, Sort sort, boolean reversed, long selected, boolean zoomed, @Nullable Frame frozen, String message) {
     static final ViewState START = new ViewState(new Mode.Overview(), Sort.ID, false, 0, false, null, "");
 
     sealed interface Mode {
@@ -22,7 +22,7 @@ record ViewState(Mode mode, Sort sort, boolean reversed, long selected, boolean 
 
         record Help(int top) implements Mode {}
 
-        /// Choice of the next leader.
+        /// The user is choosing the next leader.
         record Choose(long from, List<Long> targets, int chosen) implements Mode {
             public Choose {
                 targets = List.copyOf(targets);
@@ -36,32 +36,32 @@ record ViewState(Mode mode, Sort sort, boolean reversed, long selected, boolean 
         record Confirm(long from, long to) implements Mode {}
     }
 
-    /// Changes the mode and keeps the message, for scrolling.
-    ViewState mode(Mode other) {
-        return new ViewState(other, sort, reversed, selected, end, frozen, message);
+    /// Replaces the mode, which holds the scroll position, and keeps the message.
+    ViewState scrollTo(Mode other) {
+        return new ViewState(other, sort, reversed, selected, zoomed, frozen, message);
     }
 
     ViewState with(Mode other) {
-        return new ViewState(other, sort, reversed, selected, end, frozen, "");
+        return new ViewState(other, sort, reversed, selected, zoomed, frozen, "");
     }
 
     ViewState with(Sort other, boolean otherReversed) {
-        return new ViewState(mode, other, otherReversed, selected, end, frozen, "");
+        return new ViewState(mode, other, otherReversed, selected, zoomed, frozen, "");
     }
 
     ViewState select(long id) {
-        return new ViewState(mode, sort, reversed, id, end, frozen, "");
+        return new ViewState(mode, sort, reversed, id, zoomed, frozen, "");
     }
 
-    ViewState withEnd(boolean onlyEnd) {
-        return new ViewState(mode, sort, reversed, selected, onlyEnd, frozen, "");
+    ViewState withZoom(boolean zoomIn) {
+        return new ViewState(mode, sort, reversed, selected, zoomIn, frozen, "");
     }
 
     ViewState freeze(@Nullable Frame frame) {
-        return new ViewState(mode, sort, reversed, selected, end, frame, "");
+        return new ViewState(mode, sort, reversed, selected, zoomed, frame, "");
     }
 
     ViewState withMessage(String text) {
-        return new ViewState(mode, sort, reversed, selected, end, frozen, text);
+        return new ViewState(mode, sort, reversed, selected, zoomed, frozen, text);
     }
 }

@@ -5,8 +5,8 @@
 ///
 /// 1. The results of [ChangeTracker], [Controls] and [Painter] depend only on their inputs: no clock, no terminal, no network.
 /// 2. Columns keep their position from frame to frame; long numbers are shortened.
-/// 3. [Screen#close] restores the terminal, also when the process is terminated.
-/// 4. A member that does not answer delays a frame by at most one interval, or by one second if the interval is shorter.
+/// 3. [Screen#close] restores the terminal, even if the process is terminated.
+/// 4. A member that does not answer delays a frame by at most one interval or one second, whichever is longer.
 ///
 /// This package never changes the cluster without confirmation.
 ///

@@ -7,7 +7,7 @@ import java.util.List;
 /// Explanation of a cause code.
 ///
 /// @param next the next step
-/// @param page the full explanation, several lines
+/// @param page the full, multi-line explanation
 public record CauseExplanation(CauseCode code, String next, String page) {
     /// All codes.
     public record Index(List<Brief> codes) {}

@@ -9,7 +9,7 @@ import dev.raftd.ctl.output.TextTable;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Preview of a membership change: the configurations it leads to, and whether the cluster would accept it.
+/// Preview of a membership change: the resulting configurations, and whether the cluster would accept it.
 public final class ChangeView {
     private ChangeView() {}
 

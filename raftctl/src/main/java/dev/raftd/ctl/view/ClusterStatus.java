@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param busy           members that answered although their raft loop is busy
 /// @param pendingRoles   members whose role is about to change
-/// @param reportedLeader the leader if it did not answer and its followers did; null otherwise
+/// @param reportedLeader the leader according to its followers, if the leader itself did not answer; null otherwise
 public record ClusterStatus(List<StatusResponse> members, List<UnreachableMember> unreachable, List<BusyMember> busy,
         List<Member> pendingRoles,
         @Nullable ReportedLeader reportedLeader) {

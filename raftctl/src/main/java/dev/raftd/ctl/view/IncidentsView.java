@@ -20,7 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The incidents of all members as one timeline, the number of incidents by code, and the highest measurements.
+/// The incidents of all members as one timeline, the number of incidents by code, and the peak measurements.
 public final class IncidentsView {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT).withZone(ZoneId.systemDefault());
 
@@ -34,16 +34,17 @@ public final class IncidentsView {
     }
 
     /// An incident and the member that noticed it.
-    private record Noticed(long by, Incident incident) {}
+    private record ObservedIncident(long observer, Incident incident) {}
 
     private record Peak(long value, String unit, long atMillis) {}
 
     private IncidentsView() {}
 
     public static void print(IncidentReport report, LineOutput out) {
-        List<Noticed> all = new ArrayList<>();
-        report.members().forEach(m -> m.incidents().forEach(incident -> all.add(new Noticed(m.id(), incident))));
-        all.sort(Comparator.comparingLong((Noticed n) -> n.incident.atMillis()).thenComparing(Noticed::by, Long::compareUnsigned));
+        List<ObservedIncident> all = new ArrayList<>();
+        report.members().forEach(m -> m.incidents().forEach(incident -> all.add(new ObservedIncident(m.id(), incident))));
+        all.sort(Comparator.comparingLong((ObservedIncident n) -> n.incident.atMillis())
+                .thenComparing(ObservedIncident::observer, Long::compareUnsigned));
         String since = report.sinceMillis() == 0 ? "" : " since " + TIME.format(Instant.ofEpochMilli(report.sinceMillis()));
         if (all.isEmpty()) {
             out.line(Style.GOOD, "no incidents" + since);
@@ -56,13 +57,13 @@ public final class IncidentsView {
         }
     }
 
-    private static void incidents(List<Noticed> all, String since, LineOutput out) {
+    private static void incidents(List<ObservedIncident> all, String since, LineOutput out) {
         out.line(Style.HEADING, "incidents" + since);
         counts(all, out);
         out.line("");
         TextTable table = new TextTable("TIME", "NOTICED BY", "CODE", "MEMBER", "DETAIL");
-        for (Noticed n : all) {
-            table.row(TIME.format(Instant.ofEpochMilli(n.incident.atMillis())), Long.toUnsignedString(n.by),
+        for (ObservedIncident n : all) {
+            table.row(TIME.format(Instant.ofEpochMilli(n.incident.atMillis())), Long.toUnsignedString(n.observer),
                     Printable.line(n.incident.code()),
                     MemberIds.orDash(n.incident.member()), Printable.line(n.incident.detail()));
         }
@@ -75,11 +76,11 @@ public final class IncidentsView {
         for (IncidentsResponse member : members) {
             Map<String, Peak> peaks = new LinkedHashMap<>();
             for (LoadSample sample : member.samples()) {
-                add(peaks, "disk sync", sample.syncMillis(), " ms", sample);
+                updatePeak(peaks, "disk sync", sample.syncMillis(), " ms", sample);
                 for (LinkSample link : sample.links()) {
                     String peer = MemberIds.member(link.peer());
-                    add(peaks, "round trip to " + peer, link.roundTripMillis(), " ms", sample);
-                    add(peaks, "bytes not acknowledged by " + peer, link.unacknowledgedBytes(), "", sample);
+                    updatePeak(peaks, "round trip to " + peer, link.roundTripMillis(), " ms", sample);
+                    updatePeak(peaks, "bytes not acknowledged by " + peer, link.unacknowledgedBytes(), "", sample);
                 }
             }
             peaks.forEach((name, peak) -> table.row(Long.toUnsignedString(member.id()), name, peak.value + peak.unit,
@@ -91,13 +92,13 @@ public final class IncidentsView {
         }
     }
 
-    private static void add(Map<String, Peak> peaks, String name, long value, String unit, LoadSample sample) {
+    private static void updatePeak(Map<String, Peak> peaks, String name, long value, String unit, LoadSample sample) {
         if (value > 0) {
-            peaks.merge(name, new Peak(value, unit, sample.atMillis()), (known, next) -> next.value > known.value ? next : known);
+            peaks.merge(name, new Peak(value, unit, sample.atMillis()), (peak, next) -> next.value > peak.value ? next : peak);
         }
     }
 
-    private static void counts(List<Noticed> all, LineOutput out) {
+    private static void counts(List<ObservedIncident> all, LineOutput out) {
         Map<String, Long> counts = new TreeMap<>();
         all.stream().filter(n -> !n.incident.endsProblem())
                 .forEach(n -> counts.merge(n.incident.code(), 1L, Long::sum));

@@ -58,19 +58,19 @@ public final class JourneyDiagram {
     }
 
     private void message(JourneyMember member, JourneyStage stage, String type) {
-        long sent = StageWait.begin(journey, member, stage);
-        String took = sent < 0 ? "" : ", " + Glyphs.BLOCKS.nanos(stage.nanos() - sent) + " in transit";
+        long sentNanos = StageWait.startNanos(journey, member, stage);
+        String transitTime = sentNanos < 0 ? "" : ", " + Glyphs.BLOCKS.nanos(stage.nanos() - sentNanos) + " in transit";
         if (isShown(stage.peer())) {
-            line(stage, () -> diagram.message(stage.peer(), Arrow.ARRIVED, member.id(), type + " at " + at(stage) + took));
+            line(stage, () -> diagram.message(stage.peer(), Arrow.ARRIVED, member.id(), type + " at " + at(stage) + transitTime));
         } else {
             note(member.id(), stage, type + " from " + MemberIds.member(stage.peer()));
         }
     }
 
     /// Draws a sent message if its arrival is not recorded.
-    private void messageIfNotReceived(JourneyMember member, JourneyStage stage, long to, String arrival, String type) {
+    private void messageIfNotReceived(JourneyMember member, JourneyStage stage, long to, String arrivalStage, String type) {
         boolean arrived = journey.members().stream().filter(m -> m.id() == to).flatMap(m -> m.stages().stream())
-                .anyMatch(s -> s.stage().equals(arrival) && s.peer() == member.id());
+                .anyMatch(s -> s.stage().equals(arrivalStage) && s.peer() == member.id());
         if (!arrived && isShown(to)) {
             line(stage, () -> diagram.message(member.id(), Arrow.LOST, to, type + " at " + at(stage) + ", arrival not recorded"));
         } else if (!arrived) {

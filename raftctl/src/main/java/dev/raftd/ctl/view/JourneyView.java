@@ -19,8 +19,8 @@ import java.util.Comparator;
 ///     STAGE                      AT       TOOK  │ the axis: from the first stage to the last                      │
 ///     * ack-received 2       2.01 ms      95 µs │                                             ███                 │
 ///
-/// Each row is a stage. Its bar starts when the stage that it waited for ended, on this member or on the sender. `*` marks the critical
-/// path.
+/// Each row is a stage. Its bar starts at the end of the stage that it waited for, on this member or on the sender. `*` marks the
+/// critical path.
 public final class JourneyView {
     /// Width of the columns before the bars, see [#row].
     private static final int LEFT_CHARACTERS = 42;
@@ -73,9 +73,9 @@ public final class JourneyView {
     private String commitSummary() {
         JourneyQuorum quorum = journey.quorum();
         if (quorum == null) {
-            boolean known = journey.members().stream().flatMap(m -> m.stages().stream())
+            boolean isCommitted = journey.members().stream().flatMap(m -> m.stages().stream())
                     .anyMatch(s -> s.stage().equals("committed") || s.stage().equals("applied"));
-            return !known
+            return !isCommitted
                     ? "not known to be committed"
                     : journey.leader() == 0
                             ? "committed: part of every founding member's initial log"
@@ -83,12 +83,12 @@ public final class JourneyView {
         }
         String voters = MemberIds.set(quorum.voters())
                 + (quorum.votersOutgoing().isEmpty() ? "" : " and " + MemberIds.set(quorum.votersOutgoing()));
-        String by = quorum.closedBy() == 0
+        String completedBy = quorum.closedBy() == 0
                 ? "completed by a configuration change"
                 : "completed by " + MemberIds.member(quorum.closedBy())
                         + (quorum.closedBy() == journey.leader() ? "'s own disk" : "'s acknowledgement");
         return "committed at " + glyphs.nanos(quorum.nanos()) + " with " + MemberIds.set(quorum.acknowledged()) + " of " + voters
-                + ", " + by;
+                + ", " + completedBy;
     }
 
     private void printAxis() {
@@ -109,7 +109,7 @@ public final class JourneyView {
 
     private void row(JourneyMember member, JourneyStage stage) {
         boolean critical = isCritical(member, stage);
-        long startNanos = StageWait.begin(journey, member, stage);
+        long startNanos = StageWait.startNanos(journey, member, stage);
         String name = stage.stage() + (stage.peer() == 0 || stage.stage().equals("committed") ? "" : " " + MemberIds.text(stage.peer()));
         String took = startNanos < 0 ? "" : "+" + glyphs.nanos(stage.nanos() - startNanos);
         String text = (critical ? "* " : "  ") + padRight(name, 20) + padLeft(glyphs.nanos(stage.nanos()), 9) + padLeft(took, 10) + " "
@@ -119,10 +119,11 @@ public final class JourneyView {
 
     private boolean isCritical(JourneyMember member, JourneyStage stage) {
         for (JourneyStep step : journey.critical()) {
-            boolean to = step.to().member() == member.id() && step.to().stage().equals(stage.stage()) && step.to().peer() == stage.peer();
-            boolean from = step.from().member() == member.id() && step.from().stage().equals(stage.stage())
+            boolean endsStep = step.to().member() == member.id() && step.to().stage().equals(stage.stage())
+                    && step.to().peer() == stage.peer();
+            boolean startsStep = step.from().member() == member.id() && step.from().stage().equals(stage.stage())
                     && step.from().peer() == stage.peer();
-            if (to || from) {
+            if (endsStep || startsStep) {
                 return true;
             }
         }

@@ -60,7 +60,7 @@ public final class KeyValueView {
         out.line("deleted  revision " + answer.revision() + "  index " + answer.index() + "  term " + answer.term());
     }
 
-    /// A change of a key on one line.
+    /// Prints a key change on one line.
     public static void change(KeyChange change, LineOutput out) {
         Bytes value = change.value();
         Bytes previous = change.previous();

@@ -15,11 +15,11 @@ public final class LogView {
     private LogView() {}
 
     public static void print(LogResponse answer, LineOutput out) {
-        out.line(Style.HEADING, MemberIds.member(answer.node()) + "  " + ViewText.of(answer.log()));
+        out.line(Style.HEADING, MemberIds.member(answer.node()) + "  " + ViewText.logPositions(answer.log()));
         TextTable table = new TextTable("INDEX", "TERM", "TYPE", "SIZE", "STATE", "COMMITTED", "APPLIED", "TEXT");
         for (LogEntry entry : answer.entries()) {
-            table.row(entry.index(), entry.term(), entry.type(), entry.sizeBytes(), entry.place(), ViewText.yes(entry.committed()),
-                    ViewText.yes(entry.applied()), Printable.cut(entry.text(), TEXT_CHARACTERS_MAX));
+            table.row(entry.index(), entry.term(), entry.type(), entry.sizeBytes(), entry.place(), ViewText.yesOrNo(entry.committed()),
+                    ViewText.yesOrNo(entry.applied()), Printable.cut(entry.text(), TEXT_CHARACTERS_MAX));
         }
         out.table(table);
     }

@@ -20,7 +20,7 @@ public final class MembersView {
         for (Member member : answer.members()) {
             table.row(member.leader() ? Style.GOOD : Style.PLAIN, Long.toUnsignedString(member.id()),
                     member.learner() ? "learner" : "voter",
-                    ViewText.yes(member.leader()), member.peerUrl(), member.clientUrl() == null ? "-" : member.clientUrl());
+                    ViewText.yesOrNo(member.leader()), member.peerUrl(), member.clientUrl() == null ? "-" : member.clientUrl());
         }
         out.table(table);
         pendingRoles(answer.members(), out);

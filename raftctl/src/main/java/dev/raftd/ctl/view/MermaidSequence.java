@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /// Builder for a Mermaid sequence diagram of members and their messages.
 public final class MermaidSequence {
-    /// Fate of a message.
+    /// Delivery state of a message.
     public enum Arrow {
         ARRIVED("->>"),
         LOST("-x"),
@@ -91,7 +91,7 @@ public final class MermaidSequence {
         members.forEach((id, role) -> out.accept(
                 "    participant " + name(id) + " as " + MemberIds.member(id) + (role.isEmpty() ? "" : ", " + role)));
         if (dropped > 0) {
-            out.accept("    %% the last " + lines.size() + " lines; " + dropped + " earlier lines are left out");
+            out.accept("    %% the last " + lines.size() + " lines; " + dropped + " earlier lines are omitted");
         }
         lines.forEach(line -> out.accept("    " + line));
     }
@@ -100,7 +100,7 @@ public final class MermaidSequence {
         return "M" + Long.toUnsignedString(member);
     }
 
-    /// Escapes `;`, which ends a statement in Mermaid, and `#`, which starts an escape.
+    /// Escapes `;`, which ends a statement in Mermaid, and `#`, which starts an escape sequence.
     private static String escaped(String text) {
         return text.replace("#", "#35;").replace(";", "#59;").replace("#35#59;", "#35;");
     }

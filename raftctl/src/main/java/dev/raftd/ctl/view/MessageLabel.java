@@ -10,10 +10,10 @@ public final class MessageLabel {
 
     public static String of(Message m) {
         StringBuilder text = new StringBuilder().append(m.type()).append(" term ").append(m.term());
-        String at = m.logTerm() + "/" + m.index();
+        String logPosition = m.logTerm() + "/" + m.index();
         switch (m.type()) {
-            case MSG_VOTE, MSG_PRE_VOTE -> text.append(", last ").append(at);
-            case MSG_APP -> text.append(" after ").append(at).append(entries(m));
+            case MSG_VOTE, MSG_PRE_VOTE -> text.append(", last ").append(logPosition);
+            case MSG_APP -> text.append(" after ").append(logPosition).append(entries(m));
             case MSG_APP_RESP -> text.append(m.reject() ? " rejects " + m.index() + ", hint " + m.rejectHint() : " has " + m.index());
             case MSG_SNAP -> text.append(m.snapshot() == null ? "" : " snapshot " + m.snapshot().metadata().index());
             case MSG_PROP -> text.append(entries(m));
@@ -25,7 +25,7 @@ public final class MessageLabel {
         return text.toString();
     }
 
-    /// The entries of a message. Those of a proposal have no term and index yet, so only their number is shown.
+    /// The entries of a message. Proposed entries have no term or index yet, so only their count is shown.
     private static String entries(Message m) {
         if (m.entries().isEmpty()) {
             return "";

@@ -8,7 +8,7 @@ import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.Style;
 import java.util.regex.Pattern;
 
-/// Readys, each below a line with its member, sequence number and time.
+/// Prints each Ready under a heading with its member, sequence number and time.
 public final class ReadyView {
     /// A Ready that contains only heartbeat messages and needs no disk write.
     private static final Pattern HEARTBEAT = Pattern

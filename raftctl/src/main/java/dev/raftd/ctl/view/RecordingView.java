@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 public final class RecordingView {
     /// Summary of a verified recording.
     ///
-    /// @param build version of the raftd that recorded it
-    public record Saved(String file, long member, String clusterId, String build, long firstEvent, long lastEvent, long events,
-            long sizeBytes) {}
+    /// @param build the raftd version that made the recording
+    public record RecordingSummary(String file, long member, String clusterId, String build, long firstEvent, long lastEvent,
+            long events, long sizeBytes) {}
 
     /// @param events     number of replayed events
-    /// @param event      event of the first difference, 0 without one
-    /// @param difference the first difference, null without one
+    /// @param event      the event at which the replay first differed, 0 if it matched
+    /// @param difference the first difference, null if the replay matched
     public record CheckedRecording(long member, long events, long event, @Nullable String difference) {}
 
     /// @param same whether all Readys of all members match the recordings
@@ -26,12 +26,12 @@ public final class RecordingView {
 
     private RecordingView() {}
 
-    public static Saved of(Recording r, Path file) {
-        return new Saved(file.toString(), r.about().node(), r.about().cluster(), r.about().build(), r.firstSeq(), r.lastSeq(),
-                r.eventCount(), r.sizeBytes());
+    public static RecordingSummary of(Recording r, Path file) {
+        return new RecordingSummary(file.toString(), r.origin().node(), r.origin().cluster(), r.origin().build(), r.firstSeq(),
+                r.lastSeq(), r.eventCount(), r.sizeBytes());
     }
 
-    public static void print(Saved s, LineOutput out) {
+    public static void print(RecordingSummary s, LineOutput out) {
         out.line(Printable.line(s.file() + ": " + MemberIds.member(s.member()) + "  events " + s.firstEvent() + " to "
                 + s.lastEvent() + "  size " + s.sizeBytes() + "  raftd " + s.build() + "  cluster " + s.clusterId() + "  verified"));
     }

@@ -11,8 +11,8 @@ final class StageWait {
 
     private StageWait() {}
 
-    /// Time at which the awaited stage ended, or -1 if it is not recorded.
-    static long begin(Journey journey, JourneyMember member, JourneyStage stage) {
+    /// When the stage could start, which is when the stage that it waited for ended. -1 if that time is not recorded.
+    static long startNanos(Journey journey, JourneyMember member, JourneyStage stage) {
         return switch (stage.stage()) {
             case "received" -> NONE;
             case "proposed" -> latest(member, stage, "received");
@@ -31,7 +31,7 @@ final class StageWait {
         };
     }
 
-    /// The leader's commit waits for an acknowledgement or for its own disk write. A follower's commit waits for the leader's.
+    /// The leader's commit waits for an acknowledgement or for its own disk write. A follower's commit waits for the leader's commit.
     private static long committed(Journey journey, JourneyMember member, JourneyStage stage) {
         if (member.id() != journey.leader()) {
             return timeOnMember(journey, journey.leader(), "committed", 0, stage);

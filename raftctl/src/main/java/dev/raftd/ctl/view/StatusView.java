@@ -83,13 +83,13 @@ public final class StatusView {
         out.table(table);
     }
 
-    /// Prints the store's size once, because all members have the same store, and the sum of all members' watches.
+    /// Prints the store's size and the total number of watches. The size appears once, because all members have the same store.
     private static void store(ClusterStatus status, LineOutput out) {
-        Optional<StatusResponse> newest = status.members().stream().max(Comparator.comparingLong(member -> member.log().applied()));
-        if (newest.isEmpty()) {
+        Optional<StatusResponse> mostUpToDate = status.members().stream().max(Comparator.comparingLong(member -> member.log().applied()));
+        if (mostUpToDate.isEmpty()) {
             return;
         }
-        StoreStatus store = newest.get().store();
+        StoreStatus store = mostUpToDate.get().store();
         StoreSize size = store.size();
         int watches = status.members().stream().mapToInt(member -> member.store().watches().count()).sum();
         int behind = status.members().stream().mapToInt(member -> member.store().watches().behind()).sum();
@@ -155,9 +155,9 @@ public final class StatusView {
                 .optional("SNAPSHOT", "PAUSED", "LEARNER");
         for (PeerStatus peer : leader.peers()) {
             table.row(Long.toUnsignedString(peer.id()), peer.state(), peer.match(), peer.next(),
-                    peer.inflights() + (peer.inflightsFull() ? "[full]" : ""), ViewText.yes(peer.paused()),
-                    peer.pendingSnapshot() == 0 ? "-" : (Object) peer.pendingSnapshot(), ViewText.yes(peer.recentActive()),
-                    ViewText.yes(peer.learner()));
+                    peer.inflights() + (peer.inflightsFull() ? "[full]" : ""), ViewText.yesOrNo(peer.paused()),
+                    peer.pendingSnapshot() == 0 ? "-" : (Object) peer.pendingSnapshot(), ViewText.yesOrNo(peer.recentActive()),
+                    ViewText.yesOrNo(peer.learner()));
         }
         out.table(table);
     }

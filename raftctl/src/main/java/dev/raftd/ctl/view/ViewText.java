@@ -14,7 +14,7 @@ final class ViewText {
         return bytes < 1 << 30 ? Math.round(bytes / (double) (1 << 20)) + " MiB" : Math.round(bytes / (double) (1 << 29)) / 2.0 + " GiB";
     }
 
-    static String yes(boolean value) {
+    static String yesOrNo(boolean value) {
         return value ? "yes" : "no";
     }
 
@@ -37,7 +37,7 @@ final class ViewText {
         return minutes < 120 ? minutes + " min" : minutes < 48 * 60 ? minutes / 60 + " h" : minutes / (24 * 60) + " days";
     }
 
-    static String of(RaftLogStatus log) {
+    static String logPositions(RaftLogStatus log) {
         return "first " + log.firstIndex() + "  snapshot " + log.snapshot().snapshotIndex() + " (term " + log.snapshot().snapshotTerm()
                 + ")  committed "
                 + log.committed() + "  applying " + log.applying() + "  applied " + log.applied() + "  stable " + log.stable().stableIndex()

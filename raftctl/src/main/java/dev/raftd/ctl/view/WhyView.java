@@ -15,7 +15,7 @@ import java.util.Locale;
 
 /// A diagnosis: the answer, the first cause with its evidence and next step, a reason for each voter, and the other causes.
 public final class WhyView {
-    private static final String CODE = "%-21s ";
+    private static final String CODE_COLUMN_FORMAT = "%-21s ";
 
     private WhyView() {}
 
@@ -48,7 +48,7 @@ public final class WhyView {
         out.line("");
         TextTable table = new TextTable("VOTER", "DONE", "REASON", "DETAIL");
         for (VoterReason voter : diagnosis.voters()) {
-            table.row(voter.has() ? Style.PLAIN : Style.BAD, Long.toUnsignedString(voter.id()), ViewText.yes(voter.has()),
+            table.row(voter.has() ? Style.PLAIN : Style.BAD, Long.toUnsignedString(voter.id()), ViewText.yesOrNo(voter.has()),
                     voter.code() == null ? "-" : voter.code().toString(), Printable.line(voter.sentence()));
         }
         out.table(table);
@@ -66,9 +66,9 @@ public final class WhyView {
     }
 
     public static void index(CauseExplanation.Index index, LineOutput out) {
-        out.line(Style.HEADING, String.format(Locale.ROOT, CODE, "CODE") + "MEANING");
+        out.line(Style.HEADING, String.format(Locale.ROOT, CODE_COLUMN_FORMAT, "CODE") + "MEANING");
         for (CauseExplanation.Brief brief : index.codes()) {
-            Paragraph.lines(String.format(Locale.ROOT, CODE, brief.code()), brief.meaning()).forEach(out::line);
+            Paragraph.lines(String.format(Locale.ROOT, CODE_COLUMN_FORMAT, brief.code()), brief.meaning()).forEach(out::line);
         }
     }
 

@@ -3,7 +3,7 @@ package dev.raftd.ctl.client;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.Evidence.Election;
-import dev.raftd.api.Evidence.Heard;
+import dev.raftd.api.Evidence.LastHeard;
 import dev.raftd.api.Evidence.LeaderEvidence;
 import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence.Loop;
@@ -66,7 +66,7 @@ public final class Samples {
     /// The evidence of a healthy member.
     public static Evidence evidence(StatusResponse status, Member... members) {
         boolean leads = status.raft().lead() == status.self().id();
-        List<Heard> heard = Stream.of(members).filter(m -> m.id() != status.self().id()).map(m -> new Heard(m.id(), 0)).toList();
+        List<LastHeard> heard = Stream.of(members).filter(m -> m.id() != status.self().id()).map(m -> new LastHeard(m.id(), 0)).toList();
         List<Link> links = heard.stream()
                 .map(h -> new Link(h.peer(), "http://peer", true, 9_000, 0, "", "", 0, 100, -1, 1, 0, null, null, null))
                 .toList();

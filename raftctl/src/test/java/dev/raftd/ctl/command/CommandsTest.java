@@ -148,7 +148,7 @@ class CommandsTest {
         member.on("GET /v1/kv?prefix=&limit=1000&serializable=false", new RangeResponse(1, 7, List.of(leased, expired), "YQ"))
                 .on("GET /v1/kv?prefix=&limit=1000&serializable=false&revision=7&page=YQ",
                         new RangeResponse(1, 7, List.of(Samples.kv("c", "2")), null))
-                .on("GET /v1/leases", new LeasesResponse(List.of(new LeasesResponse.Granted("ab", 30))));
+                .on("GET /v1/leases", new LeasesResponse(List.of(new LeasesResponse.GrantedLease("ab", 30))));
         assertThat(run("export").out()).isEqualTo("""
                 {"key":"a","value":"1","lease":"ab","ttlSeconds":30}
                 {"key":"c","value":"2"}

@@ -126,7 +126,7 @@ class FailuresTest {
             "ls --limit x|--limit: 'x' is not a number; see 'raftctl ls --help'",
             "journey|one of these is required: INDEX, --key=KEY, --last; see 'raftctl journey --help'",
             "journey 8 --last|only one of these is allowed: INDEX, --last; see 'raftctl journey --help'",
-            "transfer 0|ID: '0' is not a member id; ids are whole numbers from 1; see 'raftctl"
+            "transfer 0|ID: '0' is not a member id; ids are positive integers; see 'raftctl"
                     + " transfer --help'",
             "members add 4|ID=PEERURL: '4' is not of the form ID=PEERURL, such as"
                     + " 4=http://127.0.0.1:2680; see 'raftctl members add --help'",

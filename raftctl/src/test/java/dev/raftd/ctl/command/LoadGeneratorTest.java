@@ -34,7 +34,7 @@ class LoadGeneratorTest {
     void reportsPercentilesAndTheRateOfTheMeasuredTime() {
         LoadReport.LoadCounters counts = new LoadReport.LoadCounters();
         for (int micros = 1; micros <= 1000; micros++) {
-            counts.answered(TimeUnit.MICROSECONDS.toNanos(micros));
+            counts.recordLatency(TimeUnit.MICROSECONDS.toNanos(micros));
         }
         counts.notApplied.increment();
         counts.unknown.add(2);

@@ -44,7 +44,7 @@ class StoreReportsTest {
         lease("b", 2);
         member.refuse("GET /v1/leases/c", ErrorCode.LEASE_NOT_FOUND, null);
         assertThat(why("why", "--lock", "job").out()).isEqualTo("""
-                job is held by the client of job/b; 1 client waits
+                job is held by the client of job/b; 1 client is waiting
 
                 CLIENT  TOKEN  LEASE ENDS IN  RENEWED  VALUE
                 job/b       5  2 of 10 s      8 s ago  host-b
@@ -57,7 +57,7 @@ class StoreReportsTest {
     @Test
     void lockReportSaysThatTheLockIsFree() {
         member.on("GET /v1/kv?prefix=job%2F&limit=1000&serializable=false", new RangeResponse(9, 9, List.of(), null));
-        assertThat(why("why", "--lock", "job").out()).isEqualTo("job is free, and no client waits for it\n");
+        assertThat(why("why", "--lock", "job").out()).isEqualTo("job is free, and no client is waiting for it\n");
     }
 
     /// Keys of the lock `job/night` and of applications can also start with `job/`.
@@ -68,7 +68,7 @@ class StoreReportsTest {
         member.on("GET /v1/kv?prefix=job%2F&limit=1000&serializable=false",
                 new RangeResponse(9, 9, List.of(plain, client(0xa, 8), other), null));
         lease("a", 9);
-        assertThat(why("why", "--lock", "job").out()).startsWith("job is held by the client of job/a; no client waits");
+        assertThat(why("why", "--lock", "job").out()).startsWith("job is held by the client of job/a; no client is waiting");
     }
 
     @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CommandReferenceTest {
     private final Lab lab = new Lab();
     private final LineOutput nowhere = new LineOutput(new PrintStream(new ByteArrayOutputStream(), false, StandardCharsets.UTF_8), false);
-    private final LabLanguage language = new LabLanguage(lab, nowhere, nowhere, PictureStyle.PLAIN);
+    private final LabLanguage language = new LabLanguage(lab, nowhere, nowhere, DiagramStyle.PLAIN);
 
     @Test
     void describesEveryCommand() {
@@ -28,9 +28,9 @@ class CommandReferenceTest {
     @Test
     void fitsIn80Columns() {
         CommandReference manual = CommandReference.ofLab();
-        assertThat(manual.list().lines()).allMatch(line -> line.length() <= PictureStyle.COLUMNS);
+        assertThat(manual.list().lines()).allMatch(line -> line.length() <= DiagramStyle.COLUMNS);
         assertThat(manual.pages())
-                .allSatisfy(page -> assertThat(CommandReference.explain(page).lines()).allMatch(l -> l.length() <= PictureStyle.COLUMNS));
+                .allSatisfy(page -> assertThat(CommandReference.explain(page).lines()).allMatch(l -> l.length() <= DiagramStyle.COLUMNS));
     }
 
     @TestFactory
@@ -38,7 +38,7 @@ class CommandReferenceTest {
         return CommandReference.ofLab().pages().stream().filter(page -> Lab.commands().contains(page.name()))
                 .map(page -> DynamicTest.dynamicTest(page.example(), () -> {
                     Lab fresh = new Lab();
-                    LabLanguage inFresh = new LabLanguage(fresh, nowhere, nowhere, PictureStyle.PLAIN);
+                    LabLanguage inFresh = new LabLanguage(fresh, nowhere, nowhere, DiagramStyle.PLAIN);
                     Stream.of("add-nodes 3 voters=(1,2,3) index=2", "campaign 1", "stabilize", "propose 1 a", "propose 1 b", "stabilize")
                             .forEach(inFresh::run);
                     if (page.name().equals("restart")) {

@@ -39,7 +39,7 @@ class LabTerminalTest {
             attributes.setControlChar(ControlChar.VINTR, CTRL_C.charAt(0));
             terminal.setAttributes(attributes);
             LineOutput out = new LineOutput(new PrintStream(terminal.output(), true, StandardCharsets.UTF_8), false);
-            LabLanguage language = new LabLanguage(lab, out, out, PictureStyle.PLAIN);
+            LabLanguage language = new LabLanguage(lab, out, out, DiagramStyle.PLAIN);
             assertThat(new Repl(language).interactive(terminal, new Interrupts(_ -> () -> {}), null)).isZero();
         }
         return screen.toString(StandardCharsets.UTF_8);
@@ -66,9 +66,9 @@ class LabTerminalTest {
 
     @Test
     void drawsUnicodeOnlyIfTerminalAndLocaleSupportIt() {
-        assertThat(PictureStyle.forTerminal(Map.of("TERM", "xterm", "LANG", "de_DE.UTF-8"), true).unicode()).isTrue();
-        assertThat(PictureStyle.forTerminal(Map.of("TERM", "dumb", "LANG", "de_DE.UTF-8"), true).unicode()).isFalse();
-        assertThat(PictureStyle.forTerminal(Map.of("TERM", "xterm", "LC_ALL", "C", "LANG", "de_DE.UTF-8"), true).unicode()).isFalse();
-        assertThat(PictureStyle.forTerminal(Map.of("TERM", "xterm"), true).unicode()).isFalse();
+        assertThat(DiagramStyle.forTerminal(Map.of("TERM", "xterm", "LANG", "de_DE.UTF-8"), true).unicode()).isTrue();
+        assertThat(DiagramStyle.forTerminal(Map.of("TERM", "dumb", "LANG", "de_DE.UTF-8"), true).unicode()).isFalse();
+        assertThat(DiagramStyle.forTerminal(Map.of("TERM", "xterm", "LC_ALL", "C", "LANG", "de_DE.UTF-8"), true).unicode()).isFalse();
+        assertThat(DiagramStyle.forTerminal(Map.of("TERM", "xterm"), true).unicode()).isFalse();
     }
 }

@@ -43,7 +43,7 @@ class LessonsTest {
                     Lab lab = lesson.begin(i);
                     assertThat(task.check().holds(lab)).as("before").isFalse();
                     Lesson.run(lab, task.solution());
-                    assertThat(task.check().holds(lab)).as("after\n" + new LogPicture(lab, PictureStyle.PLAIN).draw()).isTrue();
+                    assertThat(task.check().holds(lab)).as("after\n" + new LogDiagram(lab, DiagramStyle.PLAIN).draw()).isTrue();
                 })));
     }
 
@@ -80,14 +80,14 @@ class LessonsTest {
             Stream<String> texts = lesson.tasks().stream().flatMap(task -> Stream.of(task.text(), task.hint(), task.done()));
             assertThat(Stream.concat(Stream.of(lesson.text()), texts)).allSatisfy(text -> {
                 assertThat(text).isNotBlank();
-                assertThat(text.lines()).allMatch(line -> line.length() <= PictureStyle.COLUMNS);
+                assertThat(text.lines()).allMatch(line -> line.length() <= DiagramStyle.COLUMNS);
             });
         }));
     }
 
     @Test
     void nextContinuesOnlyAfterTheTaskIsSolved() {
-        LessonLanguage language = new LessonLanguage("election", out, out, PictureStyle.PLAIN).begin();
+        LessonLanguage language = new LessonLanguage("election", out, out, DiagramStyle.PLAIN).begin();
         assertThat(output()).contains("Lesson 1 of 6: How a leader is elected", "Task 1 of 4", "   3 follower        0 |<1>");
         assertThat(language.prompt()).isEqualTo("election 1/4> ");
         assertThat(language.run("next")).isEqualTo(2);
@@ -126,7 +126,7 @@ class LessonsTest {
 
     @Test
     void reportsASolvedTaskOnce() {
-        LessonLanguage language = new LessonLanguage("election", out, out, PictureStyle.PLAIN);
+        LessonLanguage language = new LessonLanguage("election", out, out, DiagramStyle.PLAIN);
         language.run("campaign 2");
         output();
         language.run("raft-state");
@@ -135,7 +135,7 @@ class LessonsTest {
 
     @Test
     void warnsOnceWhenATaskCanNoLongerBeSolved() {
-        LessonLanguage language = new LessonLanguage("election", out, out, PictureStyle.PLAIN);
+        LessonLanguage language = new LessonLanguage("election", out, out, DiagramStyle.PLAIN);
         language.run("campaign 1");
         assertThat(output()).doesNotContain("'retry'");
         language.run("campaign 2");
@@ -154,7 +154,7 @@ class LessonsTest {
 
     @Test
     void doesNotWarnAboutATermThatACrashCanStillErase() {
-        LessonLanguage language = new LessonLanguage("election", out, out, PictureStyle.PLAIN);
+        LessonLanguage language = new LessonLanguage("election", out, out, DiagramStyle.PLAIN);
         List.of("solution", "next", "solution", "next", "solution", "next").forEach(language::run);
         output();
         List.of("campaign 1", "process-ready 1", "deliver-msgs 3").forEach(language::run);
@@ -165,7 +165,7 @@ class LessonsTest {
 
     @Test
     void undoStopsAtThePreparedState() {
-        LessonLanguage language = new LessonLanguage("replication", out, out, PictureStyle.PLAIN);
+        LessonLanguage language = new LessonLanguage("replication", out, out, DiagramStyle.PLAIN);
         language.run("undo 10");
         assertThat(output()).isEqualTo("there is nothing to undo\n");
         language.run("propose 1 x");
@@ -176,7 +176,7 @@ class LessonsTest {
 
     @Test
     void solutionPrintsItsCommandsAndTheirInput() {
-        LessonLanguage language = new LessonLanguage("joint", out, out, PictureStyle.PLAIN);
+        LessonLanguage language = new LessonLanguage("joint", out, out, DiagramStyle.PLAIN);
         language.run("solution");
         assertThat(output()).startsWith("joint 1/4> propose-conf-change 1 transition=explicit\nchanges such as")
                 .contains("> v4 r3\n", "Done.");

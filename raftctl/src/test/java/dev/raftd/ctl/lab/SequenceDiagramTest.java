@@ -10,11 +10,11 @@ class SequenceDiagramTest {
 
     private void run(String... lines) {
         for (String line : lines) {
-            assertThat(lab.run(line, "").done()).as(line).isTrue();
+            assertThat(lab.run(line, "").executed()).as(line).isTrue();
         }
     }
 
-    private SequenceDiagram diagram(PictureStyle style) {
+    private SequenceDiagram diagram(DiagramStyle style) {
         return new SequenceDiagram(lab.nodes().size(), lab.events(), style);
     }
 
@@ -27,7 +27,7 @@ class SequenceDiagramTest {
     @Test
     void showsDeliveredDroppedLostAndInFlightMessages() {
         runElectionUntilMessagesAreInFlight();
-        assertThat(diagram(PictureStyle.PLAIN).draw()).isEqualTo("""
+        assertThat(diagram(DiagramStyle.PLAIN).draw()).isEqualTo("""
                 1        2        3
                 *        |        |   1 candidate of term 1
                 |--------|----x   |   MsgVote term 1, last 1/2: dropped
@@ -42,14 +42,14 @@ class SequenceDiagramTest {
     @Test
     void drawsUnicodeArrowsIfSupported() {
         runElectionUntilMessagesAreInFlight();
-        assertThat(diagram(new PictureStyle(true, false, 80)).draw()).contains("│───────▶│        │   MsgVote term 1, last 1/2\n",
+        assertThat(diagram(new DiagramStyle(true, false, 80)).draw()).contains("│───────▶│        │   MsgVote term 1, last 1/2\n",
                 "│◀───────│        │   MsgVoteResp term 1\n", "│────────┼────✗   │", "●        │        │   1 leader of term 1\n");
     }
 
     @Test
     void printsMermaid() {
         runElectionUntilMessagesAreInFlight();
-        assertThat(diagram(PictureStyle.PLAIN).mermaid()).isEqualTo("""
+        assertThat(diagram(DiagramStyle.PLAIN).mermaid()).isEqualTo("""
                 sequenceDiagram
                     participant M1 as member 1
                     participant M2 as member 2
@@ -67,11 +67,11 @@ class SequenceDiagramTest {
     @Test
     void messageToAnUnknownNodeHasNoArrow() {
         run("add-nodes 1 voters=(1,2) index=2", "campaign 1", "process-ready 1");
-        assertThat(diagram(PictureStyle.PLAIN).draw()).contains("|   MsgVote term 1, last 1/2 to 2: in flight\n");
+        assertThat(diagram(DiagramStyle.PLAIN).draw()).contains("|   MsgVote term 1, last 1/2 to 2: in flight\n");
     }
 
     @Test
     void reportsThatNothingHappened() {
-        assertThat(diagram(PictureStyle.PLAIN).draw()).isEqualTo("nothing has happened since the group was last idle\n");
+        assertThat(diagram(DiagramStyle.PLAIN).draw()).isEqualTo("nothing has happened since the group was last idle\n");
     }
 }

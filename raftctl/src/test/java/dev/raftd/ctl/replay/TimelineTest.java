@@ -61,8 +61,8 @@ class TimelineTest {
         Recording one = group.recording(1);
 
         assertThatThrownBy(() -> MergedTimeline.of(List.of(one, one))).isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("two recordings are of member 1; pass one recording per member");
-        assertThatThrownBy(() -> Recording.joined(List.of(one, one))).isInstanceOf(IllegalArgumentException.class);
+                .hasMessage("two recordings are from member 1; pass one recording per member");
+        assertThatThrownBy(() -> Recording.join(List.of(one, one))).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test

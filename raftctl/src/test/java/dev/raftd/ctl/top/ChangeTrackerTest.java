@@ -31,18 +31,18 @@ class ChangeTrackerTest {
     @Test
     void countsTimeSinceTheFirstFailedPoll() {
         poll(1, Poll.PolledMember.of(counted(100)));
-        assertThat(poll(5, Poll.PolledMember.none(2, "refused")).unreachableSeconds()).isZero();
-        assertThat(poll(8, Poll.PolledMember.none(2, "timed out"))).extracting(MemberRow::unreachableSeconds, MemberRow::reason)
+        assertThat(poll(5, Poll.PolledMember.unreachable(2, "refused")).unreachableSeconds()).isZero();
+        assertThat(poll(8, Poll.PolledMember.unreachable(2, "timed out"))).extracting(MemberRow::unreachableSeconds, MemberRow::reason)
                 .containsExactly(3L,
                         "timed out");
         poll(9, Poll.PolledMember.of(counted(200)));
-        assertThat(poll(20, Poll.PolledMember.none(2, "refused")).unreachableSeconds()).isZero();
+        assertThat(poll(20, Poll.PolledMember.unreachable(2, "refused")).unreachableSeconds()).isZero();
     }
 
     @Test
     void memberThatReturnsHasRatesFromItsSecondAnswer() {
         poll(1, Poll.PolledMember.of(counted(100)));
-        poll(2, Poll.PolledMember.none(2, "refused"));
+        poll(2, Poll.PolledMember.unreachable(2, "refused"));
         assertThat(poll(3, Poll.PolledMember.of(counted(400))).rates()).isNull();
         assertThat(poll(4, Poll.PolledMember.of(counted(410))).rates()).extracting(Rates::applied).isEqualTo(10.0);
     }

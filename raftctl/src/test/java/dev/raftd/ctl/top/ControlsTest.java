@@ -30,7 +30,7 @@ class ControlsTest {
     }
 
     private List<Long> order() {
-        return state.sort().of(frame, state.reversed()).stream().map(MemberRow::id).toList();
+        return state.sort().sortedRows(frame, state.reversed()).stream().map(MemberRow::id).toList();
     }
 
     @Test

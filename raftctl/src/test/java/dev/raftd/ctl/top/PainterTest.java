@@ -26,7 +26,7 @@ class PainterTest {
 
     private static List<AttributedString> paint(Frame frame, ViewState state, int columns, int rows, TextStyle style) {
         Painter painter = new Painter(style, columns, rows, "1s");
-        return painter.paint(frame, painter.fit(frame, state));
+        return painter.paint(frame, painter.clampScroll(frame, state));
     }
 
     private static String text(List<AttributedString> lines) {
@@ -40,7 +40,7 @@ class PainterTest {
                 Arguments.of("120x40", usual, ViewState.START, 120, 40, PLAIN),
                 Arguments.of("40x10", usual, ViewState.START, 40, 10, PLAIN),
                 Arguments.of("80x24-ascii", usual, ViewState.START, 80, 24, ASCII),
-                Arguments.of("80x24-end", usual, ViewState.START.withEnd(true), 80, 24, ASCII),
+                Arguments.of("80x24-end", usual, ViewState.START.withZoom(true), 80, 24, ASCII),
                 Arguments.of("80x24-frozen-transfer", usual, ViewState.START.freeze(usual).with(new Mode.Choose(1, List.of(2L, 3L), 1)), 80,
                         24,
                         PLAIN),
@@ -91,7 +91,7 @@ class PainterTest {
                 for (Mode mode : modes) {
                     for (Frame frame : List.of(SampleFrames.usual(), Frame.EMPTY, many(50))) {
                         for (TextStyle style : List.of(PLAIN, new TextStyle(true, true))) {
-                            List<AttributedString> lines = paint(frame, ViewState.START.with(mode).withEnd(true), columns, rows, style);
+                            List<AttributedString> lines = paint(frame, ViewState.START.with(mode).withZoom(true), columns, rows, style);
                             assertThat(lines).as("%dx%d %s", columns, rows, mode).hasSize(rows)
                                     .allMatch(line -> line.columnLength() <= columns);
                         }
@@ -140,7 +140,7 @@ class PainterTest {
     @Test
     void scrollingStopsAtTheLastLine() {
         Painter painter = new Painter(PLAIN, 80, 10, "1s");
-        ViewState fitted = painter.fit(SampleFrames.usual(), ViewState.START.with(new Mode.Help(999)));
+        ViewState fitted = painter.clampScroll(SampleFrames.usual(), ViewState.START.with(new Mode.Help(999)));
         assertThat(fitted.mode()).isEqualTo(new Mode.Help(HelpPanel.lines(PLAIN).size() - 8));
     }
 

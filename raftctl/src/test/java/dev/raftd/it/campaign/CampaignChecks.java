@@ -56,11 +56,11 @@ final class CampaignChecks {
             OperationRequest request = Client.range(key, false);
             int operation = recorder.begin(process, request);
             OperationOutcome outcome = new OperationOutcome.NotApplied();
-            for (int i = 0; i < ATTEMPTS_MAX && !(outcome instanceof OperationOutcome.Ranged); i++) {
+            for (int i = 0; i < ATTEMPTS_MAX && !(outcome instanceof OperationOutcome.RangeOutcome); i++) {
                 outcome = client.send(cluster.hosts().get(requests++ % cluster.hosts().size()), request);
             }
             recorder.end(operation, outcome);
-            assertThat(outcome).as("the final read of " + key).isInstanceOf(OperationOutcome.Ranged.class);
+            assertThat(outcome).as("the final read of " + key).isInstanceOf(OperationOutcome.RangeOutcome.class);
         }
         return recorder.history();
     }

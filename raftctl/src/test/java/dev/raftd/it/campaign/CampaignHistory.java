@@ -46,8 +46,8 @@ final class CampaignHistory {
                 writeAcknowledged();
             }
             case OperationOutcome.CompareFailed o -> answered++;
-            case OperationOutcome.Got o -> answered++;
-            case OperationOutcome.Ranged o -> answered++;
+            case OperationOutcome.GetOutcome o -> answered++;
+            case OperationOutcome.RangeOutcome o -> answered++;
         }
     }
 

@@ -117,11 +117,11 @@ final class Client {
             }
             case OperationRequest.Get g -> {
                 GetResponse r = JSON.readValue(body, GetResponse.class);
-                yield new OperationOutcome.Got(r.index(), r.revision(), r.kv());
+                yield new OperationOutcome.GetOutcome(r.index(), r.revision(), r.kv());
             }
             case OperationRequest.RangeRead q -> {
                 RangeResponse r = JSON.readValue(body, RangeResponse.class);
-                yield new OperationOutcome.Ranged(r.index(), r.revision(), r.kvs(), r.next() != null);
+                yield new OperationOutcome.RangeOutcome(r.index(), r.revision(), r.kvs(), r.next() != null);
             }
         };
     }
@@ -129,7 +129,7 @@ final class Client {
     private static OperationOutcome errorOutcome(OperationRequest request, HttpResponse<String> response) throws JacksonException {
         Problem problem = JSON.readValue(response.body(), Problem.class);
         if (problem.code().equals(ErrorCode.KEY_NOT_FOUND.toString()) && request instanceof OperationRequest.Get) {
-            return new OperationOutcome.Got(OperationOutcome.NO_INDEX,
+            return new OperationOutcome.GetOutcome(OperationOutcome.NO_INDEX,
                     number(STORE_REVISION, problem.detail(), OperationOutcome.NO_REVISION), null);
         }
         if (problem.code().equals(ErrorCode.COMPARE_FAILED.toString()) && request instanceof OperationRequest.WriteRequest) {

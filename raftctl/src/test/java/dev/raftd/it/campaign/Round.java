@@ -264,7 +264,7 @@ final class Round {
         OperationRequest write = new OperationRequest.WriteRequest(KeyWrite.put(key, Bytes.utf8("v" + process), KeyWrite.UNCONDITIONAL),
                 null);
         return client.send(host, recorder, process, write) instanceof OperationOutcome.WriteOutcome
-                && client.send(host, recorder, process, new OperationRequest.Get(key, false)) instanceof OperationOutcome.Got;
+                && client.send(host, recorder, process, new OperationRequest.Get(key, false)) instanceof OperationOutcome.GetOutcome;
     }
 
     private static long term(CampaignCluster cluster) throws InterruptedException {

@@ -119,10 +119,10 @@ final class Worker implements Callable<Void> {
         switch (outcome) {
             case OperationOutcome.WriteOutcome o when request instanceof OperationRequest.WriteRequest w ->
                 knownRevisions.put(key, w.command().isPut() ? o.revision() : KeyWrite.ABSENT);
-            case OperationOutcome.Got o -> remember(key, o.kv());
+            case OperationOutcome.GetOutcome o -> remember(key, o.kv());
             case OperationOutcome.CompareFailed o -> knownRevisions.put(key, o.modRevision());
             case OperationOutcome.WriteOutcome o -> {}
-            case OperationOutcome.Ranged o -> {}
+            case OperationOutcome.RangeOutcome o -> {}
             case OperationOutcome.NotApplied o -> {}
             case OperationOutcome.Unknown o -> {}
         }

@@ -2,7 +2,7 @@ package dev.raftd.server.bolt;
 
 import java.io.IOException;
 
-/// The file is not a bbolt database, or is damaged. The message is a clause without the file's name.
+/// The file is not a bbolt database, or is damaged. The message does not include the file name.
 public final class BoltException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -5,8 +5,8 @@ import java.nio.ByteOrder;
 
 /// Constants of the file format.
 ///
-///     page     id(8) flags(2) count(2) overflow(4: further pages that belong to it)      then the elements, then keys and values
-///     leaf     flags(4) position(4) keySize(4) valueSize(4)                              positions count from the element's start
+///     page     id(8) flags(2) count(2) overflow(4: number of continuation pages)         then the elements, then keys and values
+///     leaf     flags(4) position(4) keySize(4) valueSize(4)                              position is relative to the element
 ///     branch   position(4) keySize(4) child(8)
 ///     meta     magic(4) version(4) pageSize(4) flags(4) root(8) sequence(8) freePages(8) pages(8) transaction(8) checksum(8)
 ///     bucket   root(8) sequence(8)                                                       if root is 0, the only page follows inline
@@ -22,7 +22,7 @@ final class BoltFormat {
     static final short LEAF = 0x02;
     static final short META = 0x04;
     static final short FREE_PAGES = 0x10;
-    /// The flag of a leaf's element that is a bucket.
+    /// Marks a leaf element as a bucket.
     static final int IS_BUCKET = 1;
 
     private BoltFormat() {}

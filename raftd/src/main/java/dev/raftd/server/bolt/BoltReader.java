@@ -22,7 +22,7 @@ public final class BoltReader {
         int read(ByteBuffer buffer, long offset) throws IOException;
     }
 
-    /// Receives entries in the order of their keys.
+    /// Receives entries in key order.
     @FunctionalInterface
     public interface BucketVisitor {
         void visit(byte[] key, byte[] value) throws IOException;
@@ -42,7 +42,7 @@ public final class BoltReader {
         Meta second = meta(first == null ? DEFAULT_PAGE_BYTES : first.pageBytes);
         Meta newest = first == null || second != null && second.transaction > first.transaction ? second : first;
         if (newest == null) {
-            throw new BoltException("it is not a database file of etcd");
+            throw new BoltException("it is not a database file written by etcd");
         }
         meta = newest;
     }
@@ -70,17 +70,17 @@ public final class BoltReader {
         return true;
     }
 
-    /// Visits all entries of a bucket, none if there is no such bucket.
+    /// Visits all entries of a bucket. Does nothing if the bucket does not exist.
     public void visit(String bucket, BucketVisitor visitor) throws IOException {
         byte[] name = bucket.getBytes(StandardCharsets.US_ASCII);
         visit(page(meta.root), 0, (key, value) -> {
             if (Arrays.equals(key, name)) {
-                ByteBuffer found = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
+                ByteBuffer header = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
                 if (value.length < BoltFormat.BUCKET_BYTES) {
                     throw new BoltException("the bucket " + bucket + " has no root");
                 }
-                long root = found.getLong(0);
-                visit(root == 0 ? found.position(BoltFormat.BUCKET_BYTES).slice().order(ByteOrder.LITTLE_ENDIAN) : page(root), 0, visitor);
+                long root = header.getLong(0);
+                visit(root == 0 ? header.position(BoltFormat.BUCKET_BYTES).slice().order(ByteOrder.LITTLE_ENDIAN) : page(root), 0, visitor);
             }
         });
     }

@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 /// Creates a file page by page, without holding it in memory.
 ///
 ///     BoltWriter file = new BoltWriter();
-///     file.add("a", entries);                          // buckets in the order of their names
+///     file.add("a", entries);                          // add buckets in name order
 ///     file.finish();                                   // now sizeBytes() is known
 ///     for (byte[] page = file.next(); page != null; page = file.next()) { ... }
 public final class BoltWriter {
     private static final int PAGE_BYTES = 4096;
     private static final int FREE_PAGES_ID = 2;
 
-    /// The entries of a bucket, ordered by key. They are read twice: to place them, and to write them.
+    /// The entries of a bucket, ordered by key. They are read twice: once to lay out the pages, and once to write them.
     public interface BucketEntries {
         int count();
 
@@ -27,7 +27,7 @@ public final class BoltWriter {
         byte[] value(int index);
     }
 
-    /// A page that has its position in the file, including any overflow pages, and the data to write to it.
+    /// A page, including any overflow pages, whose position in the file and contents are already decided.
     private sealed interface PlacedPage {
         int pages();
     }
@@ -52,11 +52,11 @@ public final class BoltWriter {
     private long nextId = FREE_PAGES_ID + 1;
 
     public void add(String bucket, BucketEntries entries) {
-        buckets.add(new ChildPage(bucket.getBytes(StandardCharsets.US_ASCII), tree(entries, 0)));
+        buckets.add(new ChildPage(bucket.getBytes(StandardCharsets.US_ASCII), placeTree(entries, 0)));
     }
 
     public void finish() {
-        root = tree(new RootBucket(buckets), BoltFormat.IS_BUCKET);
+        root = placeTree(new RootBucket(buckets), BoltFormat.IS_BUCKET);
     }
 
     public long sizeBytes() {
@@ -64,7 +64,7 @@ public final class BoltWriter {
     }
 
     /// Places a tree and returns the id of its root page.
-    private long tree(BucketEntries entries, int flags) {
+    private long placeTree(BucketEntries entries, int flags) {
         List<ChildPage> level = new ArrayList<>();
         int from = 0;
         do {
@@ -85,12 +85,12 @@ public final class BoltWriter {
             from = to;
         } while (from < entries.count());
         while (level.size() > 1) {
-            level = parents(level);
+            level = placeParents(level);
         }
         return level.getFirst().id;
     }
 
-    private List<ChildPage> parents(List<ChildPage> children) {
+    private List<ChildPage> placeParents(List<ChildPage> children) {
         List<ChildPage> parents = new ArrayList<>();
         int from = 0;
         while (from < children.size()) {
@@ -117,7 +117,7 @@ public final class BoltWriter {
     public byte @Nullable [] next() {
         if (next < 0) {
             next = 0;
-            return head();
+            return metaAndFreeListPages();
         }
         if (next == pages.size()) {
             return null;
@@ -131,7 +131,7 @@ public final class BoltWriter {
         };
     }
 
-    private byte[] head() {
+    private byte[] metaAndFreeListPages() {
         ByteBuffer head = BoltFormat.buffer((FREE_PAGES_ID + 1) * PAGE_BYTES);
         for (int i = 0; i < FREE_PAGES_ID; i++) {
             header(head.position(i * PAGE_BYTES), i, BoltFormat.META, 0, 1);

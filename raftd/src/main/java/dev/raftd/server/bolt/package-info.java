@@ -4,8 +4,8 @@
 ///     page 2      list of free pages
 ///     others      B+ trees: leaf pages with keys and values, branch pages with the first key of each child
 ///
-/// A bucket is a tree; the root bucket holds the others by name. Integers are little-endian. [BoltWriter] creates the pages of a file one
-/// after the other; [BoltReader] visits the entries of a bucket.
+/// A bucket is a tree; the root bucket holds the others by name. Integers are little-endian. [BoltWriter] writes a file page by page;
+/// [BoltReader] visits the entries of a bucket.
 ///
 /// This package does not interpret the contents of buckets, and opens no files.
 ///

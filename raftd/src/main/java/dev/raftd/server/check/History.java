@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The clients' operations, sorted by the time of the call.
+/// The clients' operations, sorted by call time.
 public record History(List<RecordedOperation> operations) {
     private record PutValue(Bytes key, Bytes value) {}
 

@@ -18,11 +18,11 @@ final class HistoryMinimizer {
         this.stepsMax = stepsMax;
     }
 
-    static String of(KeyHistory illegal, long stepsMax) {
+    static String explain(KeyHistory illegal, long stepsMax) {
         HistoryMinimizer minimizer = new HistoryMinimizer(illegal, stepsMax);
         minimizer.cutAfterFirstWrongResult();
         minimizer.dropReads();
-        return minimizer.text();
+        return minimizer.explanation();
     }
 
     private boolean keepIfIllegal(KeyHistory smaller) {
@@ -54,18 +54,18 @@ final class HistoryMinimizer {
         for (int chunk = smallest.operations().size(); chunk >= 1; chunk /= 2) {
             List<KeyOperation> reads = reads();
             for (int from = 0; from < reads.size() && tries < TRIES_MAX; from += chunk) {
-                List<KeyOperation> some = reads.subList(from, Math.min(reads.size(), from + chunk));
-                List<RecordedOperation> sources = some.stream().map(KeyOperation::source).toList();
+                List<KeyOperation> batch = reads.subList(from, Math.min(reads.size(), from + chunk));
+                List<RecordedOperation> sources = batch.stream().map(KeyOperation::source).toList();
                 keepIfIllegal(smallest.without(smallest.operations().stream().filter(o -> sources.contains(o.source())).toList()));
             }
         }
     }
 
     private List<KeyOperation> reads() {
-        return smallest.operations().stream().filter(o -> o.kind() instanceof KeyOperation.ReadEffect).toList();
+        return smallest.operations().stream().filter(o -> o.effect() instanceof KeyOperation.ReadEffect).toList();
     }
 
-    private String text() {
+    private String explanation() {
         List<KeyOperation> all = smallest.operations();
         KeyOperation wrong = all.stream().filter(KeyOperation::isAnswered).reduce((a, b) -> b.ret() >= a.ret() ? b : a).orElseThrow();
         List<String> lines = new ArrayList<>();

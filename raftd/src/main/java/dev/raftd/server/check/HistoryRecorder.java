@@ -3,13 +3,13 @@ package dev.raftd.server.check;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Records a history. Callers with several threads must synchronize. They must take the time `call` before sending the request, and `ret`
-/// after receiving the whole response.
+/// Records a history. Multithreaded callers must synchronize. Take the `call` timestamp before sending the request, and the `ret`
+/// timestamp after receiving the whole response.
 public final class HistoryRecorder {
     private record Started(long process, OperationRequest request, long call) {}
 
     private final List<Started> started = new ArrayList<>();
-    // the results at the same positions; null while the operation is running
+    // parallel to `started`; an element is null while its operation is running
     private final List<RecordedOperation> ended = new ArrayList<>();
 
     /// @return the operation's number, for [#end]
@@ -24,10 +24,10 @@ public final class HistoryRecorder {
         if (ended.get(operation) != null) {
             throw new IllegalStateException("an operation ended twice: " + ended.get(operation) + " and " + outcome);
         }
-        ended.set(operation, close(started.get(operation), outcome, ret));
+        ended.set(operation, withOutcome(started.get(operation), outcome, ret));
     }
 
-    private static RecordedOperation close(Started s, OperationOutcome outcome, long ret) {
+    private static RecordedOperation withOutcome(Started s, OperationOutcome outcome, long ret) {
         return new RecordedOperation(s.process, s.request, s.call,
                 outcome instanceof OperationOutcome.Unknown ? RecordedOperation.NEVER : ret, outcome);
     }
@@ -37,7 +37,7 @@ public final class HistoryRecorder {
         List<RecordedOperation> all = new ArrayList<>();
         for (int i = 0; i < started.size(); i++) {
             RecordedOperation done = ended.get(i);
-            all.add(done != null ? done : close(started.get(i), new OperationOutcome.Unknown(), RecordedOperation.NEVER));
+            all.add(done != null ? done : withOutcome(started.get(i), new OperationOutcome.Unknown(), RecordedOperation.NEVER));
         }
         return new History(all);
     }

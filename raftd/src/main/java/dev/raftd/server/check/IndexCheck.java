@@ -9,7 +9,7 @@ import java.util.TreeSet;
 /// Checks a history using the log index in each response. The indexes define the order, so no search is needed: O(n log n) for any number
 /// of clients and keys.
 ///
-/// 1. Each index belongs to one write, whose result equals that of a replay of all writes in index order.
+/// 1. Each index belongs to one write. The write's result matches a replay of all writes in index order.
 /// 2. A read returns the replay's state at its index.
 /// 3. Real time: an operation that was called after another one returned comes later in the order. `a.ret < b.call` implies `index(a) <
 ///    index(b)` for a write b, and `index(a) <= index(b)` for a linearizable read b.
@@ -52,14 +52,14 @@ public final class IndexCheck {
         return findings.verdict();
     }
 
-    /// Collects violations and reports the first ones.
+    /// Collects contradictions and reports the first few.
     static final class Contradictions {
-        private final List<String> first = new ArrayList<>();
+        private final List<String> reported = new ArrayList<>();
         private int count;
 
         void add(String finding) {
             if (count++ < FINDINGS_MAX) {
-                first.add(finding);
+                reported.add(finding);
             }
         }
 
@@ -68,7 +68,7 @@ public final class IndexCheck {
                 return CheckResult.OK;
             }
             String more = count > FINDINGS_MAX ? "\n... and " + (count - FINDINGS_MAX) + " more" : "";
-            return new CheckResult.Illegal(String.join("\n", first) + more);
+            return new CheckResult.Illegal(String.join("\n", reported) + more);
         }
     }
 }

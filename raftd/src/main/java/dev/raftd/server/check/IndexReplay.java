@@ -16,7 +16,7 @@ abstract class IndexReplay {
     final ReferenceStore model = new ReferenceStore();
     final IndexCheck.Contradictions findings;
     private final int[] reads;
-    private int readsSeen;
+    private int readsChecked;
 
     IndexReplay(History history, IndexCheck.Contradictions findings) {
         operations = history.operations();
@@ -35,18 +35,18 @@ abstract class IndexReplay {
     abstract Timelines timelines();
 
     /// Whether the model knows all writes of a key.
-    abstract boolean isCertain(Bytes key);
+    abstract boolean knowsAllWrites(Bytes key);
 
     /// Whether the store may have this revision.
-    abstract boolean mayBeRevision(long revision);
+    abstract boolean isPossibleRevision(long revision);
 
     /// Whether a read may return this value, for a key with unknown writes.
-    abstract boolean mayBe(Bytes key, @Nullable KeyValue found);
+    abstract boolean isPossibleValue(Bytes key, @Nullable KeyValue found);
 
     /// Checks the remaining reads below `index` against the model's current state.
     final void checkReadsBefore(long index) {
-        for (; readsSeen < reads.length && operations.get(reads[readsSeen]).index() < index; readsSeen++) {
-            checkRead(operations.get(reads[readsSeen]));
+        for (; readsChecked < reads.length && operations.get(reads[readsChecked]).index() < index; readsChecked++) {
+            checkRead(operations.get(reads[readsChecked]));
         }
     }
 
@@ -54,13 +54,13 @@ abstract class IndexReplay {
         switch (o.request()) {
             case OperationRequest.WriteRequest r -> {}
             case OperationRequest.Get r -> {
-                if (o.outcome() instanceof OperationOutcome.Got result) {
+                if (o.outcome() instanceof OperationOutcome.GetOutcome result) {
                     compare(o, r.key(), result.kv());
                     compareRevision(o, result.revision());
                 }
             }
             case OperationRequest.RangeRead r -> {
-                if (o.outcome() instanceof OperationOutcome.Ranged result) {
+                if (o.outcome() instanceof OperationOutcome.RangeOutcome result) {
                     checkRange(o, r, result);
                     compareRevision(o, result.revision());
                 }
@@ -68,8 +68,8 @@ abstract class IndexReplay {
         }
     }
 
-    /// A key that is missing in the result must not exist.
-    private void checkRange(RecordedOperation o, OperationRequest.RangeRead r, OperationOutcome.Ranged result) {
+    /// A key in the range that the result omits must not exist.
+    private void checkRange(RecordedOperation o, OperationRequest.RangeRead r, OperationOutcome.RangeOutcome result) {
         Map<Bytes, @Nullable KeyValue> returned = new TreeMap<>();
         Bytes last = result.more() ? result.kvs().getLast().key() : null;
         for (KeyValue kv : model.range(r, Integer.MAX_VALUE)) {
@@ -94,16 +94,16 @@ abstract class IndexReplay {
 
     private void compare(RecordedOperation o, Bytes key, @Nullable KeyValue found) {
         KeyValue expected = model.get(key);
-        boolean fits = isCertain(key) ? Objects.equals(expected, found) : mayBe(key, found);
-        if (!fits) {
-            findings.add("a read returns " + new OperationOutcome.Got(0, 0, found) + ", but according to the writes it should be "
-                    + new OperationOutcome.Got(0, 0, expected)
+        boolean matches = knowsAllWrites(key) ? Objects.equals(expected, found) : isPossibleValue(key, found);
+        if (!matches) {
+            findings.add("a read returns " + new OperationOutcome.GetOutcome(0, 0, found) + ", but according to the writes it should be "
+                    + new OperationOutcome.GetOutcome(0, 0, expected)
                     + ": [" + o + "]");
         }
     }
 
     private void compareRevision(RecordedOperation o, long revision) {
-        if (revision != OperationOutcome.NO_REVISION && !mayBeRevision(revision)) {
+        if (revision != OperationOutcome.NO_REVISION && !isPossibleRevision(revision)) {
             findings.add("a read returns store revision " + revision + ", but according to the writes it should be " + model.revision()
                     + ": [" + o
                     + "]");

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The operations on one key, sorted by the time of the call.
+/// The operations on one key, sorted by call time.
 record KeyHistory(Bytes key, List<KeyOperation> operations) {
-    private record OperationOnKey(RecordedOperation source, KeyOperation.KeyEffect kind) {}
+    private record OperationOnKey(RecordedOperation source, KeyOperation.KeyEffect effect) {}
 
     /// Every put writes a unique value. So if a put's outcome is unknown, a read that returns its value proves that the put was applied,
     /// and reveals its revision.
@@ -48,7 +48,7 @@ record KeyHistory(Bytes key, List<KeyOperation> operations) {
             case OperationRequest.WriteRequest r -> keys.add(r.command().key());
             case OperationRequest.Get r -> keys.add(r.key());
             case OperationRequest.RangeRead r -> {
-                if (o.outcome() instanceof OperationOutcome.Ranged result) {
+                if (o.outcome() instanceof OperationOutcome.RangeOutcome result) {
                     result.kvs().forEach(kv -> keys.add(kv.key()));
                 }
             }
@@ -65,21 +65,21 @@ record KeyHistory(Bytes key, List<KeyOperation> operations) {
                 }
             }
             case OperationRequest.Get r -> {
-                if (o.outcome() instanceof OperationOutcome.Got result) {
+                if (o.outcome() instanceof OperationOutcome.GetOutcome result) {
                     parts.get(r.key()).add(new OperationOnKey(o, new KeyOperation.ReadEffect(result.kv(), result.revision())));
                 }
             }
             case OperationRequest.RangeRead r -> {
-                if (o.outcome() instanceof OperationOutcome.Ranged result) {
+                if (o.outcome() instanceof OperationOutcome.RangeOutcome result) {
                     split(o, r, result, parts);
                 }
             }
         }
     }
 
-    /// Splits a range into one read per key. This loses the information that all keys were read at the same moment, which [IndexCheck]
-    /// verifies.
-    private static void split(RecordedOperation o, OperationRequest.RangeRead r, OperationOutcome.Ranged result,
+    /// Splits a range into one read per key. This loses the fact that all keys were read at the same moment; [IndexCheck] verifies
+    /// that instead.
+    private static void split(RecordedOperation o, OperationRequest.RangeRead r, OperationOutcome.RangeOutcome result,
             TreeMap<Bytes, List<OperationOnKey>> parts) {
         Map<Bytes, KeyValue> found = new HashMap<>();
         result.kvs().forEach(kv -> found.put(kv.key(), kv));
@@ -97,16 +97,16 @@ record KeyHistory(Bytes key, List<KeyOperation> operations) {
     private static List<KeyOperation> toKeyOperations(List<OperationOnKey> parts) {
         List<KeyOperation> raw = new ArrayList<>();
         for (OperationOnKey p : parts) {
-            raw.add(new KeyOperation(p.source, raw.size(), p.kind, p.source.ret(), 0, KeyState.ABSENT));
+            raw.add(new KeyOperation(p.source, raw.size(), p.effect, p.source.ret(), 0, KeyState.ABSENT));
         }
         return toKeyOperations(raw, Long.MAX_VALUE);
     }
 
-    /// The operations that were called before `time`, with the results received until then.
+    /// The operations that were called before `time`, with the results received by then.
     KeyHistory until(long time) {
         List<KeyOperation> kept = new ArrayList<>();
         for (KeyOperation o : operations) {
-            if (o.call() <= time && (o.ret() <= time || o.kind() instanceof KeyOperation.WriteEffect)) {
+            if (o.call() <= time && (o.ret() <= time || o.effect() instanceof KeyOperation.WriteEffect)) {
                 kept.add(o);
             }
         }
@@ -125,7 +125,7 @@ record KeyHistory(Bytes key, List<KeyOperation> operations) {
         Map<Bytes, ObservedValue> seen = new HashMap<>();
         for (int i = 0; i < raw.size(); i++) {
             KeyOperation o = raw.get(i);
-            switch (o.kind()) {
+            switch (o.effect()) {
                 case KeyOperation.WriteEffect w when w.command().value() != null -> puts.put(w.command().value(), i);
                 case KeyOperation.ReadEffect r when r.found() != null ->
                     seen.merge(r.found().value(), new ObservedValue(r.found().modRevision(), o.ret()), ObservedValue::earlier);
@@ -135,7 +135,7 @@ record KeyHistory(Bytes key, List<KeyOperation> operations) {
         }
         List<KeyOperation> all = new ArrayList<>();
         for (KeyOperation o : raw) {
-            all.add(switch (o.kind()) {
+            all.add(switch (o.effect()) {
                 case KeyOperation.WriteEffect w -> write(o, w, all.size(), time, seen);
                 case KeyOperation.ReadEffect r -> new KeyOperation(o.source(), all.size(), r, o.ret(), 0, putNumber(r.found(), puts));
             });

@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 /// An operation on one key.
 ///
 /// @param source   the original operation; a range is split into one read per key
-/// @param number   position among the key's operations, sorted by the time of the call
+/// @param number   position among the key's operations, sorted by call time
 /// @param ret      the time by which it took effect; [RecordedOperation#NEVER] if unknown
 /// @param revision for a write that changed the key, the store's revision after it; 0 if unknown
-/// @param put      for a read that found a value, the number of the put with that value, [KeyState#ABSENT] if there is none
-record KeyOperation(RecordedOperation source, int number, KeyEffect kind, long ret, long revision, int put) {
+/// @param put      for a read that found a value, the number of the put that wrote it; [KeyState#ABSENT] if there is none
+record KeyOperation(RecordedOperation source, int number, KeyEffect effect, long ret, long revision, int put) {
     /// The operation and its result.
     sealed interface KeyEffect {}
 
@@ -32,44 +32,45 @@ record KeyOperation(RecordedOperation source, int number, KeyEffect kind, long r
 
     /// Whether a client received the operation's result.
     boolean isAnswered() {
-        return switch (kind) {
+        return switch (effect) {
             case ReadEffect r -> true;
             case WriteEffect w -> w.result != null;
         };
     }
 
-    /// Returns the key's state after the operation, null if the operation is impossible in this state. An unknown write without effect can
-    /// be left out of the order.
+    /// Returns the key's state after the operation, or null if the operation is impossible in this state. An unknown write that would have
+    /// no effect can be left out of the order.
     @Nullable
-    KeyState on(KeyState before) {
-        return switch (kind) {
-            case ReadEffect r -> read(before, r);
+    KeyState applyTo(KeyState before) {
+        return switch (effect) {
+            case ReadEffect r -> afterRead(before, r);
             case WriteEffect w -> switch (w.result) {
-                case null -> unknown(before, w.command);
-                case OperationOutcome.WriteOutcome result -> written(before, w.command, result);
-                case OperationOutcome.CompareFailed result -> failed(before, w.command.ifRevision(), result.modRevision());
-                case OperationOutcome.Got _,OperationOutcome.Ranged _,OperationOutcome.NotApplied _ -> throw mismatch();
+                case null -> afterUnknownWrite(before, w.command);
+                case OperationOutcome.WriteOutcome result -> afterWrite(before, w.command, result);
+                case OperationOutcome.CompareFailed result -> afterFailedCompare(before, w.command.ifRevision(), result.modRevision());
+                case OperationOutcome.GetOutcome _,OperationOutcome.RangeOutcome _,OperationOutcome.NotApplied _ -> throw mismatch();
                 case OperationOutcome.Unknown _ -> throw mismatch();
             };
         };
     }
 
-    private @Nullable KeyState read(KeyState before, ReadEffect r) {
+    private @Nullable KeyState afterRead(KeyState before, ReadEffect r) {
         KeyValue kv = r.found;
-        long minRevision = kv == null ? before.floorRevision() : kv.modRevision();
+        long minRevision = kv == null ? before.highestRevision() : kv.modRevision();
         if (r.storeRevision != OperationOutcome.NO_REVISION && r.storeRevision < minRevision) {
             return null;
         }
         if (kv == null) {
             return before.exists() ? null : before;
         }
-        boolean fits = before.put() == put && before.exists() && before.version() == kv.version() && before.mayHave(kv.modRevision())
+        boolean matches = before.put() == put && before.exists() && before.version() == kv.version()
+                && before.mayHaveModRevision(kv.modRevision())
                 && (before.createRevision() == 0 || before.createRevision() == kv.createRevision());
-        return fits ? before.withModRevision(kv.modRevision()).withCreateRevision(kv.createRevision()) : null;
+        return matches ? before.withModRevision(kv.modRevision()).withCreateRevision(kv.createRevision()) : null;
     }
 
-    private @Nullable KeyState unknown(KeyState before, KeyWrite command) {
-        if (!before.mayPass(command.ifRevision()) || revision != 0 && revision <= before.floorRevision()) {
+    private @Nullable KeyState afterUnknownWrite(KeyState before, KeyWrite command) {
+        if (!before.mayPass(command.ifRevision()) || revision != 0 && revision <= before.highestRevision()) {
             return null;
         }
         if (command.isPut()) {
@@ -78,20 +79,20 @@ record KeyOperation(RecordedOperation source, int number, KeyEffect kind, long r
         return before.exists() ? before.delete(revision) : null;
     }
 
-    private @Nullable KeyState written(KeyState before, KeyWrite command, OperationOutcome.WriteOutcome result) {
+    private @Nullable KeyState afterWrite(KeyState before, KeyWrite command, OperationOutcome.WriteOutcome result) {
         if (!before.mayPass(command.ifRevision()) || result.existed() != before.exists()) {
             return null;
         }
         if (!command.isPut() && !before.exists()) {
-            return result.revision() >= before.floorRevision() ? before : null;
+            return result.revision() >= before.highestRevision() ? before : null;
         }
-        if (result.revision() <= before.floorRevision()) {
+        if (result.revision() <= before.highestRevision()) {
             return null;
         }
         return command.isPut() ? before.put(number, result.revision()) : before.delete(result.revision());
     }
 
-    private static @Nullable KeyState failed(KeyState before, long ifRevision, long modRevision) {
+    private static @Nullable KeyState afterFailedCompare(KeyState before, long ifRevision, long modRevision) {
         if (!before.mayFail(ifRevision)) {
             return null;
         }
@@ -101,12 +102,12 @@ record KeyOperation(RecordedOperation source, int number, KeyEffect kind, long r
         if (modRevision == KeyWrite.ABSENT) {
             return before.exists() ? null : before;
         }
-        return modRevision != ifRevision && before.mayHave(modRevision) ? before.withModRevision(modRevision) : null;
+        return modRevision != ifRevision && before.mayHaveModRevision(modRevision) ? before.withModRevision(modRevision) : null;
     }
 
     /// Unknown writes with equal conditions are interchangeable in the search.
     WriteCondition condition() {
-        return switch (kind) {
+        return switch (effect) {
             case ReadEffect r -> throw mismatch();
             case WriteEffect w -> new WriteCondition(w.command.isPut(), w.command.ifRevision());
         };

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The calls and returns of completed operations form a linked list, sorted by time. Any operation whose call precedes the first return may
 /// be next: it is removed from the list and applied to the state. If no candidate works, the last operation is put back and the next
-/// candidate is tried. A set of operations that led to the same state in another order is not explored again. Four optimizations make this
-/// fast:
+/// candidate is tried. The search skips a set of operations if it already reached the same state with them in another order. Four
+/// optimizations make this fast:
 ///
-/// 1. Writes with known revisions are only tried in the order of their revisions.
+/// 1. Writes with known revisions are only tried in revision order.
 /// 2. A completed operation that is valid and changes nothing is applied immediately and never undone: if there is a valid order, there is
 ///    also one with this operation here.
-/// 3. Unknown operations are not in the list. They are tried only if no completed one works, in the order of their calls, and only one of
-///    several equivalent ones.
+/// 3. Unknown operations are not in the list. They are tried in call order, and only if no completed operation works. If several are
+///    equivalent, only the first is tried.
 /// 4. The cache stores the set of applied operations as a bit set, without its leading all-one words and trailing all-zero words.
 final class KeySearch {
     enum SearchResult {
@@ -33,28 +33,28 @@ final class KeySearch {
     }
 
     /// A call or return in the list.
-    private static final class CallMark {
+    private static final class TimeMark {
         final KeyOperation operation;
         final boolean isCall;
         final long time;
         @Nullable
-        CallMark other;
+        TimeMark counterpart;
         @Nullable
-        CallMark before;
+        TimeMark previous;
         @Nullable
-        CallMark next;
+        TimeMark next;
 
-        CallMark(KeyOperation operation, boolean isCall, long time) {
+        TimeMark(KeyOperation operation, boolean isCall, long time) {
             this.operation = operation;
             this.isCall = isCall;
             this.time = time;
         }
     }
 
-    /// @param mark    null for an unknown operation
-    /// @param unknown its position among the unknown operations; -1 for a completed one
-    /// @param forced  whether there is no alternative
-    private record Placed(KeyOperation operation, @Nullable CallMark mark, int unknown, KeyState before, boolean forced) {}
+    /// @param mark         null for an unknown operation
+    /// @param unknownIndex position among the unknown operations; -1 for a completed one
+    /// @param forced       whether there is no alternative
+    private record Placed(KeyOperation operation, @Nullable TimeMark mark, int unknownIndex, KeyState before, boolean forced) {}
 
     private record Visited(long[] words, int first, KeyState state, int hash) {
         @Override
@@ -74,7 +74,7 @@ final class KeySearch {
             new KeyOperation.ReadEffect(null, 0), 0, 0,
             KeyState.ABSENT);
 
-    private final CallMark head = new CallMark(SENTINEL, true, Long.MIN_VALUE);
+    private final TimeMark head = new TimeMark(SENTINEL, true, Long.MIN_VALUE);
     private final List<KeyOperation> unknown = new ArrayList<>();
     // for each unknown operation, the previous equivalent one, -1 if there is none
     private final int[] previousEquivalent;
@@ -82,25 +82,25 @@ final class KeySearch {
     private final Set<Visited> visited = new HashSet<>();
     private final long[] placedBits;
     private long placedHash;
-    // the operations with known revisions, in this order, and how many of them are applied
+    // the operations with known revisions, sorted by revision, and how many of them are applied
     private final int[] byRevision;
     private int placedByRevision;
     private KeyState state = KeyState.INITIAL;
     private int remaining;
     // where to continue: the next candidate or the blocking return, and the next unknown operation
-    private @Nullable CallMark cursor;
+    private @Nullable TimeMark cursor;
     private int unknownCursor;
     private long steps;
 
     KeySearch(KeyHistory history) {
         placedBits = new long[history.operations().size() / Long.SIZE + 1];
-        List<CallMark> marks = new ArrayList<>();
+        List<TimeMark> marks = new ArrayList<>();
         for (KeyOperation o : history.operations()) {
             if (o.isCompleted()) {
-                CallMark call = new CallMark(o, true, o.call());
-                CallMark ret = new CallMark(o, false, o.ret());
-                call.other = ret;
-                ret.other = call;
+                TimeMark call = new TimeMark(o, true, o.call());
+                TimeMark ret = new TimeMark(o, false, o.ret());
+                call.counterpart = ret;
+                ret.counterpart = call;
                 marks.add(call);
                 marks.add(ret);
                 remaining++;
@@ -118,10 +118,10 @@ final class KeySearch {
         }
         // calls come before returns with the same time, because such operations overlap
         marks.sort((a, b) -> a.time != b.time ? Long.compare(a.time, b.time) : Boolean.compare(b.isCall, a.isCall));
-        CallMark tail = head;
-        for (CallMark m : marks) {
+        TimeMark tail = head;
+        for (TimeMark m : marks) {
             tail.next = m;
-            m.before = tail;
+            m.previous = tail;
             tail = m;
         }
         cursor = head.next;
@@ -146,10 +146,10 @@ final class KeySearch {
     }
 
     private @Nullable KeyState stateAfter(KeyOperation next) {
-        return next.revision() > 0 && byRevision[placedByRevision] != next.number() ? null : next.on(state);
+        return next.revision() > 0 && byRevision[placedByRevision] != next.number() ? null : next.applyTo(state);
     }
 
-    private void tryCompleted(CallMark call) {
+    private void tryCompleted(TimeMark call) {
         KeyState next = stateAfter(call.operation);
         cursor = call.next;
         if (next == null) {
@@ -204,43 +204,43 @@ final class KeySearch {
             }
             if (!p.forced) {
                 cursor = p.mark != null ? p.mark.next : firstReturn();
-                unknownCursor = p.unknown + 1;
+                unknownCursor = p.unknownIndex + 1;
                 return true;
             }
         }
         return false;
     }
 
-    private CallMark firstReturn() {
-        CallMark m = head.next;
+    private TimeMark firstReturn() {
+        TimeMark m = head.next;
         while (m.isCall) {
             m = m.next;
         }
         return m;
     }
 
-    private static void removeFromList(CallMark call) {
+    private static void removeFromList(TimeMark call) {
         unlink(call);
-        unlink(call.other);
+        unlink(call.counterpart);
     }
 
-    private static void unlink(CallMark m) {
-        m.before.next = m.next;
+    private static void unlink(TimeMark m) {
+        m.previous.next = m.next;
         if (m.next != null) {
-            m.next.before = m.before;
+            m.next.previous = m.previous;
         }
     }
 
-    /// Reverts [#removeFromList], in reverse order, which restores the neighbours.
-    private static void restoreToList(CallMark call) {
-        relink(call.other);
+    /// Undoes [#removeFromList]. Relinking in reverse order restores the original neighbours.
+    private static void restoreToList(TimeMark call) {
+        relink(call.counterpart);
         relink(call);
     }
 
-    private static void relink(CallMark m) {
-        m.before.next = m;
+    private static void relink(TimeMark m) {
+        m.previous.next = m;
         if (m.next != null) {
-            m.next.before = m;
+            m.next.previous = m;
         }
     }
 
@@ -268,7 +268,7 @@ final class KeySearch {
         return visited.add(v);
     }
 
-    /// A deterministic hash of each number.
+    /// A deterministic hash of an operation number.
     private static long mix(int number) {
         long z = (number + 1) * 0x9e3779b97f4a7c15L;
         z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;

@@ -4,12 +4,12 @@ import dev.raftd.server.kv.KeyWrite;
 
 /// The state of one key, as far as it is known from the results.
 ///
-/// @param put            number of the operation that put the current value, [#UNSEEN] if it was never read, [#ABSENT] if the key does not
-///                       exist
-/// @param modRevision    0 if unknown
-/// @param createRevision 0 if unknown
-/// @param floorRevision  the highest known revision of a change; later changes have higher ones
-record KeyState(int put, long modRevision, long createRevision, long version, long floorRevision) {
+/// @param put             number of the operation that put the current value; [#UNSEEN] if the value was never read, [#ABSENT] if the key
+///                        does not exist
+/// @param modRevision     0 if unknown
+/// @param createRevision  0 if unknown
+/// @param highestRevision the highest known revision of a change; later changes have higher ones
+record KeyState(int put, long modRevision, long createRevision, long version, long highestRevision) {
     static final int ABSENT = -1;
     static final int UNSEEN = -2;
     static final KeyState INITIAL = new KeyState(ABSENT, 0, 0, 0, 0);
@@ -23,7 +23,7 @@ record KeyState(int put, long modRevision, long createRevision, long version, lo
         if (ifRevision == KeyWrite.UNCONDITIONAL) {
             return true;
         }
-        return ifRevision == KeyWrite.ABSENT ? !exists() : mayHave(ifRevision);
+        return ifRevision == KeyWrite.ABSENT ? !exists() : mayHaveModRevision(ifRevision);
     }
 
     /// Whether a write with this condition may have failed.
@@ -34,8 +34,8 @@ record KeyState(int put, long modRevision, long createRevision, long version, lo
         return ifRevision == KeyWrite.ABSENT ? exists() : !exists() || modRevision != ifRevision;
     }
 
-    boolean mayHave(long revision) {
-        return exists() && (modRevision == 0 ? revision > floorRevision : modRevision == revision);
+    boolean mayHaveModRevision(long revision) {
+        return exists() && (modRevision == 0 ? revision > highestRevision : modRevision == revision);
     }
 
     /// The state after learning the key's modification revision.
@@ -44,19 +44,19 @@ record KeyState(int put, long modRevision, long createRevision, long version, lo
     }
 
     KeyState withCreateRevision(long revision) {
-        return createRevision == revision ? this : new KeyState(put, modRevision, revision, version, floorRevision);
+        return createRevision == revision ? this : new KeyState(put, modRevision, revision, version, highestRevision);
     }
 
     /// @param revision 0 if unknown
     KeyState put(int number, long revision) {
-        long floor = Math.max(floorRevision, revision);
+        long highest = Math.max(highestRevision, revision);
         return exists()
-                ? new KeyState(number, revision, createRevision, version + 1, floor)
-                : new KeyState(number, revision, revision, 1, floor);
+                ? new KeyState(number, revision, createRevision, version + 1, highest)
+                : new KeyState(number, revision, revision, 1, highest);
     }
 
     /// @param revision 0 if unknown
     KeyState delete(long revision) {
-        return new KeyState(ABSENT, 0, 0, 0, Math.max(floorRevision, revision));
+        return new KeyState(ABSENT, 0, 0, 0, Math.max(highestRevision, revision));
     }
 }

@@ -23,7 +23,7 @@ final class KnownReplay extends IndexReplay {
     private final Map<Bytes, Set<Bytes>> unknownPuts = new HashMap<>();
     private final Set<Bytes> unknownDeletes = new HashSet<>();
     private final Map<Bytes, LastValue> last = new HashMap<>();
-    private final Timelines timelines = new Timelines(this::isCertain);
+    private final Timelines timelines = new Timelines(this::knowsAllWrites);
     private final NavigableSet<Long> otherRevisions;
     private long unknownWrites;
     private long lastIndex;
@@ -35,12 +35,12 @@ final class KnownReplay extends IndexReplay {
         this.otherRevisions = otherRevisions;
         for (RecordedOperation o : operations) {
             if (o.outcome() instanceof OperationOutcome.Unknown && o.request() instanceof OperationRequest.WriteRequest w) {
-                unknown(w.command());
+                addUnknownWrite(w.command());
             }
         }
     }
 
-    private void unknown(KeyWrite command) {
+    private void addUnknownWrite(KeyWrite command) {
         unknownWrites++;
         if (command.value() == null) {
             unknownDeletes.add(command.key());
@@ -59,24 +59,24 @@ final class KnownReplay extends IndexReplay {
                 findings.add("two writes have the same index: [" + o + "]");
             }
             lastIndex = o.index();
-            write(o, ((OperationRequest.WriteRequest) o.request()).command());
+            replayWrite(o, ((OperationRequest.WriteRequest) o.request()).command());
         }
         checkReadsBefore(Long.MAX_VALUE);
     }
 
-    private void write(RecordedOperation o, KeyWrite command) {
+    private void replayWrite(RecordedOperation o, KeyWrite command) {
         if (o.outcome() instanceof OperationOutcome.WriteOutcome result) {
             if (result.term() < lastTerm) {
                 findings.add("the term decreases while the index increases: [" + o + "]");
             }
             lastTerm = result.term();
-            written(o, command, result);
-        } else if (isCertain(command.key())) {
+            replaySuccessfulWrite(o, command, result);
+        } else if (knowsAllWrites(command.key())) {
             compare(o, model.apply(command, o.index(), 0));
         }
     }
 
-    private void written(RecordedOperation o, KeyWrite command, OperationOutcome.WriteOutcome result) {
+    private void replaySuccessfulWrite(RecordedOperation o, KeyWrite command, OperationOutcome.WriteOutcome result) {
         boolean changesKey = command.isPut() || result.existed();
         long before = changesKey ? result.revision() - 1 : result.revision();
         long skipped = skippedBefore(before);
@@ -87,7 +87,7 @@ final class KnownReplay extends IndexReplay {
         unknownWrites -= Math.max(0, skipped);
         model.skipTo(before);
         Bytes key = command.key();
-        if (isCertain(key)) {
+        if (knowsAllWrites(key)) {
             compare(o, model.apply(command, result.index(), result.term()));
             timelines.changed(key, result.index(), model.get(key));
         } else {
@@ -96,8 +96,8 @@ final class KnownReplay extends IndexReplay {
         }
     }
 
-    /// Counts the revisions after the model's, up to `revision`, that only unknown writes can have created. Negative if `revision` is below
-    /// the model's.
+    /// Counts the revisions between the model's revision (exclusive) and `revision` that only unknown writes can have created. Negative
+    /// if `revision` is below the model's revision.
     private long skippedBefore(long revision) {
         long from = model.revision();
         return revision <= from ? revision - from : revision - from - otherRevisions.subSet(from, false, revision, true).size();
@@ -122,18 +122,18 @@ final class KnownReplay extends IndexReplay {
     }
 
     @Override
-    boolean isCertain(Bytes key) {
+    boolean knowsAllWrites(Bytes key) {
         return !unknownPuts.containsKey(key) && !unknownDeletes.contains(key);
     }
 
     @Override
-    boolean mayBeRevision(long revision) {
+    boolean isPossibleRevision(long revision) {
         long skipped = skippedBefore(revision);
         return skipped >= 0 && skipped <= unknownWrites;
     }
 
     @Override
-    boolean mayBe(Bytes key, @Nullable KeyValue found) {
+    boolean isPossibleValue(Bytes key, @Nullable KeyValue found) {
         LastValue known = last.getOrDefault(key, NONE);
         if (found == null) {
             return known.value == null || unknownDeletes.contains(key);

@@ -8,8 +8,8 @@ import java.util.List;
 ///
 /// The search is exponential in the number of overlapping operations. Use at most five clients per key, and avoid unknown outcomes.
 public final class Linearizability {
-    /// About a thousand times the steps that 10,000 operations of five clients on one key need; takes some seconds and a few hundred
-    /// megabytes.
+    /// About a thousand times the steps needed for 10,000 operations by five clients on one key. Reaching this limit takes a few seconds
+    /// and a few hundred megabytes.
     public static final long STEPS_MAX = 5_000_000;
 
     private Linearizability() {}
@@ -25,7 +25,7 @@ public final class Linearizability {
             switch (new KeySearch(key).run(stepsMax)) {
                 case LEGAL -> {}
                 case ILLEGAL -> {
-                    return new CheckResult.Illegal(HistoryMinimizer.of(key, stepsMax));
+                    return new CheckResult.Illegal(HistoryMinimizer.explain(key, stepsMax));
                 }
                 case UNDECIDED -> undecided.add(key.key() + " (" + key.operations().size() + " operations)");
             }

@@ -24,7 +24,7 @@ final class LogReplay extends IndexReplay {
     private final List<Entry> committed;
     private final Map<OperationRequest.WriteRequest, ProposedWrite> requested = new LinkedHashMap<>();
     private final Map<Long, Effect> effects = new HashMap<>();
-    private final Timelines timelines = new Timelines(this::isCertain);
+    private final Timelines timelines = new Timelines(this::knowsAllWrites);
     private final long[] indexes;
 
     LogReplay(History history, List<Entry> committed, IndexCheck.Contradictions findings) {
@@ -59,8 +59,8 @@ final class LogReplay extends IndexReplay {
         return switch (effect.expectedOutcome()) {
             case OperationOutcome.WriteOutcome result -> result.index();
             case OperationOutcome.CompareFailed result -> result.index();
-            case OperationOutcome.Got result -> result.index();
-            case OperationOutcome.Ranged result -> result.index();
+            case OperationOutcome.GetOutcome result -> result.index();
+            case OperationOutcome.RangeOutcome result -> result.index();
             case OperationOutcome.NotApplied _,OperationOutcome.Unknown _ -> OperationOutcome.NO_INDEX;
         };
     }
@@ -79,10 +79,10 @@ final class LogReplay extends IndexReplay {
 
     private void compare(ProposedWrite proposed) {
         List<RecordedOperation> requests = proposed.operations.stream().map(operations::get).toList();
-        long refused = requests.stream().filter(o -> o.outcome() instanceof OperationOutcome.NotApplied).count();
+        long rejected = requests.stream().filter(o -> o.outcome() instanceof OperationOutcome.NotApplied).count();
         long written = proposed.effects.stream().filter(e -> e.expectedOutcome() instanceof OperationOutcome.WriteOutcome).count();
-        if (proposed.effects.size() > requests.size() || written > requests.size() - refused) {
-            findings.add("a write was requested " + requests.size() + " times and rejected " + refused + " times, but applied " + written
+        if (proposed.effects.size() > requests.size() || written > requests.size() - rejected) {
+            findings.add("a write was requested " + requests.size() + " times and rejected " + rejected + " times, but applied " + written
                     + " times, at "
                     + proposed.effects.stream().map(e -> e.expectedOutcome()).toList() + ": " + requests);
         }
@@ -95,7 +95,7 @@ final class LogReplay extends IndexReplay {
         RecordedOperation o = operations.get(number);
         if (o.index() != OperationOutcome.NO_INDEX) {
             Effect logged = effects.get(o.index());
-            if (logged == null || !isOf(logged, proposed.write) || !matches(o.outcome(), logged.expectedOutcome())) {
+            if (logged == null || !isEffectOf(logged, proposed.write) || !matches(o.outcome(), logged.expectedOutcome())) {
                 findings.add(
                         "the log contradicts a result: " + (logged == null ? "it has no write at that index" : logged) + ": [" + o + "]");
             }
@@ -111,7 +111,7 @@ final class LogReplay extends IndexReplay {
         }
     }
 
-    private static boolean isOf(Effect effect, OperationRequest.WriteRequest write) {
+    private static boolean isEffectOf(Effect effect, OperationRequest.WriteRequest write) {
         return effect.command().equals(write.command()) && Objects.equals(effect.idempotencyKey(), write.idempotencyKey());
     }
 
@@ -123,11 +123,11 @@ final class LogReplay extends IndexReplay {
     }
 
     private void requireUniqueIndexes() {
-        Map<Long, RecordedOperation> at = new HashMap<>();
+        Map<Long, RecordedOperation> byIndex = new HashMap<>();
         for (int i = 0; i < indexes.length; i++) {
             RecordedOperation o = operations.get(i);
             if (o.request() instanceof OperationRequest.WriteRequest && indexes[i] != OperationOutcome.NO_INDEX) {
-                RecordedOperation other = at.putIfAbsent(indexes[i], o);
+                RecordedOperation other = byIndex.putIfAbsent(indexes[i], o);
                 if (other != null) {
                     findings.add("two writes have the same index: [" + other + "] and [" + o + "]");
                 }
@@ -146,17 +146,17 @@ final class LogReplay extends IndexReplay {
     }
 
     @Override
-    boolean isCertain(Bytes key) {
+    boolean knowsAllWrites(Bytes key) {
         return true;
     }
 
     @Override
-    boolean mayBeRevision(long revision) {
+    boolean isPossibleRevision(long revision) {
         return revision == model.revision();
     }
 
     @Override
-    boolean mayBe(Bytes key, @Nullable KeyValue found) {
+    boolean isPossibleValue(Bytes key, @Nullable KeyValue found) {
         return false;
     }
 }

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The result that a client received.
 public sealed interface OperationOutcome {
-    /// Stands for an index that the response did not contain.
+    /// Used when the response contained no index.
     long NO_INDEX = 0;
-    /// Stands for a revision that the response did not contain.
+    /// Used when the response contained no revision.
     long NO_REVISION = -1;
 
     /// @param revision the store's revision after the write
@@ -34,16 +34,16 @@ public sealed interface OperationOutcome {
     /// @param index    the applied index of the read, [#NO_INDEX] if unknown
     /// @param revision the store's revision at that index, [#NO_REVISION] if unknown
     /// @param kv       null if the key does not exist
-    record Got(long index, long revision, @Nullable KeyValue kv) implements OperationOutcome {
+    record GetOutcome(long index, long revision, @Nullable KeyValue kv) implements OperationOutcome {
         @Override
         public String toString() {
             return (kv == null ? "not found" : text(kv)) + at(index);
         }
     }
 
-    /// @param more whether there are more keys, which were omitted because of the limit or the response's size
-    record Ranged(long index, long revision, List<KeyValue> kvs, boolean more) implements OperationOutcome {
-        public Ranged {
+    /// @param more whether keys were omitted because of the limit or the response size
+    record RangeOutcome(long index, long revision, List<KeyValue> kvs, boolean more) implements OperationOutcome {
+        public RangeOutcome {
             kvs = List.copyOf(kvs);
         }
 

@@ -32,7 +32,7 @@ public sealed interface OperationRequest {
         }
     }
 
-    /// For display, because values may be large.
+    /// Truncates a long value for display.
     static String shortened(Bytes value) {
         String text = value.toString();
         return text.length() <= 24 ? text : text.substring(0, 20) + "... (" + value.size() + " bytes)";

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks that an operation called after another one returned comes later in the order.
+/// Checks real-time order: if one operation returned before another was called, it must come first.
 final class RealTimeCheck {
     private final List<RecordedOperation> operations;
     private final long[] indexes;
@@ -27,7 +27,7 @@ final class RealTimeCheck {
         long[] upper = upperBounds(byReturn);
         int returned = 0;
         int highest = -1;
-        // operations are sorted by the time of the call
+        // operations are sorted by call time
         for (int b = 0; b < operations.size(); b++) {
             for (; returned < byReturn.length && operations.get(byReturn[returned]).ret() < operations.get(b).call(); returned++) {
                 if (highest < 0 || indexes[byReturn[returned]] > indexes[highest]) {
@@ -83,13 +83,13 @@ final class RealTimeCheck {
     private void checkWithoutIndex(RecordedOperation o, long low, long high, Timelines timelines) {
         long from = o.isSerializable() ? 0 : low;
         boolean possible = switch (o.outcome()) {
-            case OperationOutcome.Got result when result.kv() == null ->
+            case OperationOutcome.GetOutcome result when result.kv() == null ->
                 timelines.mayHaveBeen(((OperationRequest.Get) o.request()).key(), from, high, kv -> kv == null);
-            case OperationOutcome.Got result ->
+            case OperationOutcome.GetOutcome result ->
                 timelines.mayHaveBeen(((OperationRequest.Get) o.request()).key(), from, high, result.kv()::equals);
             case OperationOutcome.CompareFailed result ->
                 mayHaveFailed(((OperationRequest.WriteRequest) o.request()).command(), result, from, high, timelines);
-            case OperationOutcome.Ranged _,OperationOutcome.WriteOutcome _,OperationOutcome.NotApplied _ -> true;
+            case OperationOutcome.RangeOutcome _,OperationOutcome.WriteOutcome _,OperationOutcome.NotApplied _ -> true;
             case OperationOutcome.Unknown _ -> true;
         };
         if (!possible) {

@@ -2,7 +2,7 @@ package dev.raftd.server.check;
 
 /// A client's request and its result.
 ///
-/// @param process the client process, which runs one operation at a time and none after an unknown outcome
+/// @param process the client process; it runs one operation at a time, and stops after an unknown outcome
 /// @param call    time before the request was sent
 /// @param ret     time after the response was received; [#NEVER] if the outcome is unknown
 public record RecordedOperation(long process, OperationRequest request, long call, long ret, OperationOutcome outcome) {
@@ -16,13 +16,13 @@ public record RecordedOperation(long process, OperationRequest request, long cal
             throw new IllegalArgumentException(
                     "an operation must have a return time unless its outcome is unknown: " + outcome + " at " + ret);
         }
-        boolean fits = switch (outcome) {
+        boolean matchesRequest = switch (outcome) {
             case OperationOutcome.WriteOutcome _,OperationOutcome.CompareFailed _ -> request instanceof OperationRequest.WriteRequest;
-            case OperationOutcome.Got o -> request instanceof OperationRequest.Get;
-            case OperationOutcome.Ranged o -> request instanceof OperationRequest.RangeRead;
+            case OperationOutcome.GetOutcome o -> request instanceof OperationRequest.Get;
+            case OperationOutcome.RangeOutcome o -> request instanceof OperationRequest.RangeRead;
             case OperationOutcome.NotApplied _,OperationOutcome.Unknown _ -> true;
         };
-        if (!fits) {
+        if (!matchesRequest) {
             throw new IllegalArgumentException(request + " cannot have the result " + outcome);
         }
     }
@@ -44,8 +44,8 @@ public record RecordedOperation(long process, OperationRequest request, long cal
         return switch (outcome) {
             case OperationOutcome.WriteOutcome o -> o.index();
             case OperationOutcome.CompareFailed o -> o.index();
-            case OperationOutcome.Got o -> o.index();
-            case OperationOutcome.Ranged o -> o.index();
+            case OperationOutcome.GetOutcome o -> o.index();
+            case OperationOutcome.RangeOutcome o -> o.index();
             case OperationOutcome.NotApplied _,OperationOutcome.Unknown _ -> OperationOutcome.NO_INDEX;
         };
     }

@@ -28,10 +28,10 @@ final class ReferenceStore {
     /// @param expectedOutcome if the entry repeats an earlier one with the same idempotency key, this is the earlier result
     record Effect(KeyWrite command, @Nullable Bytes idempotencyKey, OperationOutcome expectedOutcome) {}
 
-    private record MemberRun(long member, long incarnation) {}
+    private record MemberIncarnation(long member, long incarnation) {}
 
     private final StoreModel model = new StoreModel();
-    private final Map<MemberRun, Long> sequences = new HashMap<>();
+    private final Map<MemberIncarnation, Long> sequences = new HashMap<>();
     private final Map<RequestId, Effect> firstEffects = new HashMap<>();
     private final Set<RequestId> otherRequestIds = new HashSet<>();
 
@@ -55,7 +55,7 @@ final class ReferenceStore {
                 .filter(kv -> r.after() == null || kv.key().compareTo(r.after()) > 0).limit(count).toList();
     }
 
-    /// Applies a committed entry. Returns null if it is not a write, or one that Raft delivered twice.
+    /// Applies a committed entry. Returns null if the entry is not a write, or if Raft already delivered the same write.
     @Nullable
     Effect apply(Entry e) {
         boolean isCommand = e.type() == EntryType.NORMAL && e.data().length > 0;
@@ -74,9 +74,9 @@ final class ReferenceStore {
             }
             return null;
         }
-        Effect known = id == null ? null : firstEffects.get(id);
-        if (known != null) {
-            return known.command().equals(command) ? known : null;
+        Effect firstEffect = id == null ? null : firstEffects.get(id);
+        if (firstEffect != null) {
+            return firstEffect.command().equals(command) ? firstEffect : null;
         }
         Bytes key = id instanceof RequestId.IdempotencyKey named ? named.key() : null;
         Effect effect = new Effect(command, key, apply(command, e.index(), e.term()));
@@ -88,17 +88,17 @@ final class ReferenceStore {
 
     /// Returns false if the proposal is a duplicate, or older than one that was already applied.
     private boolean advanceSequence(ProposalOrigin o) {
-        MemberRun run = new MemberRun(o.member(), o.incarnation());
-        if (sequences.getOrDefault(run, 0L) >= o.sequence()) {
+        MemberIncarnation proposer = new MemberIncarnation(o.member(), o.incarnation());
+        if (sequences.getOrDefault(proposer, 0L) >= o.sequence()) {
             return false;
         }
-        sequences.put(run, o.sequence());
+        sequences.put(proposer, o.sequence());
         return true;
     }
 
     OperationOutcome apply(KeyWrite command, long index, long term) {
-        WriteResult.Applied done = (WriteResult.Applied) model.apply(command.command(), index, term);
-        return switch (done.results().getFirst()) {
+        WriteResult.Applied applied = (WriteResult.Applied) model.apply(command.command(), index, term);
+        return switch (applied.results().getFirst()) {
             case OperationResult.PutResult put -> new OperationOutcome.WriteOutcome(index, term, put.revision(), put.existed());
             case OperationResult.Deleted deleted -> new OperationOutcome.WriteOutcome(index, term, deleted.revision(), deleted.count() > 0);
             case RangeResult present -> new OperationOutcome.CompareFailed(index,

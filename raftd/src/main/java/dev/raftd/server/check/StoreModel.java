@@ -36,7 +36,7 @@ public final class StoreModel {
     }
 
     private final TreeMap<Bytes, List<ModelVersion>> keys = new TreeMap<>();
-    /// By lease id, the index of the entry that granted the lease.
+    /// Maps each lease id to the index of the entry that granted the lease.
     private final TreeMap<Long, Long> leases = new TreeMap<>();
     private long revision = 1;
     private long compacted;
@@ -73,7 +73,7 @@ public final class StoreModel {
         return i < 0 || !versions.get(i).exists() ? null : versions.get(i).kv;
     }
 
-    /// The key-values of a range as of a revision, by key.
+    /// The key-values of a range as of a revision, sorted by key.
     public List<KeyValue> range(KeyRange range, long atRevision) {
         List<KeyValue> found = new ArrayList<>();
         for (Bytes key : keys.tailMap(range.from()).keySet()) {
@@ -93,7 +93,7 @@ public final class StoreModel {
         return lastChanges;
     }
 
-    /// All versions from a revision on, as a watch reports them.
+    /// All versions at or after a revision, as a watch reports them.
     public List<ModelVersion> events(long from) {
         return keys.values().stream().flatMap(List::stream).filter(v -> v.kv.modRevision() >= from)
                 .sorted(Comparator.<ModelVersion>comparingLong(v -> v.kv.modRevision()).thenComparingInt(ModelVersion::sub)).toList();
@@ -174,27 +174,27 @@ public final class StoreModel {
         return write.compares().stream().allMatch(this::holds) ? write.operations() : write.otherwise();
     }
 
-    /// Why the write is rejected, null if it is not. As in etcd, errors of puts take precedence over those of ranges.
+    /// Why the write is rejected, null if it is not. As in etcd, put errors take precedence over range errors.
     private @Nullable StoreRefusal check(Write write) {
-        List<StoreRefusal> ofPuts = new ArrayList<>();
-        List<StoreRefusal> ofRanges = new ArrayList<>();
-        check(write, ofPuts, ofRanges);
-        return Stream.concat(ofPuts.stream(), ofRanges.stream()).findFirst().orElse(null);
+        List<StoreRefusal> putErrors = new ArrayList<>();
+        List<StoreRefusal> rangeErrors = new ArrayList<>();
+        check(write, putErrors, rangeErrors);
+        return Stream.concat(putErrors.stream(), rangeErrors.stream()).findFirst().orElse(null);
     }
 
-    private void check(Write write, List<StoreRefusal> ofPuts, List<StoreRefusal> ofRanges) {
+    private void check(Write write, List<StoreRefusal> putErrors, List<StoreRefusal> rangeErrors) {
         for (Operation operation : branch(write)) {
             if (operation instanceof Write nested) {
-                check(nested, ofPuts, ofRanges);
+                check(nested, putErrors, rangeErrors);
             } else if (operation instanceof RangeQuery query && query.revision() > revision) {
-                ofRanges.add(StoreRefusal.FUTURE_REVISION);
+                rangeErrors.add(StoreRefusal.FUTURE_REVISION);
             } else if (operation instanceof RangeQuery query && query.revision() > 0 && query.revision() < compacted) {
-                ofRanges.add(StoreRefusal.COMPACTED);
+                rangeErrors.add(StoreRefusal.COMPACTED);
             } else if (operation instanceof Operation.Put put) {
                 if ((put.value() == null || put.lease() == null) && at(put.key(), revision) == null) {
-                    ofPuts.add(StoreRefusal.KEY_NOT_FOUND);
+                    putErrors.add(StoreRefusal.KEY_NOT_FOUND);
                 } else if (put.lease() != null && put.lease() != 0 && !leases.containsKey(put.lease())) {
-                    ofPuts.add(StoreRefusal.LEASE_NOT_FOUND);
+                    putErrors.add(StoreRefusal.LEASE_NOT_FOUND);
                 }
             }
         }

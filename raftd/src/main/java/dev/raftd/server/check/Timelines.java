@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 /// The state of each key over time, by index, to check results that contain no index.
 final class Timelines {
     private final Map<Bytes, TreeMap<Long, Optional<KeyValue>>> keys = new HashMap<>();
-    private final Predicate<Bytes> isCertain;
+    private final Predicate<Bytes> knowsAllWrites;
 
-    /// @param isCertain whether all writes of a key are known
-    Timelines(Predicate<Bytes> isCertain) {
-        this.isCertain = isCertain;
+    /// @param knowsAllWrites whether all writes of a key are known
+    Timelines(Predicate<Bytes> knowsAllWrites) {
+        this.knowsAllWrites = knowsAllWrites;
     }
 
     void changed(Bytes key, long index, @Nullable KeyValue to) {
@@ -29,7 +29,7 @@ final class Timelines {
     boolean mayHaveBeen(Bytes key, long low, long high, Predicate<@Nullable KeyValue> matches) {
         TreeMap<Long, Optional<KeyValue>> timeline = keys.getOrDefault(key, new TreeMap<>());
         Map.Entry<Long, Optional<KeyValue>> first = timeline.floorEntry(low);
-        if (!isCertain.test(key) || matches.test(first == null ? null : first.getValue().orElse(null))) {
+        if (!knowsAllWrites.test(key) || matches.test(first == null ? null : first.getValue().orElse(null))) {
             return true;
         }
         Collection<Optional<KeyValue>> later = low < high ? timeline.subMap(low, false, high, true).values() : List.of();

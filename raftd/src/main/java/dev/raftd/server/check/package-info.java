@@ -4,13 +4,13 @@
 ///                                   └── Linearizability  searches for an order, key by key, and trusts no index     exponential
 ///
 /// 1. An operation with an unknown outcome, or one that is still running at the end, may take effect at any later time or never. Its
-///    process runs no further operation.
+///    process runs no more operations.
 /// 2. A definitely rejected operation ([OperationOutcome.NotApplied]) must never have an effect.
 /// 3. A write repeated with the same idempotency key is a single operation, from its first call to its last response.
 /// 4. Values are unique among the puts of a key, so a read identifies the write that it saw.
 /// 5. All times are from one monotonic clock. Operations with equal times overlap.
 /// 6. Both checks are sound: they never reject a history that a correct store can produce. The search may give up
-///    ([CheckResult.Undecided]), which does not count as passed.
+///    ([CheckResult.Undecided]), which does not count as a pass.
 ///
 /// The checks read no clock, do no IO, use no random numbers, and share no code with the store.
 ///

@@ -113,11 +113,11 @@ final class EtcdCommand implements Callable<Integer> {
 
     @Option(names = "--snapshot-count", paramLabel = "N", defaultValue = "0", description = {
             "Take a snapshot after this many entries, but not before they take more space than the last snapshot",
-            "(default: decided by the size of the log)."})
+            "(default: based on the log size)."})
     private long snapshotCount;
 
     @Option(names = "--quota-backend-bytes", paramLabel = "N", defaultValue = "0", description = {
-            "Maximum size of the store in bytes. A put above it raises a NOSPACE alarm, which stops puts until it is cleared",
+            "Maximum size of the store in bytes. A put above it raises a NOSPACE alarm, which blocks puts until it is cleared",
             "(default and maximum: the default of 'raftd start --quota')."})
     private long quotaBytes;
 
@@ -146,7 +146,7 @@ final class EtcdCommand implements Callable<Integer> {
     private long retainEntries;
 
     @Option(names = "--warning-unary-request-duration", paramLabel = "TIME", defaultValue = "300ms", description = {
-            "Log requests that take longer than this, 0s to log none (default: ${DEFAULT-VALUE})."})
+            "Log requests that take longer than this; 0s to disable (default: ${DEFAULT-VALUE})."})
     private String slowRequest = "";
 
     @Option(names = "--wait-cluster-ready-timeout", paramLabel = "TIME", defaultValue = "5s", description = {
@@ -170,7 +170,7 @@ final class EtcdCommand implements Callable<Integer> {
     private String logLevel = "";
 
     @Option(names = "--log-outputs", paramLabel = "FILE", split = ",", defaultValue = "default", description = {
-            "Outputs of the log: stderr, stdout or files (default: stderr)."})
+            "Log destinations: stderr, stdout or files (default: stderr)."})
     private List<String> logOutputs = new ArrayList<>();
 
     @Option(names = "--log-format", paramLabel = "FORMAT", defaultValue = "json", description = {
@@ -207,7 +207,7 @@ final class EtcdCommand implements Callable<Integer> {
         return flags;
     }
 
-    /// Remembers a flag that has no effect, for the warning at the start.
+    /// Remembers a flag that has no effect, for the startup warning.
     void ignore(String flag) {
         if (!ignored.contains(flag)) {
             ignored.add(flag);
@@ -233,8 +233,8 @@ final class EtcdCommand implements Callable<Integer> {
         line.log("starting with these flags");
     }
 
-    /// Returns the configuration, and implements `--force-new-cluster`. Even without the flag, it first completes or discards an earlier,
-    /// interrupted attempt, because the configuration needs the member's id from the data directory.
+    /// Returns the configuration, and implements `--force-new-cluster`. Even without the flag, first completes or discards an interrupted
+    /// earlier attempt, because the configuration needs the member's id from the data directory.
     RaftdConfig prepare() throws UsageException, UnavailableException, RecoveryException {
         Path data = dataPath();
         Path parent = data.getParent();
@@ -253,10 +253,10 @@ final class EtcdCommand implements Callable<Integer> {
         // An invalid flag must fail before the cluster is replaced. The member keeps its id, so the configuration stays valid.
         RaftdConfig config = config();
         if (forceNewCluster && hasMember) {
-            String former = SingleMemberCluster.make(RealDisk.open(parent), RealDisk.openReadOnly(data), directory,
+            String oldDirectory = SingleMemberCluster.make(RealDisk.open(parent), RealDisk.openReadOnly(data), directory,
                     NewClusterOptions.newClusterId(), Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
-            if (former != null) {
-                log().warn("created a new cluster with this member only; the data of the former cluster is in {}", former);
+            if (oldDirectory != null) {
+                log().warn("created a new cluster with this member only; the old cluster's data is in {}", oldDirectory);
             }
         }
         return config;
@@ -280,11 +280,11 @@ final class EtcdCommand implements Callable<Integer> {
         if (stored == null) {
             requireOwnUrl(initial);
         }
-        long id = stored != null ? stored.memberId() : joins() ? joiningId(initial) : initial.id(name);
+        long id = stored != null ? stored.memberId() : isJoining() ? joiningId(initial) : initial.id(name);
 
         RaftdConfig.Addresses addresses = new RaftdConfig.Addresses(clients.getFirst(), advertised.getFirst(), peers.getFirst());
         return startCommand(id, data, initial, addresses).config().forEtcd(name, addresses,
-                new RaftdConfig.EtcdOptions(new RaftdConfig.FurtherAddresses(clients.subList(1, clients.size()),
+                new RaftdConfig.EtcdOptions(new RaftdConfig.ExtraAddresses(clients.subList(1, clients.size()),
                         peers.subList(1, peers.size()), advertised.stream().skip(1).map(Address::url).toList()), hosts(clients), !noFsync,
                         limits(), snapshotEntries(), quota(), processOptions()));
     }
@@ -302,7 +302,7 @@ final class EtcdCommand implements Callable<Integer> {
                 retention(), "--i-accept-plaintext"));
         addAddress("--listen-client", addresses.listenClient(), options);
         addAddress("--listen-peer", addresses.listenPeer(), options);
-        if (joins() && initial.urls().size() > 1) {
+        if (isJoining() && initial.urls().size() > 1) {
             options.addAll(List.of("--join", String.join(",", initial.otherUrls(name))));
         } else if (initial.id(name) == id) {
             options.addAll(List.of("--peers", initial.peers()));
@@ -347,7 +347,7 @@ final class EtcdCommand implements Callable<Integer> {
     private static String singlePeerUrl(String flag, List<String> urls) throws UsageException {
         if (urls.size() != 1) {
             throw new UsageException(
-                    flag + ": " + String.join(",", urls) + " are " + urls.size() + " URLs, but a member can have only one peer URL");
+                    flag + ": " + String.join(",", urls) + " lists " + urls.size() + " URLs, but a member can have only one peer URL");
         }
         return urls.getFirst();
     }
@@ -399,7 +399,7 @@ final class EtcdCommand implements Callable<Integer> {
             String memberName = member.substring(0, equals);
             if (urls.put(memberName, Address.parse("--initial-cluster", member.substring(equals + 1))) != null) {
                 throw new UsageException("--initial-cluster: the name '" + memberName
-                        + "' occurs twice; each member needs its own name, and has one peer URL");
+                        + "' occurs twice; each member needs a unique name and can have only one peer URL");
             }
         }
         String advertised = advertisePeers.isEmpty() ? null : singlePeerUrl("--initial-advertise-peer-urls", advertisePeers);
@@ -411,37 +411,37 @@ final class EtcdCommand implements Callable<Integer> {
 
     /// Checked at the first start only: later, the member knows its cluster, and its peer URL may have changed (`etcdctl member update`).
     private void requireOwnUrl(InitialCluster initial) throws UsageException {
-        Address own = initial.urls().get(name);
-        if (own == null) {
+        Address ownUrl = initial.urls().get(name);
+        if (ownUrl == null) {
             throw new UsageException(
                     "--initial-cluster: this member's name '" + name + "' is missing; list all members, or correct --name");
         }
-        if (!advertisePeers.isEmpty() && !own.equals(Address.parse("--initial-advertise-peer-urls", advertisePeers.getFirst()))) {
-            throw new UsageException("--initial-advertise-peer-urls: " + advertisePeers.getFirst() + " differs from " + own.url()
-                    + ", which --initial-cluster gives for '" + name + "'");
+        if (!advertisePeers.isEmpty() && !ownUrl.equals(Address.parse("--initial-advertise-peer-urls", advertisePeers.getFirst()))) {
+            throw new UsageException("--initial-advertise-peer-urls: " + advertisePeers.getFirst() + " differs from " + ownUrl.url()
+                    + ", the URL of '" + name + "' in --initial-cluster");
         }
     }
 
     /// The id that the cluster assigned to this member when it was added.
     private long joiningId(InitialCluster initial) throws UsageException, UnavailableException {
-        Address own = initial.urls().get(name);
+        Address ownUrl = initial.urls().get(name);
         List<Address> others = new ArrayList<>();
         for (String url : initial.otherUrls(name)) {
             others.add(Address.parse("--initial-cluster", url));
         }
-        if (own == null || others.isEmpty()) {
+        if (ownUrl == null || others.isEmpty()) {
             throw new UsageException("--initial-cluster: contains no other member; list the members of the cluster to join");
         }
-        for (Member member : RunningCluster.askMembers(others).members()) {
-            if (Address.parse("peer URL of member " + member.id(), member.peerUrl()).equals(own)) {
+        for (Member member : RunningCluster.fetchMembers(others).members()) {
+            if (Address.parse("peer URL of member " + member.id(), member.peerUrl()).equals(ownUrl)) {
                 return member.id();
             }
         }
-        throw new UnavailableException("not_a_member", "the cluster has no member with the peer URL " + own.url()
-                + "; add it first: etcdctl member add " + name + " --peer-urls=" + own.url());
+        throw new UnavailableException("not_a_member", "the cluster has no member with the peer URL " + ownUrl.url()
+                + "; add it first: etcdctl member add " + name + " --peer-urls=" + ownUrl.url());
     }
 
-    private boolean joins() throws UsageException {
+    private boolean isJoining() throws UsageException {
         return switch (clusterState) {
             case "new" -> false;
             case "existing" -> true;
@@ -451,8 +451,9 @@ final class EtcdCommand implements Callable<Integer> {
 
     // Limits.
 
-    /// Returns the requested quota, or 0 to use the default quota, which compacts early instead of raising an alarm. Also returns 0 if the
-    /// requested quota does not fit into memory, because an alarm at a lower quota would block writes much sooner than in etcd.
+    /// Returns the requested quota, or 0 for the default. With the default, the store compacts early instead of raising an alarm. Also
+    /// returns 0 if the requested quota does not fit in memory, because an alarm at a lower quota would block writes much sooner than in
+    /// etcd.
     private long quota() {
         long quotaMax = StartCommand.defaultQuotaBytes(Runtime.getRuntime().maxMemory());
         if (quotaBytes > quotaMax) {
@@ -475,17 +476,17 @@ final class EtcdCommand implements Callable<Integer> {
             throw new UsageException("--max-request-bytes: must be 1 or more");
         }
         if (requestBytesMax > REQUEST_BYTES_MAX) {
-            log().warn("--max-request-bytes is reduced from {} to {}, the maximum of raftd", requestBytesMax, REQUEST_BYTES_MAX);
+            log().warn("--max-request-bytes is reduced from {} to {}, raftd's maximum", requestBytesMax, REQUEST_BYTES_MAX);
         }
         return (int) Math.min(requestBytesMax, REQUEST_BYTES_MAX);
     }
 
     private String retention() throws UsageException {
-        boolean number = !compactionRetention.isEmpty() && compactionRetention.chars().allMatch(c -> c >= '0' && c <= '9');
-        if (compactionMode == StartCommand.CompactionMode.revision || number && Long.parseLong(compactionRetention) == 0) {
+        boolean isNumber = !compactionRetention.isEmpty() && compactionRetention.chars().allMatch(c -> c >= '0' && c <= '9');
+        if (compactionMode == StartCommand.CompactionMode.revision || isNumber && Long.parseLong(compactionRetention) == 0) {
             return compactionRetention;
         }
-        Duration time = duration("--auto-compaction-retention", number ? compactionRetention + "h" : compactionRetention);
+        Duration time = duration("--auto-compaction-retention", isNumber ? compactionRetention + "h" : compactionRetention);
         return time.isZero() ? "0" : time.toMillis() + "ms";
     }
 

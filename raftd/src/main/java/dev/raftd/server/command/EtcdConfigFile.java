@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Parses etcd's configuration file. It is YAML, but contains only names of flags with plain values or lists, and two sections for TLS.
+/// Parses etcd's configuration file. It is YAML, but contains only flag names with plain values or lists, and two sections for TLS.
 ///
 ///     name: 'infra0'                     # --name=infra0
 ///     log-outputs: [stderr, etcd.log]    # --log-outputs=stderr,etcd.log
@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 final class EtcdConfigFile {
     private static final Pattern ENTRY = Pattern.compile("( *)([a-z0-9-]+):(?: +(.*))?");
     private static final Pattern ITEM = Pattern.compile(" *- +(.*)");
-    /// The sections, and the prefix of their flags.
+    /// Maps each section to the prefix of its flags.
     private static final Map<String, String> SECTIONS = Map.of("client-transport-security", "", "peer-transport-security", "peer-");
 
     private final Map<String, String> flags = new LinkedHashMap<>();

@@ -78,7 +78,7 @@ final class EtcdFlags implements IParameterPreprocessor, IDefaultValueProvider {
         return name.startsWith(EXPERIMENTAL) ? name.substring(EXPERIMENTAL.length()) : name;
     }
 
-    /// The reason why a flag with this value is rejected, or null.
+    /// Why a flag with this value is rejected, or null if it is accepted.
     private static @Nullable String refusal(String name, @Nullable String value) {
         return value == null || value.isEmpty() || value.equals("false") ? null : REFUSED.get(name);
     }
@@ -145,11 +145,11 @@ final class EtcdFlags implements IParameterPreprocessor, IDefaultValueProvider {
         return flags;
     }
 
-    /// The flags that were given, by their name without `experimental-`.
+    /// The flags that were given, keyed by name without the `experimental-` prefix.
     private static final class GivenFlags {
         private final CommandSpec command;
         private final EtcdCommand target;
-        private final Map<String, String> names = new HashMap<>();
+        private final Map<String, String> givenNames = new HashMap<>();
         /// The values of all flags, including those that have no effect.
         private final Map<String, String> values = new LinkedHashMap<>();
         /// The arguments for picocli.
@@ -163,10 +163,10 @@ final class EtcdFlags implements IParameterPreprocessor, IDefaultValueProvider {
         /// @param value null if it is missing, which picocli reports
         private void add(String given, @Nullable String value) {
             String name = canonical(given);
-            String before = names.put(name, given);
-            if (before != null && !before.equals(given)) {
+            String previous = givenNames.put(name, given);
+            if (previous != null && !previous.equals(given)) {
                 throw new ParameterException(command.commandLine(),
-                        "--" + before + " and --" + given + " are the same flag; use only --" + name);
+                        "--" + previous + " and --" + given + " are the same flag; use only --" + name);
             }
             String refusal = refusal(name, value);
             if (refusal != null) {

@@ -20,7 +20,7 @@ import java.util.Locale;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.KeyValuePair;
 
-/// Formats log lines like etcd: one JSON object per line, with `level`, `ts`, `caller`, `msg` and further fields.
+/// Formats log lines like etcd: one JSON object per line, with `level`, `ts`, `caller`, `msg` and additional fields.
 final class EtcdLog extends LayoutBase<ILoggingEvent> {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
@@ -53,7 +53,7 @@ final class EtcdLog extends LayoutBase<ILoggingEvent> {
             appender.start();
             if (!appender.isStarted()) {
                 throw new UsageException(
-                        "--log-outputs: cannot write to '" + output + "'; name a file in an existing directory, or stderr");
+                        "--log-outputs: cannot write to '" + output + "'; specify a file in an existing directory, or stderr");
             }
             root.addAppender(appender);
         }

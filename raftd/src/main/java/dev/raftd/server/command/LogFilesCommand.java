@@ -70,9 +70,9 @@ final class LogFilesCommand {
     private static String line(LogInspection.EntryInfo e) {
         Entry entry = e.entry();
         String description = Describe.entry(entry, CommandText::of);
-        int text = description.indexOf(' ', description.indexOf(' ') + 1);
+        int textStart = description.indexOf(' ', description.indexOf(' ') + 1);
         return String.format(Locale.ROOT, "%d/%d %s %d %s@%d %s", entry.term(), entry.index(), entry.type(), entry.data().length,
-                Path.of(e.file()).getFileName(), e.offset(), text < 0 ? "" : description.substring(text + 1));
+                Path.of(e.file()).getFileName(), e.offset(), textStart < 0 ? "" : description.substring(textStart + 1));
     }
 
     @Command(name = "verify", description = "Verifies all checksums of the log and the snapshots. The exit status is 1 if anything is damaged.", mixinStandardHelpOptions = true)

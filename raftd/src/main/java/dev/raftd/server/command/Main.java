@@ -37,19 +37,19 @@ public final class Main {
     public static CommandLine commandLine() {
         CommandLine line = new CommandLine(new Main());
         line.setParameterExceptionHandler(Main::usageError);
-        line.setExecutionExceptionHandler((e, command, result) -> failed(e, command.getErr()));
+        line.setExecutionExceptionHandler((e, command, result) -> reportFailure(e, command.getErr()));
         line.setCaseInsensitiveEnumValuesAllowed(true);
         return line;
     }
 
     private static int usageError(ParameterException e, String[] args) {
         PrintWriter err = e.getCommandLine().getErr();
-        err.println("raftd: usage: " + sentence(e) + "; see '" + e.getCommandLine().getCommandSpec().qualifiedName()
+        err.println("raftd: usage: " + usageMessage(e) + "; see '" + e.getCommandLine().getCommandSpec().qualifiedName()
                 + " --help'");
         return ExitStatus.USAGE;
     }
 
-    private static String sentence(ParameterException e) {
+    private static String usageMessage(ParameterException e) {
         if (e instanceof UnmatchedArgumentException unmatched && !unmatched.isUnknownOption()) {
             return (e.getCommandLine().getSubcommands().isEmpty() ? "unexpected argument " : "unknown command ") + "'"
                     + unmatched.getUnmatched().getFirst() + "'";
@@ -58,7 +58,7 @@ public final class Main {
                 " is not a number");
     }
 
-    private static int failed(Exception e, PrintWriter err) {
+    private static int reportFailure(Exception e, PrintWriter err) {
         ExitReason reason = ExitReason.of(e);
         err.println("raftd: " + reason.code() + ": " + oneLine(reason.message()));
         if (reason.exitStatus() == ExitStatus.BUG) {

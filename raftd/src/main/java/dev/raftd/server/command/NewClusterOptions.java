@@ -23,7 +23,7 @@ final class NewClusterOptions {
     private String dataDir = "";
 
     @Option(names = "--id", required = true, paramLabel = "ID", description = {
-            "Id of the new cluster's only member; must not be the id of a member that was removed from the old cluster."})
+            "Id of the new cluster's only member; must not belong to a member that was removed from the old cluster."})
     private String id = "";
 
     @Option(names = "--peer-url", paramLabel = "URL", description = {
@@ -70,7 +70,7 @@ final class NewClusterOptions {
         throw RecoveryException.exists("--data-dir: " + path + " already exists; use a new path");
     }
 
-    /// A random id, never 0, so that members of other clusters are never accepted.
+    /// A random, non-zero id. A fresh id ensures that the new cluster rejects members of other clusters.
     static long newClusterId() {
         return new SecureRandom().longs().filter(n -> n != 0).findFirst().orElseThrow();
     }

@@ -49,16 +49,16 @@ final class RecoverCommand {
             "The exit status is 1 if a directory is damaged."})
     int inspect(
             @Parameters(arity = "1..*", paramLabel = "DIR", description = "Data directories of the remaining members.") List<String> dirs,
-            @Option(names = "--entries", paramLabel = "N", defaultValue = "20", description = "Maximum number of entries to list per range (default: ${DEFAULT-VALUE}).") int listedMax,
+            @Option(names = "--entries", paramLabel = "N", defaultValue = "20", description = "Maximum number of entries to list per range (default: ${DEFAULT-VALUE}).") int entriesMax,
             @Option(names = {"-o",
                     "--output"}, paramLabel = "text|json", defaultValue = "text", description = "Output format (default: ${DEFAULT-VALUE}).") Output output)
             throws Exception {
-        if (listedMax < 0) {
+        if (entriesMax < 0) {
             throw new UsageException("--entries: must be 0 or more");
         }
         try (ResourceStack opened = new ResourceStack()) {
             List<Survivor> survivors = open(opened, dirs);
-            print(SurvivorInspection.of(survivors, listedMax), output);
+            print(SurvivorInspection.of(survivors, entriesMax), output);
             return survivors.stream().allMatch(Survivor::isUsable) ? ExitStatus.OK : ExitStatus.FINDINGS;
         }
     }
@@ -93,11 +93,11 @@ final class RecoverCommand {
             @Parameters(arity = "0..*", paramLabel = "DIR", description = "All other remaining data directories, for comparison.") @Nullable List<String> others,
             @Mixin NewClusterOptions newDataDir,
             @Option(names = "--bump-revision", paramLabel = "N", defaultValue = "0", description = {
-                    "Number by which to advance the store's revision, so that revisions of lost writes are not reused (default: ${DEFAULT-VALUE})."}) long revisions,
+                    "Amount by which to advance the store's revision, so that revisions of lost writes are not reused (default: ${DEFAULT-VALUE})."}) long revisions,
             @Option(names = "--committed-only", description = "Drop entries that are not certainly committed.") boolean committedOnly,
             @Option(names = "--report", paramLabel = "FILE", description = "Also write the report to this file.") @Nullable String report,
-            @Option(names = "--i-accept-losing-writes", description = "Use --from even if another directory has a more up-to-date log.") boolean losingWrites,
-            @Option(names = "--i-accept-two-clusters", description = "Create a new cluster even if the old one still has a quorum.") boolean twoClusters)
+            @Option(names = "--i-accept-losing-writes", description = "Use --from even if another directory has a more up-to-date log.") boolean acceptLosingWrites,
+            @Option(names = "--i-accept-two-clusters", description = "Create a new cluster even if the old one still has a quorum.") boolean acceptTwoClusters)
             throws Exception {
         Path reportPath = report == null ? null : NewClusterOptions.path("--report", report);
         try (ResourceStack opened = new ResourceStack()) {
@@ -105,7 +105,7 @@ final class RecoverCommand {
             dirs.addAll(others == null ? List.of() : others);
             List<Survivor> survivors = open(opened, dirs);
             TargetDirectory target = newDataDir.target(revisions);
-            ClusterRecovery.Consent consent = new ClusterRecovery.Consent(committedOnly, losingWrites, twoClusters);
+            ClusterRecovery.Consent consent = new ClusterRecovery.Consent(committedOnly, acceptLosingWrites, acceptTwoClusters);
             List<String> lines = ClusterRecovery.run(survivors, survivors.getFirst(), consent, target);
             lines.forEach(out()::println);
             out().flush();

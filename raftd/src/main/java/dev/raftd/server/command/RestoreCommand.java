@@ -30,7 +30,7 @@ final class RestoreCommand implements Callable<Integer> {
     private NewClusterOptions newDataDir = new NewClusterOptions();
 
     @Option(names = "--bump-revision", paramLabel = "N", defaultValue = "1000000", description = {
-            "Number by which to advance the store's revision; the revisions of the keys do not change (default: ${DEFAULT-VALUE})."})
+            "Amount by which to advance the store's revision; the revisions of the keys do not change (default: ${DEFAULT-VALUE})."})
     private long revisions;
 
     @Override

@@ -54,7 +54,7 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--without", paramLabel = "KIND", split = ",", description = "Kinds of faults to disable, such as POWER_CUT.")
     private Set<String> without = Set.of();
 
-    @Option(names = "--faults", paramLabel = "N", split = ",", description = "Numbers of the faults to inject, as shown by --trace (default: all).")
+    @Option(names = "--faults", paramLabel = "N", split = ",", description = "Faults to inject, numbered as in --trace (default: all).")
     private @Nullable Set<Integer> faults;
 
     @Option(names = "--trace", description = "Show the last events of each member in columns. Use it with a single seed.")
@@ -70,7 +70,7 @@ final class SimulateCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     private long startNanos;
-    private long shownNanos;
+    private long lastProgressNanos;
 
     @Override
     public Integer call() throws UsageException, InterruptedException {
@@ -78,12 +78,12 @@ final class SimulateCommand implements Callable<Integer> {
         startNanos = System.nanoTime();
         long first = seed != null ? seed : new SecureRandom().nextLong(1, FIRST_SEED_MAX);
         long count = seeds != null ? seeds : time != null ? Long.MAX_VALUE - first : seed != null ? 1 : 100;
-        SeedRun run = new SeedRun(first, count, options, this::hasTime, this::progress);
+        SeedRun run = new SeedRun(first, count, options, this::hasTimeLeft, this::showProgress);
         SeedRun.Summary summary = run.run(threads);
         clearProgress();
-        summary(first, summary);
+        printSummary(first, summary);
         for (SimulationResult outcome : summary.violations()) {
-            violation(outcome, options);
+            printViolation(outcome, options);
         }
         if (trace && summary.violations().isEmpty() && count == 1) {
             Simulation.trace(first, options).forEach(out()::println);
@@ -108,28 +108,28 @@ final class SimulateCommand implements Callable<Integer> {
         return spec.commandLine().getOut();
     }
 
-    private boolean hasTime() {
+    private boolean hasTimeLeft() {
         return time == null || System.nanoTime() - startNanos < time.toNanos();
     }
 
-    private void progress(SeedRun.Summary soFar) {
+    private void showProgress(SeedRun.Summary soFar) {
         long now = System.nanoTime();
-        if (System.console() == null || now - shownNanos < PROGRESS_NANOS) {
+        if (System.console() == null || now - lastProgressNanos < PROGRESS_NANOS) {
             return;
         }
-        shownNanos = now;
+        lastProgressNanos = now;
         System.err.printf(Locale.ROOT, "\r%d seeds, %d violations ", soFar.seeds(), soFar.violations().size());
         System.err.flush();
     }
 
     private void clearProgress() {
-        if (shownNanos != 0) {
+        if (lastProgressNanos != 0) {
             System.err.print("\r" + " ".repeat(40) + "\r");
             System.err.flush();
         }
     }
 
-    private void summary(long first, SeedRun.Summary s) {
+    private void printSummary(long first, SeedRun.Summary s) {
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         out().printf(Locale.ROOT, "%d %s from %d: %s; %d steps, %.0f per second, %s of virtual time in %s%n", s.seeds(),
                 s.seeds() == 1 ? "seed" : "seeds",
@@ -148,7 +148,7 @@ final class SimulateCommand implements Callable<Integer> {
         return seconds < 7200 ? String.format(Locale.ROOT, "%.1f min", seconds / 60) : String.format(Locale.ROOT, "%.1f h", seconds / 3600);
     }
 
-    private void violation(SimulationResult outcome, SimOptions options) {
+    private void printViolation(SimulationResult outcome, SimOptions options) {
         String invariant = Objects.requireNonNull(outcome.violation()).invariant();
         SimOptions smallest = shrink ? shrunk(outcome.seed(), options, invariant) : options;
         Violation v = Objects.requireNonNull(Simulation.run(outcome.seed(), smallest.withTrace(true)).violation(),

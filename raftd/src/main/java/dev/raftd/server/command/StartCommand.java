@@ -36,7 +36,7 @@ final class StartCommand implements Callable<Integer> {
     private static final long QUOTA_MIN = 1 << 20;
     private static final long CACHE_BYTES_MAX = 32 << 20;
     /// Memory for everything except the store's keys: idempotency keys, sessions, caches, recordings, requests and responses.
-    private static final long OTHER_BYTES = 256 << 20;
+    private static final long OVERHEAD_BYTES = 256 << 20;
 
     /// In lower case, as on the command line.
     enum CompactionMode {
@@ -114,7 +114,7 @@ final class StartCommand implements Callable<Integer> {
     private CompactionMode compactionMode = CompactionMode.periodic;
 
     @Option(names = "--auto-compaction-retention", paramLabel = "TIME|N", description = {
-            "Time or number of revisions for which to keep old versions, 0 to keep all (default: 10m, but at most 128MiB of them).",
+            "History to keep, as a duration or a number of revisions; 0 keeps all (default: 10m, limited to 128MiB of old versions).",
             "Old versions are dropped earlier if they take a quarter of the quota."})
     private @Nullable String compactionRetention;
 
@@ -218,7 +218,7 @@ final class StartCommand implements Callable<Integer> {
 
     /// The default quota leaves enough heap to load a snapshot from another member while the old store is still in memory.
     static long defaultQuotaBytes(long heapBytes) {
-        return Math.max(heapBytes / 16, (heapBytes - OTHER_BYTES) / 10 * 3);
+        return Math.max(heapBytes / 16, (heapBytes - OVERHEAD_BYTES) / 10 * 3);
     }
 
     private RaftdConfig.RetentionConfig retention() throws UsageException {
@@ -262,8 +262,8 @@ final class StartCommand implements Callable<Integer> {
             check(equals > 0, "--peers: '" + peer + "' is not of the form ID=URL");
             long member = parseId("--peers", peer.substring(0, equals));
             Address address = Address.parse("--peers", peer.substring(equals + 1));
-            check(!members.containsValue(address), "--peers: " + address.url() + " occurs twice; each member needs its own");
-            check(members.put(member, address) == null, "--peers: id " + member + " occurs twice; each member needs its own");
+            check(!members.containsValue(address), "--peers: " + address.url() + " occurs twice; each member needs its own URL");
+            check(members.put(member, address) == null, "--peers: id " + member + " occurs twice; each member needs its own id");
         }
         return Collections.unmodifiableSortedMap(members);
     }
@@ -285,8 +285,8 @@ final class StartCommand implements Callable<Integer> {
         if (listenPeer != null) {
             return Address.parse("--listen-peer", listenPeer);
         }
-        Address own = members.get(self);
-        return own != null ? own : Address.parse("--listen-peer", "http://127.0.0.1:2380");
+        Address ownUrl = members.get(self);
+        return ownUrl != null ? ownUrl : Address.parse("--listen-peer", "http://127.0.0.1:2380");
     }
 
     private void checkAddresses(Address client, Address peer) throws UsageException {
@@ -297,7 +297,7 @@ final class StartCommand implements Callable<Integer> {
 
     private static String plaintextError(String option, Address address) {
         return option + ": " + address.url() + " can be reached from other machines, but connections are not encrypted; "
-                + "listen on 127.0.0.1, or accept it with --i-accept-plaintext";
+                + "listen on 127.0.0.1, or accept the risk with --i-accept-plaintext";
     }
 
     private void checkTimes() throws UsageException {

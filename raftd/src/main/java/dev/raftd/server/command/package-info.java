@@ -7,7 +7,7 @@
 ///        └─── raftd simulate ───────> sim
 ///
 /// 1. The command line is validated before anything is opened or bound. The error message is one line that names the option.
-/// 2. Each reason for termination has its own [dev.raftd.server.ExitStatus].
+/// 2. Each reason for exiting has its own [dev.raftd.server.ExitStatus].
 ///
 /// This package does not serve clients or peers; [dev.raftd.server.Raftd] does.
 ///

@@ -3,10 +3,10 @@ package dev.raftd.server.etcd;
 import dev.raftd.server.http.GrpcMethod;
 import java.util.Map;
 
-/// etcd's service `Auth`. Authentication is always disabled, so clients that are configured with a user continue without one. Methods
+/// etcd's `Auth` service. Authentication is always disabled, so clients that are configured with a user continue without one. Methods
 /// that would create users and roles are not implemented.
 record AuthService(Headers headers) {
-    /// The revision of a store without users.
+    /// The auth revision that etcd reports when no users exist.
     private static final int REVISION = 1;
 
     Map<String, GrpcMethod> methods() {

@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Rejects calls that a learner does not serve. If there is no leader, also rejects calls that require one (metadata `hasleader`),
-/// and ends open streams that require one after three election timeouts.
+/// Rejects calls that a learner does not serve. Also rejects calls that require a leader (metadata `hasleader`) while there is none.
+/// After three election timeouts without a leader, it ends the open streams that require one.
 final class CallGuard {
-    private static final String NEEDS_LEADER = "hasleader";
+    private static final String REQUIRE_LEADER_KEY = "hasleader";
     /// Learners serve ranges only if they are serializable; [KvService] checks that.
     private static final Set<String> SERVED_BY_LEARNERS = Set.of("/etcdserverpb.KV/Range", "/etcdserverpb.KV/RangeStream",
             "/etcdserverpb.Maintenance/Status", "/etcdserverpb.Maintenance/Snapshot", "/grpc.health.v1.Health/Check",
@@ -27,24 +27,24 @@ final class CallGuard {
     private final Set<LeaderStream> streams = ConcurrentHashMap.newKeySet();
     private int ticksWithoutLeader;
 
-    /// @param leaderlessTicks number of ticks without a leader after which streams that require one end
+    /// @param leaderlessTicks how many ticks a stream that requires a leader stays open without one
     CallGuard(Requests requests, int leaderlessTicks) {
         this.requests = requests;
         this.leaderlessTicks = leaderlessTicks;
     }
 
     GrpcMethod guarded(String path, GrpcMethod method) {
-        return new GrpcMethod.Intercepted(method, (served, call) -> open(path, served, call));
+        return new GrpcMethod.Intercepted(method, (target, call) -> open(path, target, call));
     }
 
-    private GrpcHandler open(String path, GrpcMethod served, GrpcCall call) {
-        boolean needsLeader = "true".equals(call.metadata(NEEDS_LEADER));
+    private GrpcHandler open(String path, GrpcMethod method, GrpcCall call) {
+        boolean needsLeader = "true".equals(call.metadata(REQUIRE_LEADER_KEY));
         GrpcStatus refusal = refusal(path, needsLeader);
         if (refusal != null) {
             call.end(refusal);
             return message -> {};
         }
-        return needsLeader && STREAMS.contains(path) ? new LeaderStream(served, call) : served.open(call);
+        return needsLeader && STREAMS.contains(path) ? new LeaderStream(method, call) : method.open(call);
     }
 
     private @Nullable GrpcStatus refusal(String path, boolean needsLeader) {
@@ -66,10 +66,10 @@ final class CallGuard {
     private final class LeaderStream extends ForwardingCall implements GrpcHandler {
         private final GrpcHandler handler;
 
-        LeaderStream(GrpcMethod served, GrpcCall call) {
+        LeaderStream(GrpcMethod method, GrpcCall call) {
             super(call);
             streams.add(this);
-            handler = served.open(this);
+            handler = method.open(this);
         }
 
         private void leaderLost() {

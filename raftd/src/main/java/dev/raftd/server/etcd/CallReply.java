@@ -6,7 +6,7 @@ import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
 
 /// Answers a call with the replica's reply: a failure becomes a status, and a value becomes the response. The response is created on
-/// the call's event loop, because replies often arrive on the raft loop, which should not spend time on it.
+/// the call's event loop, because replies often arrive on the raft loop, which should not do that work.
 final class CallReply {
     private CallReply() {}
 
@@ -31,7 +31,7 @@ final class CallReply {
         void run() throws GrpcException;
     }
 
-    /// Runs a step; ends the call with the status if it throws one.
+    /// Runs a step. If the step throws a [GrpcException], ends the call with that exception's status.
     static void run(GrpcCall call, CallStep step) {
         try {
             step.run();

@@ -18,7 +18,7 @@ import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Map;
 
-/// etcd's service `Cluster`: lists and changes the members.
+/// etcd's `Cluster` service: lists and changes the members.
 final class ClusterService {
     private final Requests requests;
     private final Headers headers;
@@ -108,7 +108,7 @@ final class ClusterService {
     private static String peerUrl(List<String> urls) throws GrpcException {
         if (urls.size() > 1) {
             throw new GrpcException(GrpcStatus.GrpcCode.INVALID_ARGUMENT,
-                    "raftd: a member has one peer URL, but " + urls.size() + " are given: " + String.join(",", urls));
+                    "raftd: a member can have only one peer URL, but " + urls.size() + " were given: " + String.join(",", urls));
         }
         if (urls.isEmpty() || !isPeerUrl(urls.getFirst())) {
             throw EtcdErrors.exception(EtcdErrors.INVALID_MEMBER_URLS);
@@ -116,7 +116,7 @@ final class ClusterService {
         return urls.getFirst();
     }
 
-    /// @param owner the member that may use the URL already, 0 for none
+    /// @param owner the member that is allowed to have this URL already, 0 for none
     private static void requireUnused(String url, long owner, MembersResponse members) throws GrpcException {
         if (members.members().stream().anyMatch(m -> m.peerUrl().equals(url) && m.id() != owner)) {
             throw EtcdErrors.exception(EtcdErrors.PEER_URL_EXISTS);

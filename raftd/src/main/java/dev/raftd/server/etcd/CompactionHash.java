@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The hash is computed on request, because a starting member may replay thousands of compactions within a second.
 ///
-/// Stores above [#STORE_BYTES_MAX] are not kept, because their old versions take too much memory. For them, `HashKV` hashes the remaining
-/// versions. All members make the same choice, because their stores have the same size, so their hashes stay comparable.
+/// If the store is larger than [#STORE_BYTES_MAX], its earlier state is not kept, because the old versions would take too much memory.
+/// `HashKV` then hashes the remaining versions. All members have stores of the same size and make the same choice, so their hashes stay
+/// comparable.
 final class CompactionHash {
     static final long STORE_BYTES_MAX = 16 << 20;
 
@@ -20,8 +21,8 @@ final class CompactionHash {
     /// @param before the state before the compaction
     private record StoreCompaction(StoreView before, long revision) {}
 
-    /// The last compaction until its hash is first requested; null if there is none.
-    private final AtomicReference<@Nullable StoreCompaction> last = new AtomicReference<>();
+    /// Holds the last compaction until its hash is first requested; otherwise null.
+    private final AtomicReference<@Nullable StoreCompaction> pending = new AtomicReference<>();
     private volatile @Nullable RevisionHash computed;
 
     /// Called before a compaction, on the raft loop.
@@ -29,7 +30,7 @@ final class CompactionHash {
     /// @param before the state before the compaction; this class closes it
     void compacting(StoreView before, long revision) {
         boolean isSmall = before.usage().bytes() <= STORE_BYTES_MAX;
-        StoreCompaction replaced = last.getAndSet(isSmall ? new StoreCompaction(before, revision) : null);
+        StoreCompaction replaced = pending.getAndSet(isSmall ? new StoreCompaction(before, revision) : null);
         if (replaced != null) {
             replaced.before.close();
         }
@@ -41,8 +42,8 @@ final class CompactionHash {
     /// The hash of the last compacted revision, null for any other revision. Must be called by one thread at a time.
     @Nullable
     RevisionHash at(long revision) {
-        StoreCompaction compaction = last.get();
-        if (compaction != null && compaction.revision == revision && last.compareAndSet(compaction, null)) {
+        StoreCompaction compaction = pending.get();
+        if (compaction != null && compaction.revision == revision && pending.compareAndSet(compaction, null)) {
             try (StoreView before = compaction.before) {
                 computed = new RevisionHash(HashKv.of(before, revision), revision, before.compactedRevision());
             }

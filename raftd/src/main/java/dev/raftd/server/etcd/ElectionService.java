@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// etcd's service `Election`.
+/// etcd's `Election` service.
 final class ElectionService {
     private static final GrpcStatus NOT_LEADER = new GrpcStatus(GrpcStatus.GrpcCode.UNKNOWN, "election: not leader");
     private static final GrpcStatus LEADER_MISSING = new GrpcStatus(GrpcStatus.GrpcCode.UNKNOWN, "\"leader\" field must be provided");
@@ -73,12 +73,13 @@ final class ElectionService {
             if (cancelled) {
                 return;
             }
-            waiter = queue.join(call, Messages.bytes(request.getName()), lease, Messages.bytes(request.getValue()), (own, revision) -> {
+            Bytes name = Messages.bytes(request.getName());
+            waiter = queue.join(call, name, lease, Messages.bytes(request.getValue()), (clientKey, revision) -> {
                 EtcdApi.LeaderKey leader = EtcdApi.LeaderKey.newBuilder()
                         .setName(request.getName())
-                        .setKey(Messages.string(own.key()))
-                        .setRev(own.createRevision())
-                        .setLease(own.lease())
+                        .setKey(Messages.string(clientKey.key()))
+                        .setRev(clientKey.createRevision())
+                        .setLease(clientKey.lease())
                         .build();
                 call.respond(EtcdApi.CampaignResponse.newBuilder().setHeader(headers.at(revision)).setLeader(leader).build());
             });
@@ -93,7 +94,7 @@ final class ElectionService {
         }
     }
 
-    /// Runs the operation only if the key is still the elected leader's.
+    /// Runs the operation only if the key still belongs to the elected leader.
     private void asLeader(GrpcCall call, EtcdApi.LeaderKey leader, Operation operation, CallReply.ValueReply<WriteResult.Applied> answer)
             throws GrpcException {
         KeyRange key = KeyRange.of(Messages.key(leader.getKey()));
@@ -155,7 +156,7 @@ final class ElectionService {
         private @Nullable Watch watch;
         /// The last reported value of the current leader, null if there is no leader.
         private @Nullable KeyValue leader;
-        /// Whether the client has not received the last responses yet.
+        /// Whether responses are still on their way to the client.
         private boolean sending;
         private boolean cancelled;
 

@@ -91,7 +91,7 @@ final class EtcdDatabase {
         }
     }
 
-    /// Encodes each version only when it is written, because all of them together would take as much memory as the store.
+    /// Encodes each version only when it is written, because encoding them all would take as much memory as the store.
     private record VersionEntries(List<KeyVersion> versions) implements BoltWriter.BucketEntries {
         @Override
         public int count() {
@@ -100,17 +100,17 @@ final class EtcdDatabase {
 
         @Override
         public byte[] key(int index) {
-            return HashKv.revision(versions.get(index));
+            return HashKv.storedKey(versions.get(index));
         }
 
         @Override
         public int valueSize(int index) {
-            return HashKv.stored(versions.get(index)).getSerializedSize();
+            return HashKv.storedValue(versions.get(index)).getSerializedSize();
         }
 
         @Override
         public byte[] value(int index) {
-            return HashKv.stored(versions.get(index)).toByteArray();
+            return HashKv.storedValue(versions.get(index)).toByteArray();
         }
     }
 }

@@ -16,7 +16,7 @@ final class EtcdErrors {
     static final GrpcStatus INVALID_SORT_OPTION = status(GrpcCode.INVALID_ARGUMENT, "invalid sort option");
     static final GrpcStatus TOO_MANY_OPERATIONS = status(GrpcCode.INVALID_ARGUMENT, "too many operations in txn request");
     static final GrpcStatus TOO_MANY_COMPARED = new GrpcStatus(GrpcCode.INVALID_ARGUMENT,
-            "raftd: the compares of the transaction select more than 100000 keys; compare fewer");
+            "raftd: the transaction's comparisons cover more than 100000 keys; compare fewer keys");
     static final GrpcStatus DUPLICATE_KEY = status(GrpcCode.INVALID_ARGUMENT, "duplicate key given in txn request");
     static final GrpcStatus REQUEST_TOO_LARGE = status(GrpcCode.INVALID_ARGUMENT, "request is too large");
     static final GrpcStatus INVALID_MEMBER_URLS = status(GrpcCode.INVALID_ARGUMENT, "given member URLs are invalid");

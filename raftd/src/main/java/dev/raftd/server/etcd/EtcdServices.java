@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 
 /// All services of etcd's API, for the client port. Immutable.
 public final class EtcdServices {
-    /// The required interval between calls of [#tick].
+    /// The required interval between calls to [#tick].
     public static final Duration TICK = Duration.ofMillis(100);
 
     private final Map<String, GrpcMethod> methods = new HashMap<>();
@@ -30,10 +30,10 @@ public final class EtcdServices {
     ///
     /// @param electionMillis minimum election timeout
     /// @param term           returns the member's current term
-    /// @param revision       returns its store's current revision
+    /// @param revision       returns the store's current revision
     public record LocalMember(long clusterId, long id, long electionMillis, LongSupplier term, LongSupplier revision) {}
 
-    /// Limits of client requests.
+    /// Limits on client requests.
     ///
     /// @param requestBytesMax  maximum size of a request
     /// @param operationsMax    maximum number of operations in a transaction

@@ -4,18 +4,18 @@ import dev.raftd.server.mvcc.KeyVersion;
 import dev.raftd.server.watch.WatchEvent;
 import java.util.List;
 
-/// Converts events to messages. Caches the last result, because all watches of one range receive the same events.
+/// Converts events to messages. Caches the last result, because all watches on the same range receive the same events.
 /// Confined to tasks run by [dev.raftd.server.watch.Watches#execute].
 final class EventMessages {
-    private List<WatchEvent> latest = List.of();
-    private List<EtcdApi.Event> messages = List.of();
+    private List<WatchEvent> cachedEvents = List.of();
+    private List<EtcdApi.Event> cachedMessages = List.of();
 
     List<EtcdApi.Event> of(List<WatchEvent> events) {
-        if (!events.equals(latest)) {
-            messages = events.stream().map(EventMessages::message).toList();
-            latest = events;
+        if (!events.equals(cachedEvents)) {
+            cachedMessages = events.stream().map(EventMessages::message).toList();
+            cachedEvents = events;
         }
-        return messages;
+        return cachedMessages;
     }
 
     private static EtcdApi.Event message(WatchEvent event) {

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Hashes all key-values up to a revision, with the same result as etcd for the same history.
 ///
-/// It is a CRC-32C over the word `key` and then, in the order of revisions, 17 bytes of revision and the encoded key-value of each
-/// version. A tombstone has a `t` after its revision. Versions at or below the compacted revision count only if they are still current at
-/// the revision of the hash. If no key exists at that revision, they all count.
+/// The hash is a CRC-32C over the word `key`, followed by each version in revision order: its 17-byte revision and its encoded key-value.
+/// A tombstone has a `t` after its revision. Versions at or below the compacted revision are included only if they are still current at
+/// the requested revision. If no key exists at that revision, all versions are included.
 final class HashKv {
     private static final int REVISION_BYTES = 17;
     static final Comparator<KeyVersion> BY_REVISION = Comparator.comparingLong(KeyVersion::modRevision).thenComparingInt(KeyVersion::sub);
@@ -34,13 +34,13 @@ final class HashKv {
         return (int) crc.getValue();
     }
 
-    /// Receives the versions sorted by key, and those of a key from old to new.
+    /// Receives the versions sorted by key, and oldest first within each key.
     private static final class Selection implements Visitor<KeyVersion> {
         private final long compacted;
         private final long revision;
-        private final List<KeyVersion> counted = new ArrayList<>();
+        private final List<KeyVersion> included = new ArrayList<>();
         private final List<KeyVersion> outdated = new ArrayList<>();
-        private boolean anyKey;
+        private boolean anyKeyExists;
         private @Nullable KeyVersion last;
 
         Selection(long compacted, long revision) {
@@ -62,28 +62,28 @@ final class HashKv {
 
         private void add(KeyVersion version, boolean newest) {
             boolean current = newest && !version.isTombstone();
-            anyKey |= current;
-            (current || version.modRevision() > compacted ? counted : outdated).add(version);
+            anyKeyExists |= current;
+            (current || version.modRevision() > compacted ? included : outdated).add(version);
         }
 
         List<KeyVersion> end() {
             if (last != null) {
                 add(last, true);
             }
-            if (!anyKey) {
-                counted.addAll(outdated);
+            if (!anyKeyExists) {
+                included.addAll(outdated);
             }
-            return counted;
+            return included;
         }
     }
 
     private static void add(CRC32C crc, KeyVersion v) {
-        crc.update(revision(v));
-        crc.update(stored(v).toByteArray());
+        crc.update(storedKey(v));
+        crc.update(storedValue(v).toByteArray());
     }
 
     /// The key under which etcd stores a version.
-    static byte[] revision(KeyVersion v) {
+    static byte[] storedKey(KeyVersion v) {
         ByteBuffer revision = ByteBuffer.allocate(v.isTombstone() ? REVISION_BYTES + 1 : REVISION_BYTES).putLong(v.modRevision())
                 .put((byte) '_').putLong(v.sub());
         if (v.isTombstone()) {
@@ -93,7 +93,7 @@ final class HashKv {
     }
 
     /// The value that etcd stores for a version.
-    static EtcdApi.KeyValue stored(KeyVersion v) {
+    static EtcdApi.KeyValue storedValue(KeyVersion v) {
         return v.isTombstone() ? EtcdApi.KeyValue.newBuilder().setKey(Messages.string(v.key())).build() : Messages.keyValue(v);
     }
 }

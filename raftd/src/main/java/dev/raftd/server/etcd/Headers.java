@@ -9,14 +9,14 @@ import java.util.function.UnaryOperator;
 /// Creates response headers.
 ///
 /// @param term     returns this member's current term
-/// @param revision returns its store's current revision
+/// @param revision returns the store's current revision
 record Headers(long clusterId, long memberId, LongSupplier term, LongSupplier revision) {
     EtcdApi.ResponseHeader now() {
         return at(revision.getAsLong());
     }
 
     /// Returns a function that replaces the header (field 1) of the leader's encoded response. As in etcd, the response to a forwarded
-    /// request names the member that received it, with its revision before the request.
+    /// request names the member that the client contacted, and carries that member's revision from before the request.
     UnaryOperator<byte[]> rewriter(EtcdApi.ResponseHeader header) {
         return response -> {
             try {

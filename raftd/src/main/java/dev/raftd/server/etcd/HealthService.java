@@ -37,7 +37,7 @@ final class HealthService {
         }
     }
 
-    /// Reports changes of the status. Must be called at regular intervals.
+    /// Reports status changes. Must be called at regular intervals.
     void tick() {
         ServingStatus now = status();
         watches.forEach(watch -> watch.report(now));

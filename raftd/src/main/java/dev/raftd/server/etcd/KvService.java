@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
-/// etcd's service `KV`: reads, puts, deletes, transactions, compaction.
+/// etcd's `KV` service: reads, puts, deletes, transactions, compaction.
 final class KvService {
     private static final long RESPONSE_BYTES_MAX = 64 << 20;
 
@@ -49,7 +49,7 @@ final class KvService {
 
     private void range(EtcdApi.RangeRequest request, GrpcCall call) {
         CallReply.run(call, () -> {
-            requireVoter(requests, request);
+            requireVoterIfLinearizable(requests, request);
             RangeQuery query = Messages.query(request);
             requests.read(request.getSerializable(), CallReply.of(call, view -> {
                 try (view) {
@@ -60,7 +60,7 @@ final class KvService {
         });
     }
 
-    static void requireVoter(Requests requests, EtcdApi.RangeRequest request) throws GrpcException {
+    static void requireVoterIfLinearizable(Requests requests, EtcdApi.RangeRequest request) throws GrpcException {
         if (!request.getSerializable() && requests.isLearner()) {
             throw EtcdErrors.exception(EtcdErrors.NOT_FOR_LEARNERS);
         }
@@ -79,7 +79,8 @@ final class KvService {
         if (responseBytes > RESPONSE_BYTES_MAX) {
             throw new GrpcException(GrpcStatus.GrpcCode.RESOURCE_EXHAUSTED,
                     "the response would exceed " + (RESPONSE_BYTES_MAX >> 20)
-                            + " MiB, or sort or filter more than two million keys; read the range in pages, or delete it without its previous values");
+                            + " MiB, or require sorting or filtering more than two million keys; "
+                            + "read the range in pages, or delete it without requesting the previous values");
         }
     }
 

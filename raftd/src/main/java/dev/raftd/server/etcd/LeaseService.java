@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/// etcd's service `Lease`. Only the leader knows the remaining time of a lease, so other members forward the requests that need it.
+/// etcd's `Lease` service. Only the leader knows the remaining time of a lease, so other members forward the requests that need it.
 final class LeaseService {
     private static final long TTL_SECONDS_MAX = 9_000_000_000L;
 
@@ -75,12 +75,12 @@ final class LeaseService {
                         .setID(request.getID());
                 call.respond(time == null
                         ? response.setTTL(-1).build()
-                        : found(response, time, request.getKeys() ? view.leaseKeys(time.id()) : null));
+                        : withLeaseDetails(response, time, request.getKeys() ? view.leaseKeys(time.id()) : null));
             }
         }))));
     }
 
-    private static EtcdApi.LeaseTimeToLiveResponse found(EtcdApi.LeaseTimeToLiveResponse.Builder response, LeaseTime time,
+    private static EtcdApi.LeaseTimeToLiveResponse withLeaseDetails(EtcdApi.LeaseTimeToLiveResponse.Builder response, LeaseTime time,
             @Nullable List<Bytes> keys) {
         if (keys != null) {
             keys.forEach(key -> response.addKeys(Messages.string(key)));
@@ -88,7 +88,7 @@ final class LeaseService {
         return response.setTTL(time.remainingSeconds()).setGrantedTTL(time.grantedSeconds()).build();
     }
 
-    /// Lists the leases in the order of their grants, so that leases with the same time to live are in the order of their expiry.
+    /// Lists the leases in the order they were granted, so that leases with the same time to live appear in order of expiry.
     private void list(EtcdApi.LeaseLeasesRequest request, GrpcCall call) {
         // as in etcd, this reads the member's own state and needs no leader
         requests.read(true, CallReply.of(call, view -> {

@@ -10,7 +10,7 @@ import dev.raftd.server.replica.Requests;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// etcd's service `Lock`.
+/// etcd's `Lock` service.
 final class LockService {
     private final Requests requests;
     private final OwnerQueue queue;
@@ -48,8 +48,8 @@ final class LockService {
 
         private void join(Bytes name, long lease) {
             if (!cancelled) {
-                waiter = queue.join(call, name, lease, Bytes.EMPTY, (own, revision) -> call.respond(
-                        EtcdApi.LockResponse.newBuilder().setHeader(headers.at(revision)).setKey(Messages.string(own.key())).build()));
+                waiter = queue.join(call, name, lease, Bytes.EMPTY, (lock, revision) -> call.respond(
+                        EtcdApi.LockResponse.newBuilder().setHeader(headers.at(revision)).setKey(Messages.string(lock.key())).build()));
             }
         }
 

@@ -27,10 +27,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// etcd's service `Maintenance`: status, alarms, hashes, backup.
+/// etcd's `Maintenance` service: status, alarms, hashes, backup.
 final class MaintenanceService {
     /// Size of etcd's database without keys. Clients expect the size of every database to be positive.
-    private static final long EMPTY_BYTES = 16 << 10;
+    private static final long EMPTY_DATABASE_BYTES = 16 << 10;
     private static final int SNAPSHOTS_MAX = 2;
     private static final Pattern VERSION = Pattern.compile("([0-9]+\\.[0-9]+)(\\.[0-9]+.*)?");
 
@@ -80,7 +80,7 @@ final class MaintenanceService {
     }
 
     private EtcdApi.StatusResponse.Builder status(StatusResponse s, long revision, long storedBytes) {
-        long bytes = EMPTY_BYTES + storedBytes;
+        long bytes = EMPTY_DATABASE_BYTES + storedBytes;
         return EtcdApi.StatusResponse.newBuilder()
                 .setHeader(headers.at(revision))
                 .setVersion(EtcdVersion.SERVER)
@@ -96,7 +96,7 @@ final class MaintenanceService {
                 .setIsLearner(s.config().learners().contains(s.self().id()));
     }
 
-    /// The member's own alarms, those that clients raised, and a missing leader.
+    /// Lists the member's own alarms, the alarms that clients raised, and an error if there is no leader.
     private static List<String> errors(StatusResponse s, List<StoreAlarm> raised) {
         List<String> errors = new ArrayList<>(s.alarms().stream().map(Alarm::detail).toList());
         raised.stream().map(MaintenanceService::toProto)
@@ -147,22 +147,22 @@ final class MaintenanceService {
         }));
     }
 
-    /// @param type of the alarms to return, `NONE` for all
+    /// @param type the type of alarms to return, `NONE` for all
     private void respond(GrpcCall call, EtcdApi.AlarmType type, List<EtcdApi.AlarmMember> alarms) {
         call.respond(EtcdApi.AlarmResponse.newBuilder().setHeader(headers.now())
                 .addAllAlarms(alarms.stream().filter(a -> type == EtcdApi.AlarmType.NONE || a.getAlarm() == type).toList()).build());
     }
 
-    /// Combines this member's own alarms with those in the store. If the store has a NOSPACE alarm, the member's own one is omitted.
+    /// Combines this member's own alarms with those in the store. If the store has a NOSPACE alarm, the member's own is omitted.
     private static List<EtcdApi.AlarmMember> activeAlarms(StatusResponse s, List<StoreAlarm> raised) {
         boolean noSpace = raised.stream().anyMatch(alarm -> alarm.cause() == StoreAlarm.AlarmCause.NO_SPACE);
-        Stream<EtcdApi.AlarmMember> own = s.alarms().stream().map(a -> switch (a.code()) {
+        Stream<EtcdApi.AlarmMember> localAlarms = s.alarms().stream().map(a -> switch (a.code()) {
             case "no_space", "store_full" -> noSpace ? EtcdApi.AlarmType.NONE : EtcdApi.AlarmType.NOSPACE;
             case "state_differs" -> EtcdApi.AlarmType.CORRUPT;
             default -> EtcdApi.AlarmType.NONE;
         }).filter(type -> type != EtcdApi.AlarmType.NONE)
                 .map(type -> EtcdApi.AlarmMember.newBuilder().setMemberID(s.self().id()).setAlarm(type).build());
-        return Stream.concat(own, raised.stream().map(MaintenanceService::toProto)).distinct().toList();
+        return Stream.concat(localAlarms, raised.stream().map(MaintenanceService::toProto)).distinct().toList();
     }
 
     private static EtcdApi.AlarmMember toProto(StoreAlarm alarm) {

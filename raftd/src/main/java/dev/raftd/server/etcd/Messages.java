@@ -43,8 +43,8 @@ final class Messages {
         if (end.isEmpty()) {
             return KeyRange.of(key);
         }
-        boolean open = end.size() == 1 && end.byteAt(0) == 0;
-        return open ? KeyRange.from(key) : new KeyRange(key, bytes(end));
+        boolean unbounded = end.size() == 1 && end.byteAt(0) == 0;
+        return unbounded ? KeyRange.from(key) : new KeyRange(key, bytes(end));
     }
 
     static RangeQuery query(EtcdApi.RangeRequest r) throws GrpcException {
@@ -125,8 +125,8 @@ final class Messages {
         }
         // express the fixed result as a version comparison; as with any value comparison, a missing key (version 0) must fail it
         boolean holds = relation == null || relation == Compare.Relation.EQUAL;
-        long above = !holds ? Long.MAX_VALUE : operand instanceof Compare.Value ? 0 : -1;
-        return new Compare(keys, Compare.Relation.GREATER, new Compare.VersionOperand(above));
+        long threshold = !holds ? Long.MAX_VALUE : operand instanceof Compare.Value ? 0 : -1;
+        return new Compare(keys, Compare.Relation.GREATER, new Compare.VersionOperand(threshold));
     }
 
     private static List<Operation> operations(List<EtcdApi.RequestOp> all, int operationsMax) throws GrpcException {

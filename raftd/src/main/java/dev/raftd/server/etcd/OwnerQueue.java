@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 ///     NAME/77f0  created 9   waits until NAME/1a2b is deleted
 ///     NAME/0c31  created 12  waits until NAME/77f0 is deleted
 ///
-/// The keys are attached to the clients' leases, so the key of a client that disappeared is deleted.
+/// The keys are attached to the clients' leases, so a client's key is deleted if the client disappears.
 ///
 /// @param bytesMax maximum size of a key and its value
 record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
@@ -66,9 +66,9 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
     /// Called when the client has become the owner.
     @FunctionalInterface
     interface OwnershipCallback {
-        /// @param own      the client's key, which is now the oldest one
-        /// @param revision the store's revision at which this was determined
-        void acquired(KeyValue own, long revision);
+        /// @param clientKey the client's key, which is now the oldest one
+        /// @param revision  the store revision at which the key was found to be the oldest
+        void acquired(KeyValue clientKey, long revision);
     }
 
     /// Grants a lease to a client that specified none.
@@ -93,7 +93,7 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
         return KvService.applied(result);
     }
 
-    /// etcd's locks and elections report errors of the store without their code.
+    /// etcd's locks and elections report store errors without their gRPC code.
     private static GrpcException withoutCode(GrpcStatus error) {
         return new GrpcException(GrpcStatus.GrpcCode.UNKNOWN, error.message());
     }
@@ -128,10 +128,10 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
         private final Bytes key;
         private final OwnershipCallback callback;
         private long createRevision;
-        /// Whether an earlier call with the same lease had already made the client the owner. Then this call must not delete the key.
+        /// Whether an earlier call with the same lease had already made the client the owner. If so, this call must not delete the key.
         private boolean wasOwner;
-        /// Whether the call was cancelled before the key was known to exist.
-        private boolean leavesWhenCreated;
+        /// Whether the call was cancelled before the key's creation was confirmed.
+        private boolean cancelledBeforeCreation;
         private @Nullable Watch watch;
         private boolean cancelled;
 
@@ -149,7 +149,7 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
             createRevision = result instanceof OperationResult.PutResult put
                     ? put.createRevision()
                     : ((RangeResult) result).kvs().getFirst().createRevision();
-            if (leavesWhenCreated) {
+            if (cancelledBeforeCreation) {
                 leave(() -> {});
             } else {
                 checkTurn();
@@ -160,8 +160,8 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
         private void checkTurn() {
             Reply<StoreView> check = CallReply.of(call, view -> {
                 try (view) {
-                    KeyValue own = view.get(key);
-                    if (own == null || own.createRevision() != createRevision) {
+                    KeyValue clientKey = view.get(key);
+                    if (clientKey == null || clientKey.createRevision() != createRevision) {
                         throw new GrpcException(GrpcStatus.GrpcCode.UNKNOWN, "mutex: session is expired");
                     }
                     RangeQuery before = RangeQuery.of(queueKeys(name))
@@ -171,7 +171,7 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
                             .keysOnly();
                     List<KeyValue> blocking = view.range(before).kvs();
                     if (blocking.isEmpty()) {
-                        callback.acquired(own, view.revision());
+                        callback.acquired(clientKey, view.revision());
                     } else {
                         await(blocking.getFirst().key(), view.revision() + 1);
                     }
@@ -179,7 +179,7 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
             });
             requests.read(false, result -> {
                 if (result instanceof Result.Failed<StoreView>) {
-                    // Report the failure after the deletion, which could otherwise remove the key of the client's next attempt.
+                    // Delete the key before reporting the failure; otherwise the deletion could remove the key that a retry creates.
                     // As in etcd, that is still possible if the deletion times out and is applied later.
                     call.execute(() -> leave(() -> check.answer(result)));
                 } else {
@@ -194,15 +194,15 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
                 afterwards.run();
                 return;
             }
-            Compare same = new Compare(KeyRange.of(key), Compare.Relation.EQUAL, new Compare.CreateRevision(createRevision));
-            requests.write(new Write(List.of(same), List.of(new Operation.Delete(KeyRange.of(key), false)), List.of()), null,
+            Compare sameKey = new Compare(KeyRange.of(key), Compare.Relation.EQUAL, new Compare.CreateRevision(createRevision));
+            requests.write(new Write(List.of(sameKey), List.of(new Operation.Delete(KeyRange.of(key), false)), List.of()), null,
                     _ -> afterwards.run());
         }
 
         private void await(Bytes blocking, long from) {
             watches.execute(() -> {
                 if (!cancelled) {
-                    // starts in a later task, so that the field is set before the first event
+                    // the watch starts in a later task, so that the field is set before the first event
                     watch = watches.watch(new WatchRequest(KeyRange.of(blocking), from, false, false, true), this);
                 }
             });
@@ -215,7 +215,7 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
                 stop();
             });
             if (createRevision == 0) {
-                leavesWhenCreated = true;
+                cancelledBeforeCreation = true;
             } else {
                 leave(() -> {});
             }

@@ -32,27 +32,27 @@ final class RangeStreamCall implements GrpcHandler {
     private final Requests requests;
     private final Headers headers;
     private final Executor background;
-    private final Set<RangeStreamCall> running;
+    private final Set<RangeStreamCall> openStreams;
     private @Nullable StoreView view;
     private @Nullable RangeCursor cursor;
     private long stalledTicks;
-    private boolean working;
+    private boolean creatingChunk;
     private boolean ended;
 
-    /// @param running contains this call while it holds a view
-    RangeStreamCall(GrpcCall call, Requests requests, Headers headers, Executor background, Set<RangeStreamCall> running) {
+    /// @param openStreams contains this call while it holds a view
+    RangeStreamCall(GrpcCall call, Requests requests, Headers headers, Executor background, Set<RangeStreamCall> openStreams) {
         this.call = call;
         this.requests = requests;
         this.headers = headers;
         this.background = background;
-        this.running = running;
+        this.openStreams = openStreams;
     }
 
     @Override
     public void message(byte[] message) throws InvalidProtocolBufferException {
         EtcdApi.RangeRequest request = EtcdApi.RangeRequest.parseFrom(message);
         CallReply.run(call, () -> {
-            KvService.requireVoter(requests, request);
+            KvService.requireVoterIfLinearizable(requests, request);
             RangeQuery query = Messages.query(request);
             requests.read(request.getSerializable(), CallReply.of(call, opened -> start(opened, query)));
         });
@@ -60,7 +60,7 @@ final class RangeStreamCall implements GrpcHandler {
 
     private void start(StoreView opened, RangeQuery query) {
         view = opened;
-        running.add(this);
+        openStreams.add(this);
         StoreRefusal refusal = opened.check(query.revision());
         if (refusal != null) {
             end(EtcdErrors.of(refusal));
@@ -73,13 +73,13 @@ final class RangeStreamCall implements GrpcHandler {
     @Override
     public void writable() {
         RangeCursor from = cursor;
-        if (working) {
+        if (creatingChunk) {
             return;
         }
         if (ended) {
             close();
         } else if (from != null && call.isWritable()) {
-            working = true;
+            creatingChunk = true;
             background.execute(() -> createChunk(from));
         }
     }
@@ -104,7 +104,7 @@ final class RangeStreamCall implements GrpcHandler {
     }
 
     private void send(EtcdApi.RangeResponse chunk) {
-        working = false;
+        creatingChunk = false;
         stalledTicks = 0;
         call.send(EtcdApi.RangeStreamResponse.newBuilder().setRangeResponse(chunk).build());
         if (chunk.hasHeader()) {
@@ -117,7 +117,7 @@ final class RangeStreamCall implements GrpcHandler {
     /// Must be called every [EtcdServices#TICK].
     void tick() {
         call.execute(() -> {
-            if (!working && !ended && ++stalledTicks > STALL_MAX.dividedBy(EtcdServices.TICK)) {
+            if (!creatingChunk && !ended && ++stalledTicks > STALL_MAX.dividedBy(EtcdServices.TICK)) {
                 end(STALLED);
             }
         });
@@ -132,13 +132,13 @@ final class RangeStreamCall implements GrpcHandler {
     @Override
     public void cancelled() {
         ended = true;
-        if (!working) {
+        if (!creatingChunk) {
             close();
         }
     }
 
     private void close() {
-        running.remove(this);
+        openStreams.remove(this);
         cursor = null;
         if (view != null) {
             view.close();

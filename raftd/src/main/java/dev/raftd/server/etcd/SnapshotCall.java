@@ -15,12 +15,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/// Sends the store as an etcd database file, followed by the SHA-256 that etcd's clients verify. The next piece is created when the client
+/// Sends the store as an etcd database file, followed by the SHA-256 that etcd's clients verify. The next chunk is created when the client
 /// has received the previous one.
 ///
-/// Confined to the call's event loop, except for [#open] and [#createPiece].
+/// Confined to the call's event loop, except for [#open] and [#createChunk].
 final class SnapshotCall implements GrpcHandler {
-    private static final int PIECE_BYTES = 64 << 10;
+    private static final int CHUNK_BYTES = 64 << 10;
 
     private final GrpcCall call;
     private final Requests requests;
@@ -75,28 +75,28 @@ final class SnapshotCall implements GrpcHandler {
             close();
         } else if (from != null && !backgroundTaskRunning && call.isWritable()) {
             backgroundTaskRunning = true;
-            background.execute(() -> createPiece(from));
+            background.execute(() -> createChunk(from));
         }
     }
 
-    private void createPiece(BoltWriter from) {
-        ByteArrayOutputStream piece = new ByteArrayOutputStream(2 * PIECE_BYTES);
-        for (byte[] page = from.next(); page != null; page = piece.size() < PIECE_BYTES ? from.next() : null) {
-            piece.writeBytes(page);
+    private void createChunk(BoltWriter from) {
+        ByteArrayOutputStream chunk = new ByteArrayOutputStream(2 * CHUNK_BYTES);
+        for (byte[] page = from.next(); page != null; page = chunk.size() < CHUNK_BYTES ? from.next() : null) {
+            chunk.writeBytes(page);
         }
-        call.execute(() -> send(from, piece.toByteArray()));
+        call.execute(() -> send(from, chunk.toByteArray()));
     }
 
-    private void send(BoltWriter from, byte[] piece) {
+    private void send(BoltWriter from, byte[] chunk) {
         backgroundTaskRunning = false;
         if (ended) {
             close();
             return;
         }
-        digest.update(piece);
-        sentBytes += piece.length;
+        digest.update(chunk);
+        sentBytes += chunk.length;
         long left = from.sizeBytes() - sentBytes;
-        send(piece, left);
+        send(chunk, left);
         if (left == 0) {
             send(digest.digest(), 0);
             ended = true;
@@ -106,10 +106,10 @@ final class SnapshotCall implements GrpcHandler {
     }
 
     /// As in etcd, the response has no header, and the remaining bytes do not include the checksum at the end.
-    private void send(byte[] piece, long remaining) {
+    private void send(byte[] chunk, long remaining) {
         call.send(EtcdApi.SnapshotResponse.newBuilder()
                 .setRemainingBytes(remaining)
-                .setBlob(ByteString.copyFrom(piece))
+                .setBlob(ByteString.copyFrom(chunk))
                 .setVersion(EtcdVersion.CLUSTER)
                 .build());
     }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// etcd's service `Watch`.
+/// etcd's `Watch` service.
 final class WatchService {
     private final Set<WatchStream> streams = ConcurrentHashMap.newKeySet();
     private final int progressTicks;

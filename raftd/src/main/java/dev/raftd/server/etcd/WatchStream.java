@@ -19,14 +19,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One call of `Watch`, which carries any number of watches.
+/// One `Watch` call, which carries any number of watches.
 ///
 /// Requests are handled by [Watches#execute], never while events are being delivered. Responses are therefore sent in the order of the
-/// requests, and no event of a watch is sent before the response that created it.
+/// requests, and a watch's events are never sent before its `created` response.
 final class WatchStream implements GrpcHandler {
-    /// Maximum size of sent events that the client has not received. Above it, watches pause, and later catch up from the store.
+    /// Limit on event bytes that the client has not received yet. Above this limit, watches pause and later catch up from the store.
     private static final int PENDING_BYTES_MAX = 1 << 20;
-    /// A fragment ends with the event that reaches this size.
+    /// A fragment is sent as soon as its events reach this size.
     private static final int FRAGMENT_BYTES = 1 << 20;
     private static final int REFUSED_ID = -1;
     /// The id that represents all watches of the stream.
@@ -38,7 +38,7 @@ final class WatchStream implements GrpcHandler {
     private final EventMessages messages;
     private final Consumer<WatchStream> onEnded;
     private final AtomicInteger pendingBytes = new AtomicInteger();
-    /// Size of the data that the client has not received yet. Confined to the call's event loop.
+    /// The part of `pendingBytes` that has already been written to the call. Confined to the call's event loop.
     private int unreceivedBytes;
 
     // confined to tasks run by [Watches#execute]
@@ -88,14 +88,14 @@ final class WatchStream implements GrpcHandler {
         }
         RunningWatch watch = new RunningWatch(id, request.getFragment(), request.getProgressNotify());
         running.put(id, watch);
-        // as in etcd, a negative revision starts the watch at the first one
+        // as in etcd, a negative revision starts the watch at revision 1
         long from = request.getStartRevision() < 0 ? 1 : request.getStartRevision();
         watch.watch = watches.start(new WatchRequest(keys, from, request.getPrevKv(),
                 !request.getFiltersList().contains(EtcdApi.WatchCreateRequest.FilterType.NOPUT),
                 !request.getFiltersList().contains(EtcdApi.WatchCreateRequest.FilterType.NODELETE)), watch);
     }
 
-    /// An empty key means the lowest one.
+    /// An empty key means the lowest possible key.
     private static KeyRange keys(ByteString key, ByteString end) {
         Bytes from = key.isEmpty() ? Bytes.of(new byte[1]) : Messages.bytes(key);
         if (end.isEmpty()) {
@@ -123,7 +123,7 @@ final class WatchStream implements GrpcHandler {
 
     private List<Watch> active() {
         List<Watch> active = new ArrayList<>();
-        running.values().stream().filter(r -> !r.compacted).forEach(r -> active.add(r.started()));
+        running.values().stream().filter(r -> !r.compacted).forEach(r -> active.add(r.requireStarted()));
         return active;
     }
 
@@ -170,7 +170,7 @@ final class WatchStream implements GrpcHandler {
         unreceivedBytes = 0;
         int before = pendingBytes.getAndAdd(-received);
         if (before >= PENDING_BYTES_MAX && before - received < PENDING_BYTES_MAX) {
-            watches.execute(() -> running.values().forEach(r -> r.started().resume()));
+            watches.execute(() -> running.values().forEach(r -> r.requireStarted().resume()));
         }
     }
 
@@ -190,21 +190,21 @@ final class WatchStream implements GrpcHandler {
             this.wantsProgress = wantsProgress;
         }
 
-        Watch started() {
+        Watch requireStarted() {
             Watch started = watch;
             if (started == null) {
-                throw new IllegalStateException("the watch is not started yet");
+                throw new IllegalStateException("the watch has not started yet");
             }
             return started;
         }
 
         void cancel() {
-            watches.end(started());
+            watches.end(requireStarted());
         }
 
         void reportProgress() {
             if (wantsProgress && idle) {
-                watches.progress(List.of(started()), revision -> send(response(id, revision)));
+                watches.progress(List.of(requireStarted()), revision -> send(response(id, revision)));
             }
             idle = true;
         }
@@ -240,7 +240,7 @@ final class WatchStream implements GrpcHandler {
         @Override
         public void compacted(long revision) {
             compacted = true;
-            // as in etcd, without a revision
+            // as in etcd, the header has no revision
             send(response(id, 0).setCanceled(true).setCompactRevision(revision));
         }
     }

@@ -2,14 +2,14 @@
 ///
 ///     GrpcMethod ─> KvService, LeaseService, WatchService, …  ─> Requests (the replica)
 ///                          │ Messages: protobuf ↔ the store's types
-///                          └ EtcdErrors: rejections and failures ─> etcd's codes and texts
+///                          └ EtcdErrors: rejections and failures ─> etcd's codes and messages
 ///
 /// `new EtcdServices(…).services()` returns the gRPC methods by path. The client port serves them as gRPC and, through
 /// [dev.raftd.server.http.JsonGateway], as JSON.
 ///
-/// 1. Error codes and texts are etcd's, because clients compare them.
+/// 1. Error codes and messages match etcd's, because clients compare them.
 /// 2. Requests are validated before they are proposed.
-/// 3. A write with an unknown outcome ends with `Unavailable`; etcd's clients do not repeat such a write automatically.
+/// 3. A write with an unknown outcome ends with `Unavailable`; etcd's clients do not retry such a write automatically.
 ///
 /// The services keep no state beyond a call and read no clock.
 ///

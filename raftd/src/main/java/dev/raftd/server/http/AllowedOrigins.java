@@ -26,14 +26,14 @@ final class AllowedOrigins {
         this.clientUrls = clientUrls;
     }
 
-    /// @param host the Host header, which has been checked to name this member
+    /// @param host the Host header, already verified to name this member
     boolean mayRead(String origin, String host, HttpMethod method, String path) {
         return method.equals(HttpMethod.GET)
-                && (isLiveData(path) && members().contains(origin) || path.startsWith(PageEndpoint.ASSETS) && isOwn(origin, host));
+                && (isLiveData(path) && members().contains(origin) || path.startsWith(PageEndpoint.ASSETS) && isSameOrigin(origin, host));
     }
 
-    /// Browsers also send the Origin header for requests of the member's own page.
-    private static boolean isOwn(String origin, String host) {
+    /// Browsers also send the Origin header for requests from the member's own page.
+    private static boolean isSameOrigin(String origin, String host) {
         return origin.equals("http://" + host) || origin.equals("https://" + host);
     }
 

@@ -12,7 +12,7 @@ final class BodyBuffer {
     private byte[] bytes = EMPTY;
     private int size;
 
-    /// @param permits one permit for each byte that all connections together may buffer
+    /// @param permits the buffer limit shared by all connections, one permit per byte
     BodyBuffer(Semaphore permits) {
         this.permits = permits;
     }

@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 ///       └── invalid head ┐    └── too large, late ──┐   └── stream ──> STREAM ──┐
 ///                        └─────────> CLOSING <──────┴──────────────────────────┘
 ///
-/// While a request is being served, at most one further read is buffered; then the socket is not read.
+/// While a request is being served, at most one more read is buffered; after that, reading from the socket pauses.
 final class ClientConnection extends ChannelInboundHandlerAdapter {
     /// Limits the kernel's send buffer. With megabytes in the buffer, a stream over a slow link would appear to be stuck.
     private static final int STREAM_SEND_BUFFER_BYTES = 256 << 10;
@@ -88,8 +88,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     private boolean keepAlive;
     private boolean inputEnded;
     private boolean processing;
-    /// When the current state was entered.
-    private long sinceNanos = System.nanoTime();
+    private long stateStartNanos = System.nanoTime();
 
     ClientConnection(ServerContext server, RequestDecoder decoder) {
         this.server = server;
@@ -129,13 +128,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         enterClosing();
-        switchToHttp2().run();
+        detach().run();
     }
 
-    /// Passes the connection to another handler because the client uses HTTP/2.
+    /// Detaches this handler from the connection, because the connection is closed or the client uses HTTP/2.
     ///
-    /// @return frees the slot in the connection limits; the caller runs it when the connection is closed
-    Runnable switchToHttp2() {
+    /// @return a task that frees the connection's slot in [ConnectionLimits]; the caller runs it when the connection is closed
+    Runnable detach() {
         if (tickTask != null) {
             tickTask.cancel(false);
         }
@@ -143,7 +142,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         slot = null;
         return () -> {
             if (heldSlot != null) {
-                heldSlot.leave().run();
+                heldSlot.release().run();
                 server.metrics().connections(-1);
             }
         };
@@ -156,7 +155,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
 
     /// Closes this connection to make room for a newer one, because there are too many. Thread-safe.
-    void replace() {
+    void evict() {
         execute(() -> {
             if (state == ClientConnectionState.HEAD) {
                 refuseOverLimit();
@@ -171,7 +170,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     private void enterClosing() {
         state = ClientConnectionState.CLOSING;
-        sinceNanos = System.nanoTime();
+        stateStartNanos = System.nanoTime();
         body.clear();
         for (Object o = bufferedInput.poll(); o != null; o = bufferedInput.poll()) {
             ReferenceCountUtil.release(o);
@@ -188,14 +187,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     private void enter(ClientConnectionState next) {
         state = next;
-        sinceNanos = System.nanoTime();
+        stateStartNanos = System.nanoTime();
     }
 
     // reading
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        out().readBegins();
+        out().readStarted();
         if (state == ClientConnectionState.CLOSING || state == ClientConnectionState.STREAM) {
             ReferenceCountUtil.release(message);
         } else if (!mayProcess() || !bufferedInput.isEmpty()) {
@@ -208,7 +207,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        out().readEnds();
+        out().readEnded();
     }
 
     /// Whether the next request may be processed: not while another one is being served, and not while the client has unread responses,
@@ -310,7 +309,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
         int max = bodyBytesMax(route);
         if (length > max) {
-            throw new BadRequestException(ErrorCode.BODY_TOO_LARGE, "the body has " + length + " bytes; the limit is " + max);
+            throw new BadRequestException(ErrorCode.BODY_TOO_LARGE, "the body is " + length + " bytes; the limit is " + max);
         }
         String encoding = head.headers().get(HttpHeaderNames.CONTENT_ENCODING);
         if (encoding != null) {
@@ -531,7 +530,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
         switch (state) {
             case HEAD -> {
-                long start = decoder.isReadingHead() ? Math.max(decoder.headStartNanos() - sinceNanos, 0) + sinceNanos : sinceNanos;
+                long start = decoder.isReadingHead()
+                        ? Math.max(decoder.headStartNanos() - stateStartNanos, 0) + stateStartNanos
+                        : stateStartNanos;
                 if (decoder.isReadingHead() && ResponseOutput.hasElapsed(start, now, times.headMillis())) {
                     refuse(new BadRequestException(ErrorCode.REQUEST_TIMEOUT,
                             "the headers did not arrive within " + times.headMillis() + " ms"));
@@ -542,7 +543,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
                 }
             }
             case BODY -> {
-                if (ResponseOutput.hasElapsed(sinceNanos, now, times.bodyMillis())) {
+                if (ResponseOutput.hasElapsed(stateStartNanos, now, times.bodyMillis())) {
                     refuse(new BadRequestException(ErrorCode.REQUEST_TIMEOUT,
                             "the body did not arrive within " + times.bodyMillis() + " ms"));
                 }

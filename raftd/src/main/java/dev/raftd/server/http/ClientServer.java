@@ -118,7 +118,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         if (file.isDirectory() || file.isFile()) {
             throw new IOException("the path is a file or directory, not a socket");
         }
-        if (isServed(file)) {
+        if (isInUse(file)) {
             throw new IOException("another process serves this socket");
         }
         file.delete();
@@ -126,7 +126,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         return 0;
     }
 
-    private static boolean isServed(File socket) {
+    private static boolean isInUse(File socket) {
         try (SocketChannel probe = SocketChannel.open(UnixDomainSocketAddress.of(socket.toPath()))) {
             return probe.isConnected();
         } catch (IOException e) {
@@ -149,7 +149,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         return bound.channel();
     }
 
-    /// Starts to serve clients at all bound addresses.
+    /// Starts serving clients on all bound addresses.
     public synchronized void accept() {
         listening.forEach(port -> port.config().setAutoRead(true));
     }
@@ -159,7 +159,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         channel.pipeline().addLast(new ClientChannelInitializer());
     }
 
-    /// Starts to shut down: rejects further requests, and closes each connection after its next response.
+    /// Begins the shutdown: rejects further requests, and closes each connection after its next response.
     public synchronized void drain() {
         hasClients |= !context.open().channels().isEmpty();
         context.open().draining().set(true);
@@ -174,7 +174,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         }
     }
 
-    /// Accepts no more connections and requests, waits a limited time for running ones, and closes the port.
+    /// Stops accepting connections and requests, waits a limited time for running requests, and closes the port.
     @Override
     public synchronized void close() {
         for (Channel port : listening) {
@@ -213,10 +213,10 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
             ClientConnection connection = new ClientConnection(context, decoder);
             channel.pipeline().addLast(new ProtocolSelector(ctx -> {
                 String limitError = connection.limitError();
-                Runnable leave = connection.switchToHttp2();
+                Runnable releaseSlot = connection.detach();
                 ctx.pipeline().remove(decoder);
                 ctx.pipeline().remove(encoder);
-                ctx.pipeline().replace(connection, null, GrpcConnection.create(context, grpc, limitError, leave));
+                ctx.pipeline().replace(connection, null, GrpcConnection.create(context, grpc, limitError, releaseSlot));
             }), decoder, encoder, connection);
         }
     }

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// Counts client connections, in total and per client address. Thread-safe.
 ///
 /// A connection beyond a limit may send one diagnostic request, so that an operator can find out which clients use up the limit. Only a few
-/// such connections are allowed, and a new one replaces the oldest.
+/// such connections are allowed, and a new one evicts the oldest.
 final class ConnectionLimits {
-    private static final int EXTRA_MAX = 64;
+    private static final int OVER_LIMIT_MAX = 64;
     /// Maximum number of concurrent gRPC calls. Each takes about 2 kB while it waits.
     private static final int CALLS_MAX = 100_000;
 
@@ -23,7 +23,7 @@ final class ConnectionLimits {
     private final AtomicInteger total = new AtomicInteger();
     private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
     /// Connections beyond the limits, oldest first.
-    private final LinkedHashSet<ClientConnection> extra = new LinkedHashSet<>();
+    private final LinkedHashSet<ClientConnection> overLimit = new LinkedHashSet<>();
 
     ConnectionLimits(HttpConfig.HttpLimits limits) {
         this.limits = limits.connections();
@@ -43,27 +43,27 @@ final class ConnectionLimits {
     /// A counted connection.
     ///
     /// @param limitError the error message if a limit is exceeded, otherwise null
-    /// @param leave      called once when the connection is closed
-    record ConnectionSlot(@Nullable String limitError, Runnable leave) {}
+    /// @param release    called once when the connection is closed
+    record ConnectionSlot(@Nullable String limitError, Runnable release) {}
 
     ConnectionSlot enter(ClientConnection connection, InetAddress address) {
         String limitError = tryCount(address);
         if (limitError == null) {
             return new ConnectionSlot(null, () -> leave(address));
         }
-        ClientConnection replaced = null;
-        synchronized (extra) {
-            extra.add(connection);
-            if (extra.size() > EXTRA_MAX) {
-                replaced = extra.removeFirst();
+        ClientConnection evicted = null;
+        synchronized (overLimit) {
+            overLimit.add(connection);
+            if (overLimit.size() > OVER_LIMIT_MAX) {
+                evicted = overLimit.removeFirst();
             }
         }
-        if (replaced != null) {
-            replaced.replace();
+        if (evicted != null) {
+            evicted.evict();
         }
         return new ConnectionSlot(limitError, () -> {
-            synchronized (extra) {
-                extra.remove(connection);
+            synchronized (overLimit) {
+                overLimit.remove(connection);
             }
         });
     }

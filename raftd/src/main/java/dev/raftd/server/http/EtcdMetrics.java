@@ -20,9 +20,9 @@ final class EtcdMetrics {
     private static final String PEER = "peer";
     private static final String DIRECTION = "direction";
 
-    /// A metric of etcd and its source.
+    /// An etcd metric and the raftd metric that it is copied from.
     ///
-    /// @param name      without the suffix `_total`
+    /// @param name      etcd's name, without the suffix `_total`
     /// @param source    raftd's name, also without this suffix
     /// @param counter   whether to export a gauge as a counter
     /// @param direction value of the label `direction` to export, empty for all

@@ -34,7 +34,7 @@ final class Exchange {
     static final AsciiString CONTENT_TYPE_OPTIONS = AsciiString.cached("X-Content-Type-Options");
     static final AsciiString NOSNIFF = AsciiString.cached("nosniff");
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
-    /// Errors that usually disappear within a second. Their responses contain Retry-After.
+    /// Errors that usually clear up within a second. Their responses contain Retry-After.
     private static final Set<ErrorCode> TEMPORARY = EnumSet.of(ErrorCode.OVERLOADED, ErrorCode.NO_LEADER, ErrorCode.LEADER_URL_UNKNOWN,
             ErrorCode.LEADER_CHANGED, ErrorCode.SNAPSHOT_REPLACED);
     private static final ObjectWriter PROBLEMS = JsonBodies.writer(Problem.class);
@@ -46,7 +46,7 @@ final class Exchange {
     private boolean isWrite;
     private boolean answered;
     private HttpHeaders headers = EmptyHttpHeaders.INSTANCE;
-    private @Nullable Runnable disconnected;
+    private @Nullable Runnable disconnectTask;
 
     Exchange(ClientConnection connection, String requestId) {
         this.connection = connection;
@@ -80,13 +80,13 @@ final class Exchange {
 
     /// Sets a task that runs if the client disconnects before it has received the response.
     void onDisconnect(Runnable task) {
-        disconnected = task;
+        disconnectTask = task;
     }
 
     /// The client has closed the connection, or its sending side.
     void disconnected() {
-        Runnable task = disconnected;
-        disconnected = null;
+        Runnable task = disconnectTask;
+        disconnectTask = null;
         if (task != null) {
             task.run();
         }
@@ -164,7 +164,7 @@ final class Exchange {
 
     /// Creates the body on another thread if the memory limit allows it.
     ///
-    /// @return false if it does not
+    /// @return false if the memory limit is reached
     boolean encode(String mediaType, long estimatedBytes, Supplier<byte[]> body) {
         LargeResponses large = connection.largeResponses();
         if (!large.hasRoom(estimatedBytes)) {
@@ -177,7 +177,7 @@ final class Exchange {
     }
 
     /// Sends the result of a change, even beyond the memory limit: a rejection would suggest that the change was not applied.
-    void jsonOfApplied(ObjectWriter writer, long estimatedBytes, Object value) {
+    void jsonIgnoringLimit(ObjectWriter writer, long estimatedBytes, Object value) {
         if (estimatedBytes < LargeResponses.LARGE_BYTES) {
             json(writer, value);
         } else {

@@ -23,7 +23,7 @@ public interface GrpcCall {
         end(GrpcStatus.OK);
     }
 
-    /// Whether the client reads as fast as messages are sent. If not, [GrpcHandler#writable] is called when it has caught up. Call this on
+    /// Whether the client is keeping up with the messages. If not, [GrpcHandler#writable] is called once it has caught up. Call this on
     /// the event loop, where the result takes all previous messages into account.
     boolean isWritable();
 

@@ -46,7 +46,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     private static final int CONTROL_FRAMES_QUEUED_MAX = 10_000;
     /// Interval between checks of the timeouts, in ticks of [HttpConfig.Times].
     private static final int TICKS_PER_CHECK = 10;
-    /// A client that was silent for this long receives a ping, which it must answer within the same time.
+    /// A client that has been silent for this long receives a ping, and then has the same amount of time to answer.
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final ServerContext server;
@@ -58,7 +58,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     private @Nullable ChannelHandlerContext ctx;
     private @Nullable Future<?> tickTask;
     /// Whether a flush is already due at the end of the current read or batch of tasks.
-    private boolean flushFollows;
+    private boolean flushPending;
     private long lastReadNanos = System.nanoTime();
     private boolean pinged;
 
@@ -98,16 +98,16 @@ final class GrpcConnection extends Http2ConnectionHandler {
     /// @param limitError the error message if a connection limit is exceeded, otherwise null
     /// @param onClosed   called once when the connection is closed
     static GrpcConnection create(ServerContext server, GrpcRouter router, @Nullable String limitError, Runnable onClosed) {
-        return new GrpcHandlerBuilder(server, router, limitError, onClosed).build();
+        return new ConnectionBuilder(server, router, limitError, onClosed).build();
     }
 
-    private static final class GrpcHandlerBuilder extends AbstractHttp2ConnectionHandlerBuilder<GrpcConnection, GrpcHandlerBuilder> {
+    private static final class ConnectionBuilder extends AbstractHttp2ConnectionHandlerBuilder<GrpcConnection, ConnectionBuilder> {
         private final ServerContext server;
         private final GrpcRouter router;
         private final @Nullable String limitError;
         private final Runnable onClosed;
 
-        private GrpcHandlerBuilder(ServerContext server, GrpcRouter router, @Nullable String limitError, Runnable onClosed) {
+        private ConnectionBuilder(ServerContext server, GrpcRouter router, @Nullable String limitError, Runnable onClosed) {
             this.server = server;
             this.router = router;
             this.limitError = limitError;
@@ -118,7 +118,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
                     .initialWindowSize(WINDOW_BYTES)
                     .maxHeaderListSize(HEADERS_BYTES_MAX));
             decoderEnforceMaxRstFramesPerWindow(RESETS_PER_WINDOW_MAX, RESET_WINDOW_SECONDS);
-            // keep error texts out of the HPACK dynamic table: the client chooses its size and could fill it with its own input
+            // keep error messages out of the HPACK dynamic table: the client chooses its size and could fill it with its own input
             headerSensitivityDetector((name, value) -> GrpcStream.GRPC_MESSAGE.contentEquals(name));
             encoderEnforceMaxQueuedControlFrames(CONTROL_FRAMES_QUEUED_MAX);
             gracefulShutdownTimeoutMillis(server.config().limits().times().drainMillis());
@@ -230,7 +230,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     void execute(Runnable task) {
         if (context().executor().inEventLoop()) {
             task.run();
-            if (flushFollows) {
+            if (flushPending) {
                 return;
             }
             // the response is written; an empty task flushes it
@@ -261,7 +261,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
             tasks = new ArrayList<>();
             tasksScheduled = false;
         }
-        flushFollows = true;
+        flushPending = true;
         for (Runnable task : batch) {
             try {
                 task.run();
@@ -269,13 +269,13 @@ final class GrpcConnection extends Http2ConnectionHandler {
                 LOG.error("cannot send a gRPC response", e);
             }
         }
-        flushFollows = false;
+        flushPending = false;
         flush(context());
     }
 
     @Override
     public void channelRead(ChannelHandlerContext c, Object message) throws Exception {
-        flushFollows = true;
+        flushPending = true;
         lastReadNanos = System.nanoTime();
         pinged = false;
         super.channelRead(c, message);
@@ -283,7 +283,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext c) throws Exception {
-        flushFollows = false;
+        flushPending = false;
         super.channelReadComplete(c);
     }
 

@@ -27,7 +27,7 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
-/// Forwards unary gRPC calls to the leader's peer port if only the leader can serve them. Thread-safe.
+/// Forwards leader-only unary gRPC calls to the leader's peer port. Thread-safe.
 ///
 /// A forwarded call is never forwarded again. If no leader is known, the call is served here, so that the client receives the reason.
 final class GrpcForwarder {

@@ -17,7 +17,7 @@ final class GrpcMessageReader {
     /// A message that has not arrived completely.
     private @Nullable BodyBuffer partialMessage;
 
-    /// @param permits one permit for each byte that the incomplete messages of all calls may occupy
+    /// @param permits the limit on incomplete messages, shared by all calls, one permit per byte
     GrpcMessageReader(int messageBytesMax, Semaphore permits) {
         this.messageBytesMax = messageBytesMax;
         this.permits = permits;

@@ -19,55 +19,55 @@ public interface GrpcMethod {
     /// A unary method that only the leader can serve. Other members forward its calls.
     ///
     /// @param rewriter called before a request is forwarded; the returned function rewrites the leader's encoded response
-    record AtLeader(GrpcMethod here, Supplier<UnaryOperator<byte[]>> rewriter) implements GrpcMethod {
+    record AtLeader(GrpcMethod local, Supplier<UnaryOperator<byte[]>> rewriter) implements GrpcMethod {
         @Override
         public GrpcHandler open(GrpcCall call) {
-            return here.open(call);
+            return local.open(call);
         }
     }
 
     /// A streaming method that answers each request individually, and that only the leader can serve. Other members forward each request.
     ///
-    /// @param served   answers one request and ends the call that it is given
+    /// @param handler  answers one request and ends the call passed to it
     /// @param rewriter see [AtLeader]
-    record EachAtLeader<T extends MessageLite>(Parser<T> parser, BiConsumer<T, GrpcCall> served, Supplier<UnaryOperator<byte[]>> rewriter)
+    record EachAtLeader<T extends MessageLite>(Parser<T> parser, BiConsumer<T, GrpcCall> handler, Supplier<UnaryOperator<byte[]>> rewriter)
             implements
                 GrpcMethod {
         @Override
         public GrpcHandler open(GrpcCall call) {
-            return unary(parser, served).open(call);
+            return unary(parser, handler).open(call);
         }
     }
 
     /// Intercepts the calls of a method, to reject them or to observe when they end.
     @FunctionalInterface
     interface CallInterceptor {
-        GrpcHandler open(GrpcMethod served, GrpcCall call);
+        GrpcHandler open(GrpcMethod delegate, GrpcCall call);
     }
 
     /// A method whose calls are intercepted before they are served or forwarded.
-    record Intercepted(GrpcMethod served, CallInterceptor interceptor) implements GrpcMethod {
+    record Intercepted(GrpcMethod delegate, CallInterceptor interceptor) implements GrpcMethod {
         @Override
         public GrpcHandler open(GrpcCall call) {
-            return interceptor.open(served, call);
+            return interceptor.open(delegate, call);
         }
     }
 
     /// A method that takes one request, which is served when the client has finished sending.
-    static <T extends MessageLite> GrpcMethod unary(Parser<T> parser, BiConsumer<T, GrpcCall> served) {
-        return call -> new UnaryHandler<>(parser, served, call);
+    static <T extends MessageLite> GrpcMethod unary(Parser<T> parser, BiConsumer<T, GrpcCall> handler) {
+        return call -> new UnaryHandler<>(parser, handler, call);
     }
 
     /// Ends calls that send a second request, which the handler could mistake for the first.
-    static GrpcMethod oneRequest(GrpcMethod served) {
-        return call -> new SingleRequestHandler(call, served.open(call));
+    static GrpcMethod oneRequest(GrpcMethod delegate) {
+        return call -> new SingleRequestHandler(call, delegate.open(call));
     }
 
     /// Passes the first request of a call to its handler, and ends the call if there is a second one.
     final class SingleRequestHandler implements GrpcHandler {
         private final GrpcCall call;
         private final GrpcHandler handler;
-        private boolean requested;
+        private boolean requestReceived;
 
         private SingleRequestHandler(GrpcCall call, GrpcHandler handler) {
             this.call = call;
@@ -76,12 +76,12 @@ public interface GrpcMethod {
 
         @Override
         public void message(byte[] message) throws InvalidProtocolBufferException {
-            if (requested) {
+            if (requestReceived) {
                 handler.cancelled();
                 call.end(SECOND_REQUEST);
                 return;
             }
-            requested = true;
+            requestReceived = true;
             handler.message(message);
         }
 
@@ -105,13 +105,13 @@ public interface GrpcMethod {
     /// call with a second request has no effect.
     final class UnaryHandler<T extends MessageLite> implements GrpcHandler {
         private final Parser<T> parser;
-        private final BiConsumer<T, GrpcCall> served;
+        private final BiConsumer<T, GrpcCall> handler;
         private final GrpcCall call;
         private @Nullable T request;
 
-        private UnaryHandler(Parser<T> parser, BiConsumer<T, GrpcCall> served, GrpcCall call) {
+        private UnaryHandler(Parser<T> parser, BiConsumer<T, GrpcCall> handler, GrpcCall call) {
             this.parser = parser;
-            this.served = served;
+            this.handler = handler;
             this.call = call;
         }
 
@@ -130,7 +130,7 @@ public interface GrpcMethod {
                 call.end(new GrpcStatus(GrpcStatus.GrpcCode.INTERNAL, "the request message is missing"));
                 return;
             }
-            served.accept(request, call);
+            handler.accept(request, call);
         }
     }
 }

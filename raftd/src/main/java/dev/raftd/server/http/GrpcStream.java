@@ -328,7 +328,7 @@ final class GrpcStream implements GrpcCall {
                 .addListener(f -> connection.unreadResponses().remove(size));
     }
 
-    /// The status if a response exceeds the memory limit. `ResourceExhausted` tells clients that nothing was changed, so only reads
+    /// The status for a response that exceeds the memory limit. `ResourceExhausted` tells clients that nothing was changed, so only reads
     /// return it.
     static GrpcStatus memoryLimitStatus(String path) {
         return path.endsWith("/Range") || path.endsWith("/RangeStream")
@@ -387,7 +387,7 @@ final class GrpcStream implements GrpcCall {
         }
     }
 
-    /// Encodes a status message as gRPC requires: printable ASCII, all other bytes of its UTF-8 form as `%XX`.
+    /// Encodes a status message as gRPC requires: printable ASCII stays as it is, and all other UTF-8 bytes become `%XX`.
     static String percentEncoded(String message) {
         StringBuilder s = new StringBuilder(message.length());
         for (byte b : message.getBytes(StandardCharsets.UTF_8)) {

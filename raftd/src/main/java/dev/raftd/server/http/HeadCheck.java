@@ -38,7 +38,7 @@ final class HeadCheck {
         listenHost = config.listenHost().toLowerCase(Locale.ROOT);
     }
 
-    /// @return the Origin header, which has been checked to be allowed; null if there is none
+    /// @return the validated Origin header, or null if there is none
     @Nullable
     String check(HttpRequest request, SocketAddress local) throws BadRequestException {
         HttpHeaders headers = request.headers();
@@ -67,17 +67,17 @@ final class HeadCheck {
         String path = ClientRequest.path(request.uri());
         if (origin != null) {
             if (!origins.mayRead(origin, headers.get(HttpHeaderNames.HOST), request.method(), path)) {
-                throw new BadRequestException(ErrorCode.ORIGIN_REFUSED, "web pages of " + BadRequestException.quoted(origin)
+                throw new BadRequestException(ErrorCode.ORIGIN_REFUSED, "web pages from " + BadRequestException.quoted(origin)
                         + " may not send this request");
             }
         } else if (OTHER_SITES.contains(headers.get(FETCH_SITE, "")) && !path.equals(Paths.PAGE)) {
             // images, scripts and links are sent without an Origin header
-            throw new BadRequestException(ErrorCode.ORIGIN_REFUSED, "a web page of another site sent this request");
+            throw new BadRequestException(ErrorCode.ORIGIN_REFUSED, "a web page from another site sent this request");
         }
         return origin;
     }
 
-    /// Converts the decoder's error to one that clients understand.
+    /// Converts a decoder failure to an error that clients can understand.
     BadRequestException explainMalformed(HttpObject message) {
         try {
             if (message instanceof HttpRequest request) {

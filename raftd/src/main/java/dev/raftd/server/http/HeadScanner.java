@@ -4,7 +4,7 @@ import dev.raftd.api.ErrorCode;
 import io.netty.buffer.ByteBuf;
 
 /// Checks the bytes of a request's head before they are decoded, and rejects what a lenient parser would accept: bare line feeds or
-/// carriage returns, folded headers, control characters, and additional spaces in the request line.
+/// carriage returns, folded headers, control characters, and extra spaces in the request line.
 ///
 ///     head = [CRLF] method SP target SP version CRLF *(header CRLF) CRLF
 final class HeadScanner {
@@ -55,20 +55,20 @@ final class HeadScanner {
                 throw BadRequestException.invalid("a carriage return is not followed by a line feed");
             }
             afterCarriageReturn = false;
-            endOfLine();
+            endLine();
         } else if (b == '\r') {
             afterCarriageReturn = true;
         } else {
             if (line == 0) {
-                requestLine(b);
+                checkRequestLineByte(b);
             } else {
-                header(b);
+                checkHeaderByte(b);
             }
             column++;
         }
     }
 
-    private void endOfLine() throws BadRequestException {
+    private void endLine() throws BadRequestException {
         if (line == 0 && column == 0) {
             if (skippedEmptyLine) {
                 throw BadRequestException.invalid("more than one empty line precedes the request");
@@ -87,7 +87,7 @@ final class HeadScanner {
         column = 0;
     }
 
-    private void requestLine(byte b) throws BadRequestException {
+    private void checkRequestLineByte(byte b) throws BadRequestException {
         if (b < ' ' || b == 0x7f) {
             throw BadRequestException.invalid("the request line has a character that is not printable ASCII; percent-encode it");
         }
@@ -103,7 +103,7 @@ final class HeadScanner {
         }
     }
 
-    private void header(byte b) throws BadRequestException {
+    private void checkHeaderByte(byte b) throws BadRequestException {
         if (column == 0 && (b == ' ' || b == '\t')) {
             throw BadRequestException.invalid("a header continues on the next line, which is not supported");
         }

@@ -73,7 +73,7 @@ final class HealthEndpoint {
         } else {
             read(serializable,
                     raised -> requests.inspection().status(exchange.reply(
-                            status -> respond(exchange, alarm(status.alarms(), raised, excluded)))),
+                            status -> respond(exchange, activeAlarm(status.alarms(), raised, excluded)))),
                     fault -> respond(exchange, fault));
         }
     }
@@ -87,12 +87,12 @@ final class HealthEndpoint {
         }
     }
 
-    /// An active alarm as etcd names it; null if there is none.
+    /// Returns etcd's name for an active alarm, or null if there is none.
     ///
-    /// @param own    alarms of this member
-    /// @param raised alarms that clients raised
-    private static @Nullable String alarm(List<Alarm> own, List<StoreAlarm> raised, List<String> excluded) {
-        boolean full = own.stream().anyMatch(a -> a.code().equals("store_full") || a.code().equals("no_space"))
+    /// @param memberAlarms this member's alarms
+    /// @param raised       alarms that clients raised
+    private static @Nullable String activeAlarm(List<Alarm> memberAlarms, List<StoreAlarm> raised, List<String> excluded) {
+        boolean full = memberAlarms.stream().anyMatch(a -> a.code().equals("store_full") || a.code().equals("no_space"))
                 || isRaised(StoreAlarm.AlarmCause.NO_SPACE, raised);
         if (full && !excluded.contains("NOSPACE")) {
             return "ALARM NOSPACE";
@@ -127,7 +127,7 @@ final class HealthEndpoint {
         });
     }
 
-    /// The probes by path: one for all checks of a kind, and one for each check.
+    /// The probes by path: `/livez` and `/readyz` run all their checks, and each check also has its own path.
     Map<String, Route.Handler> probes() {
         Map<String, Route.Handler> probes = new HashMap<>();
         addProbes("/livez", List.of(HealthCheck.SERIALIZABLE_READ), probes);
@@ -157,21 +157,21 @@ final class HealthEndpoint {
     }
 
     /// Runs the checks in sequence, and adds one line to the report for each.
-    private void probe(List<HealthCheck> checks, List<String> excluded, StringBuilder report, boolean failedBefore, ReportConsumer done) {
+    private void probe(List<HealthCheck> checks, List<String> excluded, StringBuilder report, boolean anyFailed, ReportConsumer done) {
         if (checks.isEmpty()) {
-            done.respond(report.toString(), failedBefore);
+            done.respond(report.toString(), anyFailed);
             return;
         }
         HealthCheck check = checks.getFirst();
-        List<HealthCheck> others = checks.subList(1, checks.size());
+        List<HealthCheck> remaining = checks.subList(1, checks.size());
         if (excluded.contains(check.text())) {
             report.append("[+]").append(check.text()).append(" excluded: ok\n");
-            probe(others, excluded, report, failedBefore, done);
+            probe(remaining, excluded, report, anyFailed, done);
             return;
         }
         run(check, fault -> {
             report.append(fault == null ? "[+]" + check.text() + " ok\n" : "[-]" + check.text() + " failed: " + fault + "\n");
-            probe(others, excluded, report, failedBefore || fault != null, done);
+            probe(remaining, excluded, report, anyFailed || fault != null, done);
         });
     }
 
@@ -179,9 +179,9 @@ final class HealthEndpoint {
         switch (check) {
             case DATA_CORRUPTION -> {
                 Failure reason = requests.notServingReason();
-                boolean differs = reason != null && reason.code() == ErrorCode.STATE_DIFFERS;
+                boolean stateDiffers = reason != null && reason.code() == ErrorCode.STATE_DIFFERS;
                 read(true, raised -> outcome.accept(isRaised(StoreAlarm.AlarmCause.CORRUPT, raised) ? CORRUPT : null),
-                        fault -> outcome.accept(differs ? CORRUPT : null));
+                        fault -> outcome.accept(stateDiffers ? CORRUPT : null));
             }
             case SERIALIZABLE_READ -> read(true, raised -> outcome.accept(null), outcome::accept);
             case LINEARIZABLE_READ -> read(false, raised -> outcome.accept(null), outcome::accept);

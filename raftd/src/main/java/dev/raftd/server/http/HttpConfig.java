@@ -25,7 +25,7 @@ public record HttpConfig(long id, String listenHost, int listenPort, Set<String>
         hosts = hosts.stream().map(h -> h.toLowerCase(Locale.ROOT)).collect(Collectors.toUnmodifiableSet());
     }
 
-    /// With the default limits.
+    /// Uses the default limits.
     public HttpConfig(long id, String listenHost, int listenPort, Set<String> hosts) {
         this(id, listenHost, listenPort, hosts, HttpLimits.DEFAULT);
     }
@@ -52,7 +52,7 @@ public record HttpConfig(long id, String listenHost, int listenPort, Set<String>
             requirePositive(max, perAddressMax);
         }
 
-        /// Lowers the limits to what the process's limit of open files allows, leaving some files for the log, snapshots and other members.
+        /// Lowers the total to fit the process's open file limit. Reserves some file descriptors for the log, snapshots and peers.
         public Connections within(long openFilesMax) {
             long available = Math.max(openFilesMax - RESERVED_FILES, openFilesMax / 2);
             return available < max ? new Connections((int) available, perAddressMax) : this;
@@ -106,7 +106,7 @@ public record HttpConfig(long id, String listenHost, int listenPort, Set<String>
     ///
     /// @param proxyMillis   for the leader to answer a forwarded request
     /// @param journeyMillis for another member to return its part of a journey
-    /// @param drainMillis   for running requests when the server is closed
+    /// @param drainMillis   for in-flight requests to finish during shutdown
     /// @param slowMicros    threshold in microseconds for logging a slow request to etcd's KV service; 0 to log none
     public record Times(ClientTimeouts client, int proxyMillis, int journeyMillis, int drainMillis, int slowMicros) {
         public static final Times DEFAULT = new Times(new ClientTimeouts(5_000, 30_000, 30_000, 75_000), 10_000, 1_000, 5_000, 0);
@@ -115,7 +115,7 @@ public record HttpConfig(long id, String listenHost, int listenPort, Set<String>
             requirePositive(proxyMillis, journeyMillis, drainMillis);
         }
 
-        /// Without a log of slow requests.
+        /// Disables slow request logging.
         public Times(ClientTimeouts client, int proxyMillis, int journeyMillis, int drainMillis) {
             this(client, proxyMillis, journeyMillis, drainMillis, 0);
         }
@@ -144,9 +144,9 @@ public record HttpConfig(long id, String listenHost, int listenPort, Set<String>
         }
     }
 
-    /// Limits of streams.
+    /// Stream limits.
     ///
-    /// @param max      concurrent streams of Readys, and separately of live views
+    /// @param max      concurrent Ready streams; the same limit applies separately to live views
     /// @param queueMax queued Readys per slow stream; further ones are skipped
     public record StreamCounts(int max, int queueMax) {
         public StreamCounts {
@@ -157,8 +157,8 @@ public record HttpConfig(long id, String listenHost, int listenPort, Set<String>
     /// Maximum numbers of items, streams and concurrent requests.
     ///
     /// @param headersMax       headers per request
-    /// @param snapshotsMax     concurrent downloads of snapshots and recordings
-    /// @param proxiedMax       concurrent requests forwarded to the leader, and separately requests for parts of journeys
+    /// @param snapshotsMax     concurrent snapshot and recording downloads
+    /// @param proxiedMax       concurrent requests forwarded to the leader; the same limit applies separately to journey requests
     /// @param eventLoopThreads threads that serve the connections
     public record RequestCounts(int headersMax, ItemCounts items, StreamCounts streams, int snapshotsMax, int proxiedMax,
             int eventLoopThreads) {

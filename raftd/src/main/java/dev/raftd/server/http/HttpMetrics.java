@@ -22,7 +22,7 @@ final class HttpMetrics {
 
     private record RouteStatus(String route, int status) {}
 
-    private final Map<RouteStatus, RequestMetrics> points = new ConcurrentHashMap<>();
+    private final Map<RouteStatus, RequestMetrics> metricsByRoute = new ConcurrentHashMap<>();
     private final Counter requests;
     private final Histogram seconds;
     private final Counter connectionsExceeded;
@@ -34,8 +34,8 @@ final class HttpMetrics {
     private final Counter grpcStarted;
     private final Counter grpcHandled;
     private final Histogram grpcSeconds;
-    private final Map<String, CounterDataPoint> started = new ConcurrentHashMap<>();
-    private final Map<GrpcMethodStatus, RequestMetrics> calls = new ConcurrentHashMap<>();
+    private final Map<String, CounterDataPoint> startedByPath = new ConcurrentHashMap<>();
+    private final Map<GrpcMethodStatus, RequestMetrics> metricsByGrpcMethod = new ConcurrentHashMap<>();
 
     HttpMetrics(PrometheusRegistry registry) {
         requests = Counter.builder()
@@ -45,7 +45,7 @@ final class HttpMetrics {
                 .register(registry);
         seconds = Histogram.builder()
                 .name("raftd_http_request_seconds")
-                .help("Duration from the end of a request's headers to its response")
+                .help("Time from the end of a request's headers to its response")
                 .labelNames("route")
                 .classicOnly()
                 .classicUpperBounds(0.0001, 0.0002, 0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10)
@@ -57,11 +57,11 @@ final class HttpMetrics {
                 .register(registry);
         readysDropped = Counter.builder()
                 .name("raftd_http_stream_dropped")
-                .help("Readys skipped because the client of a stream was too slow")
+                .help("Readys skipped because a streaming client was too slow")
                 .register(registry);
         liveFramesDropped = Counter.builder()
                 .name("raftd_http_live_frames_dropped")
-                .help("Frames skipped because the client of a live view was too slow")
+                .help("Frames skipped because a live view client was too slow")
                 .register(registry);
         grpcReceivedBytes = Counter.builder()
                 .name("etcd_network_client_grpc_received_bytes")
@@ -93,7 +93,7 @@ final class HttpMetrics {
     }
 
     void answered(String route, int status, long nanos) {
-        RequestMetrics point = points.computeIfAbsent(new RouteStatus(route, status),
+        RequestMetrics point = metricsByRoute.computeIfAbsent(new RouteStatus(route, status),
                 k -> new RequestMetrics(requests.labelValues(k.route, Integer.toString(k.status)), seconds.labelValues(k.route)));
         point.count.inc();
         point.seconds.observe(nanos / NANOS_PER_SECOND);
@@ -112,12 +112,12 @@ final class HttpMetrics {
 
     /// @param path path of an existing method, so that clients cannot create additional metrics
     void grpcStarted(String path) {
-        started.computeIfAbsent(path, p -> grpcStarted.labelValues(grpcType(p), GrpcRouter.service(p), GrpcRouter.method(p))).inc();
+        startedByPath.computeIfAbsent(path, p -> grpcStarted.labelValues(grpcType(p), GrpcRouter.service(p), GrpcRouter.method(p))).inc();
     }
 
     /// @param path path of an existing method
     void grpcEnded(String path, GrpcStatus.GrpcCode code, long nanos) {
-        RequestMetrics point = calls.computeIfAbsent(new GrpcMethodStatus(path, code), c -> {
+        RequestMetrics point = metricsByGrpcMethod.computeIfAbsent(new GrpcMethodStatus(path, code), c -> {
             String type = grpcType(c.path);
             String service = GrpcRouter.service(c.path);
             String method = GrpcRouter.method(c.path);
@@ -148,7 +148,7 @@ final class HttpMetrics {
         liveFramesDropped.inc();
     }
 
-    void streamDropped() {
+    void readyDropped() {
         readysDropped.inc();
     }
 }

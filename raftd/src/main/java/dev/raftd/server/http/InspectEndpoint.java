@@ -12,7 +12,7 @@ import dev.raftd.server.replica.Requests;
 import dev.raftd.server.reply.Reply;
 import java.util.concurrent.Semaphore;
 
-/// Inspection of the member: status, log, Readys.
+/// Serves the member's status, log and Readys for inspection.
 final class InspectEndpoint {
     private static final int READYS_DEFAULT = 20;
     /// Limits the CPU time spent on reading and formatting entries.
@@ -22,11 +22,11 @@ final class InspectEndpoint {
     private static final long LOG_ENTRY_BYTES = 256;
     private static final long INCIDENT_BYTES = 256;
 
-    private final ObjectWriter statuses = JsonBodies.writer(StatusResponse.class);
-    private final ObjectWriter evidences = JsonBodies.writer(Evidence.class);
-    private final ObjectWriter incidents = JsonBodies.writer(IncidentsResponse.class);
-    private final ObjectWriter logs = JsonBodies.writer(LogResponse.class);
-    private final ObjectWriter readyLists = JsonBodies.writer(ReadyResponse.class);
+    private final ObjectWriter statusWriter = JsonBodies.writer(StatusResponse.class);
+    private final ObjectWriter evidenceWriter = JsonBodies.writer(Evidence.class);
+    private final ObjectWriter incidentsWriter = JsonBodies.writer(IncidentsResponse.class);
+    private final ObjectWriter logPageWriter = JsonBodies.writer(LogResponse.class);
+    private final ObjectWriter readyWriter = JsonBodies.writer(ReadyResponse.class);
     private final Requests requests;
     private final LeaderProxy proxy;
     private final HttpConfig.RequestCounts counts;
@@ -46,23 +46,24 @@ final class InspectEndpoint {
 
     void status(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
-        requests.inspection().status(exchange.reply(statuses));
+        requests.inspection().status(exchange.reply(statusWriter));
     }
 
     void why(ClientRequest request, Exchange exchange) throws BadRequestException {
         Query query = request.query("index", Paths.LEADER);
         long index = query.number("index", 0, 0);
         if (query.flag(Paths.LEADER)) {
-            proxy.atLeader(requests, request, exchange, () -> requests.inspection().why(index, exchange.reply(evidences)));
+            proxy.atLeader(requests, request, exchange, () -> requests.inspection().why(index, exchange.reply(evidenceWriter)));
         } else {
-            requests.inspection().why(index, exchange.reply(evidences));
+            requests.inspection().why(index, exchange.reply(evidenceWriter));
         }
     }
 
     void incidents(ClientRequest request, Exchange exchange) throws BadRequestException {
         long sinceMillis = request.query("since").number("since", 0, 0);
         IncidentsResponse response = requests.inspection().incidents(sinceMillis);
-        exchange.encode(JsonBodies.MEDIA_TYPE, response.incidents().size() * INCIDENT_BYTES, () -> JsonBodies.bytes(incidents, response));
+        exchange.encode(JsonBodies.MEDIA_TYPE, response.incidents().size() * INCIDENT_BYTES,
+                () -> JsonBodies.bytes(incidentsWriter, response));
     }
 
     void log(ClientRequest request, Exchange exchange) throws BadRequestException {
@@ -77,7 +78,7 @@ final class InspectEndpoint {
             exchange.problem(ErrorCode.OVERLOADED, LOG_READS_MAX + " requests are already reading this member's log, which is the limit");
             return;
         }
-        Reply<LogResponse> reply = exchange.reply(page -> exchange.json(logs, page, page.entries().size() * LOG_ENTRY_BYTES));
+        Reply<LogResponse> reply = exchange.reply(page -> exchange.json(logPageWriter, page, page.entries().size() * LOG_ENTRY_BYTES));
         requests.inspection().log(from, to, limit, answer -> {
             logReads.release();
             reply.answer(answer);
@@ -87,14 +88,14 @@ final class InspectEndpoint {
     void readys(ClientRequest request, Exchange exchange) throws BadRequestException {
         int count = request.query("last").limit("last", READYS_DEFAULT, counts.items().readysMax());
         exchange.encode(JsonBodies.MEDIA_TYPE, count * READY_BYTES,
-                () -> JsonBodies.bytes(readyLists, new ReadyResponse(requests.inspection().lastReadys(count))));
+                () -> JsonBodies.bytes(readyWriter, new ReadyResponse(requests.inspection().lastReadys(count))));
     }
 
     void stream(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
         if (!streams.tryAcquire()) {
             exchange.problem(ErrorCode.OVERLOADED,
-                    counts.streams().max() + " clients already follow this member's Readys, which is the limit");
+                    counts.streams().max() + " clients are already following this member's Readys, which is the limit");
             return;
         }
         ReadyStream stream = new ReadyStream(exchange.stream(), counts.streams().queueMax(), progressMillis, metrics, streams::release);

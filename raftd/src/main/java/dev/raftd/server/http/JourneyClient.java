@@ -25,11 +25,11 @@ import okhttp3.Protocol;
 import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
-/// Requests parts of a journey from other members, at their peer ports. Thread-safe and non-blocking.
+/// Fetches other members' parts of a journey from their peer ports. Thread-safe and non-blocking.
 final class JourneyClient {
-    private static final ObjectReader PARTS = ApiJson.lenient().readerFor(JourneyPart.class);
-    private static final ObjectReader PROBLEMS = ApiJson.lenient().readerFor(Problem.class);
-    private static final long ANSWER_BYTES_MAX = 1 << 20;
+    private static final ObjectReader PART_READER = ApiJson.lenient().readerFor(JourneyPart.class);
+    private static final ObjectReader PROBLEM_READER = ApiJson.lenient().readerFor(Problem.class);
+    private static final long RESPONSE_BYTES_MAX = 1 << 20;
 
     private final int callsMax;
     private final int timeoutMillis;
@@ -90,11 +90,11 @@ final class JourneyClient {
 
     private static PartResult parseResponse(Member member, long index, Response response) {
         try (response) {
-            byte[] body = response.peekBody(ANSWER_BYTES_MAX).bytes();
+            byte[] body = response.peekBody(RESPONSE_BYTES_MAX).bytes();
             if (response.code() == 200) {
-                return part(member, index, PARTS.readValue(body));
+                return part(member, index, PART_READER.readValue(body));
             }
-            Problem problem = PROBLEMS.readValue(body);
+            Problem problem = PROBLEM_READER.readValue(body);
             if (problem == null) {
                 return missing(member, "answered with status " + response.code() + " but gave no reason");
             }

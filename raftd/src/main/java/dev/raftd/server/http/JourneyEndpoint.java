@@ -24,8 +24,8 @@ final class JourneyEndpoint {
     private static final String KEY = "key";
     private static final String LAST = "last";
 
-    private final ObjectWriter parts = JsonBodies.writer(JourneyPart.class);
-    private final ObjectWriter journeys = JsonBodies.writer(Journey.class);
+    private final ObjectWriter partWriter = JsonBodies.writer(JourneyPart.class);
+    private final ObjectWriter journeyWriter = JsonBodies.writer(Journey.class);
     private final long id;
     private final Requests requests;
     private final JourneyClient client;
@@ -37,24 +37,24 @@ final class JourneyEndpoint {
     }
 
     void part(ClientRequest request, Exchange exchange) throws BadRequestException {
-        requests.inspection().journey(selector(request), exchange.reply(parts));
+        requests.inspection().journey(selector(request), exchange.reply(partWriter));
     }
 
     void whole(ClientRequest request, Exchange exchange) throws BadRequestException {
         EntrySelector selector = selector(request);
         // the reply arrives on the raft loop, so continue on the event loop
-        requests.inspection().journey(selector, own -> exchange.later(() -> whole(selector, own, exchange)));
+        requests.inspection().journey(selector, localPart -> exchange.later(() -> whole(selector, localPart, exchange)));
     }
 
-    private void whole(EntrySelector selector, Result<JourneyPart> own, Exchange exchange) {
-        switch (own) {
-            case Result.Ok<JourneyPart>(JourneyPart part) -> gather(part.index(), own, exchange);
+    private void whole(EntrySelector selector, Result<JourneyPart> localPart, Exchange exchange) {
+        switch (localPart) {
+            case Result.Ok<JourneyPart>(JourneyPart part) -> gather(part.index(), localPart, exchange);
             case Result.Failed<JourneyPart>(Failure failure) -> {
                 // other members may have recorded an entry that this one has not
                 if (selector instanceof EntrySelector.At at && failure.code() == ErrorCode.JOURNEY_NOT_RECORDED) {
-                    gather(at.index(), own, exchange);
+                    gather(at.index(), localPart, exchange);
                 } else {
-                    exchange.reply(journeys).answer(new Result.Failed<>(failure));
+                    exchange.reply(journeyWriter).answer(new Result.Failed<>(failure));
                 }
             }
         }
@@ -71,11 +71,11 @@ final class JourneyEndpoint {
         return key != null ? new EntrySelector.OfKey(key) : last ? new EntrySelector.LastCommand() : new EntrySelector.At(index);
     }
 
-    private void gather(long index, Result<JourneyPart> own, Exchange exchange) {
-        requests.members(exchange.reply(members -> gather(members.members(), index, own, exchange)));
+    private void gather(long index, Result<JourneyPart> localPart, Exchange exchange) {
+        requests.members(exchange.reply(members -> gather(members.members(), index, localPart, exchange)));
     }
 
-    private void gather(List<Member> members, long index, Result<JourneyPart> own, Exchange exchange) {
+    private void gather(List<Member> members, long index, Result<JourneyPart> localPart, Exchange exchange) {
         List<CompletableFuture<PartResult>> pending = new ArrayList<>();
         for (Member member : members) {
             if (member.id() != id) {
@@ -83,7 +83,7 @@ final class JourneyEndpoint {
             }
         }
         CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
-                .thenApply(_ -> merged(own, pending.stream().map(CompletableFuture::join).toList()))
+                .thenApply(_ -> merge(localPart, pending.stream().map(CompletableFuture::join).toList()))
                 .whenComplete((answer, fault) -> exchange.later(() -> answer(answer, fault, exchange)));
     }
 
@@ -91,13 +91,13 @@ final class JourneyEndpoint {
         if (fault != null) {
             throw new IllegalStateException("cannot merge the parts of a journey", fault);
         }
-        exchange.<Journey>reply(journeys).answer(answer);
+        exchange.<Journey>reply(journeyWriter).answer(answer);
     }
 
-    private Result<Journey> merged(Result<JourneyPart> own, List<PartResult> results) {
+    private Result<Journey> merge(Result<JourneyPart> localPart, List<PartResult> results) {
         List<JourneyPart> received = new ArrayList<>();
         List<JourneyMissing> missing = new ArrayList<>();
-        switch (own) {
+        switch (localPart) {
             case Result.Ok<JourneyPart>(JourneyPart part) -> received.add(part);
             case Result.Failed<JourneyPart>(Failure failure) -> missing.add(new JourneyMissing(id, failure.detail()));
         }

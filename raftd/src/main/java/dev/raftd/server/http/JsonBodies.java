@@ -14,7 +14,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/// Reads and writes the API's records. The endpoints create readers and writers once.
+/// Reads and writes the API's records. Each endpoint creates its readers and writers once and reuses them.
 final class JsonBodies {
     static final String MEDIA_TYPE = "application/json";
     private static final ObjectMapper MAPPER = ApiJson.strict();

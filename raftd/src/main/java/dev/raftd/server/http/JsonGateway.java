@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 /// Immutable.
 final class JsonGateway {
     private static final JsonFormat.Printer PRINTER = JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
-    private static final ObjectWriter TEXTS = JsonBodies.writer(String.class);
+    private static final ObjectWriter STRING_WRITER = JsonBodies.writer(String.class);
     private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
 
     private final Map<String, JsonMethod> methods;
     private final GrpcRouter router;
 
-    /// @param methods by request path
+    /// @param methods the methods to serve, by request path
     JsonGateway(Map<String, JsonMethod> methods, GrpcRouter router) {
         this.methods = Map.copyOf(methods);
         this.router = router;
@@ -35,7 +35,7 @@ final class JsonGateway {
     }
 
     void serve(JsonMethod method, ClientRequest request, Exchange exchange) {
-        JsonCall call = method.streaming() ? new StreamCall(method, request, exchange) : new SingleCall(method, request, exchange);
+        JsonCall call = method.streaming() ? new StreamCall(method, request, exchange) : new UnaryCall(method, request, exchange);
         try {
             Message.Builder message = method.request().newBuilderForType();
             String json = new String(request.body(), StandardCharsets.UTF_8);
@@ -70,7 +70,7 @@ final class JsonGateway {
     }
 
     private static String quoted(String text) {
-        return new String(JsonBodies.bytes(TEXTS, text), StandardCharsets.UTF_8);
+        return new String(JsonBodies.bytes(STRING_WRITER, text), StandardCharsets.UTF_8);
     }
 
     /// A gRPC call from a client that uses JSON.
@@ -107,7 +107,7 @@ final class JsonGateway {
             exchange.later(task);
         }
 
-        /// Ends a waiting call, such as a lock, whose client gave up. As in etcd, this includes clients that only close their sending side.
+        /// Ends a waiting call, such as a lock request, when its client disconnects. As in etcd, a half-close counts as a disconnect.
         void disconnected() {
             GrpcHandler waiting = handler;
             handler = null;
@@ -126,11 +126,11 @@ final class JsonGateway {
         }
     }
 
-    private static final class SingleCall extends JsonCall {
+    private static final class UnaryCall extends JsonCall {
         private @Nullable MessageLite response;
         private boolean ended;
 
-        SingleCall(JsonMethod method, ClientRequest request, Exchange exchange) {
+        UnaryCall(JsonMethod method, ClientRequest request, Exchange exchange) {
             super(method, request, exchange);
         }
 
@@ -186,10 +186,10 @@ final class JsonGateway {
         }
 
         private void write(String line) {
-            ClientConnection.StreamOutput to = ensureStarted(HttpResponseStatus.OK);
+            ClientConnection.StreamOutput destination = ensureStarted(HttpResponseStatus.OK);
             if (!closed) {
-                to.write(line.getBytes(StandardCharsets.UTF_8));
-                to.flush();
+                destination.write(line.getBytes(StandardCharsets.UTF_8));
+                destination.flush();
             }
         }
 
@@ -242,7 +242,7 @@ final class JsonGateway {
         }
     }
 
-    /// Maps gRPC codes to HTTP statuses like etcd's gateway.
+    /// Maps gRPC codes to HTTP statuses as etcd's gateway does.
     static int httpStatus(GrpcStatus.GrpcCode code) {
         return switch (code) {
             case OK -> 200;

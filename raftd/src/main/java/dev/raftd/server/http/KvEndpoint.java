@@ -34,12 +34,12 @@ final class KvEndpoint {
     private static final String SERIALIZABLE = "serializable";
     private static final String REVISION = "revision";
 
-    private final ObjectReader puts = JsonBodies.reader(PutRequest.class);
+    private final ObjectReader putReader = JsonBodies.reader(PutRequest.class);
     private final ObjectWriter writeResponses = JsonBodies.writer(WriteResponse.class);
     private final ObjectWriter getResponses = JsonBodies.writer(GetResponse.class);
-    private final ObjectWriter sessions = JsonBodies.writer(SessionResponse.class);
+    private final ObjectWriter sessionResponses = JsonBodies.writer(SessionResponse.class);
     private final ObjectWriter countResponses = JsonBodies.writer(CountResponse.class);
-    private final ObjectWriter ranges = JsonBodies.writer(RangeResponse.class);
+    private final ObjectWriter rangeResponses = JsonBodies.writer(RangeResponse.class);
     private final Requests requests;
     private final HttpConfig.HttpLimits limits;
 
@@ -66,7 +66,7 @@ final class KvEndpoint {
             return Bytes.of(request.body());
         }
         @Nullable
-        Bytes value = JsonBodies.<PutRequest>read(puts, request.body()).value();
+        Bytes value = JsonBodies.<PutRequest>read(putReader, request.body()).value();
         if (value == null) {
             throw new BadRequestException(ErrorCode.MALFORMED_JSON, "field \"value\" is missing or has the wrong type");
         }
@@ -126,8 +126,8 @@ final class KvEndpoint {
 
     void range(ClientRequest request, Exchange exchange) throws BadRequestException {
         Query query = request.query("prefix", "page", "limit", SERIALIZABLE, REVISION, "keysOnly", "count");
-        Bytes requested = query.bytes("prefix");
-        Bytes prefix = requested == null ? Bytes.EMPTY : requested;
+        Bytes prefixParameter = query.bytes("prefix");
+        Bytes prefix = prefixParameter == null ? Bytes.EMPTY : prefixParameter;
         PageToken after = PageToken.parse(prefix, query.text("page"));
         int limit = query.limit("limit", limits.counts().items().rangeKeysMax(), limits.counts().items().rangeKeysMax());
         long revision = query.number(REVISION, 0, 1);
@@ -164,7 +164,7 @@ final class KvEndpoint {
     private void page(StoreView store, RangeQuery keys, KeyPage page, Exchange exchange) {
         RangeQuery rest = page.after == null ? keys : keys.after(page.after.lastKey(store));
         StoreView.PageSize size = store.pageSize(rest, page.limit, limits.sizes().rangeBytesMax());
-        boolean accepted = exchange.json(ranges, size.bytes(), () -> {
+        boolean accepted = exchange.json(rangeResponses, size.bytes(), () -> {
             try (store) {
                 List<KeyValue> kvs = size.count() == 0 ? List.of() : store.range(rest.limit(size.count())).kvs();
                 String next = size.more()
@@ -193,7 +193,7 @@ final class KvEndpoint {
     void openSession(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
         requests.write(new Command.OpenSession(), null,
-                exchange.reply((CommandResult opened) -> exchange.json(sessions, new SessionResponse(opened.index()))));
+                exchange.reply((CommandResult opened) -> exchange.json(sessionResponses, new SessionResponse(opened.index()))));
     }
 
     static @Nullable RequestId requestId(ClientRequest request) throws BadRequestException {
@@ -203,7 +203,7 @@ final class KvEndpoint {
             throw BadRequestException
                     .invalid("the request has both " + Paths.IDEMPOTENCY_KEY + " and " + Paths.SESSION + "; send one of them");
         }
-        return session != null ? inSession(session) : key != null ? idempotencyKey(key) : null;
+        return session != null ? sessionRequestId(session) : key != null ? idempotencyKey(key) : null;
     }
 
     private static RequestId idempotencyKey(String text) throws BadRequestException {
@@ -215,7 +215,7 @@ final class KvEndpoint {
         return new RequestId.IdempotencyKey(key);
     }
 
-    private static RequestId inSession(String text) throws BadRequestException {
+    private static RequestId sessionRequestId(String text) throws BadRequestException {
         Matcher parts = SESSION.matcher(text);
         if (!parts.matches()) {
             throw BadRequestException.invalid(Paths.SESSION + " is " + BadRequestException.quoted(text)

@@ -25,13 +25,13 @@ final class LargeResponses implements AutoCloseable {
         return bytesMax;
     }
 
-    /// Whether a response of this size is allowed. A single large response always is.
+    /// Whether a response of this size is allowed. A large response is always allowed if it is the only one.
     boolean hasRoom(long sizeBytes) {
         long before = bytes.get();
         return sizeBytes < LARGE_BYTES || before == 0 || before + sizeBytes <= bytesMax;
     }
 
-    /// Counts a response until the caller runs the returned action.
+    /// Counts a response towards the limit until the caller runs the returned action.
     Runnable add(long sizeBytes) {
         if (sizeBytes < LARGE_BYTES) {
             return () -> {};
@@ -40,9 +40,9 @@ final class LargeResponses implements AutoCloseable {
         return () -> bytes.addAndGet(-sizeBytes);
     }
 
-    /// Counts bytes until [#release].
+    /// Counts bytes towards the limit until [#release] is called.
     ///
-    /// @return false if they exceed the limit; then they are not counted
+    /// @return false, without counting the bytes, if they would exceed the limit
     boolean reserve(long sizeBytes) {
         if (bytes.get() != 0 && bytes.get() + sizeBytes > bytesMax) {
             return false;
@@ -56,7 +56,7 @@ final class LargeResponses implements AutoCloseable {
     }
 
     /// Whether less than half of the memory is free.
-    boolean isScarce() {
+    boolean isMemoryLow() {
         return bytes.get() > bytesMax / 2;
     }
 

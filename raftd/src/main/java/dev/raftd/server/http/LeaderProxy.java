@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Forwards requests to the leader's peer port and returns its responses. Thread-safe.
 final class LeaderProxy {
-    private static final long ANSWER_BYTES_MAX = 1 << 20;
+    private static final long RESPONSE_BYTES_MAX = 1 << 20;
     private static final MediaType JSON = MediaType.get(JsonBodies.MEDIA_TYPE);
 
     private final long id;
@@ -69,20 +69,20 @@ final class LeaderProxy {
             exchange.problem(ErrorCode.LEADER_URL_UNKNOWN,
                     MemberIds.member(leader) + " is the leader, but this member does not know its peer URL yet");
         } else if (client.dispatcher().runningCallsCount() >= proxiedMax) {
-            exchange.problem(ErrorCode.OVERLOADED, proxiedMax + " requests are being forwarded to the leader already, which is the limit");
+            exchange.problem(ErrorCode.OVERLOADED, proxiedMax + " requests are already being forwarded to the leader, which is the limit");
         } else {
-            client.newCall(forwarded(request, url)).enqueue(new HttpRelay(exchange, HttpMethod.GET.equals(request.method())));
+            client.newCall(buildForwardedRequest(request, url)).enqueue(new HttpRelay(exchange, HttpMethod.GET.equals(request.method())));
         }
     }
 
-    private okhttp3.Request forwarded(ClientRequest request, HttpUrl url) {
+    private okhttp3.Request buildForwardedRequest(ClientRequest request, HttpUrl url) {
         boolean hasBody = !HttpMethod.DELETE.equals(request.method()) && !HttpMethod.GET.equals(request.method());
         boolean isJson = request.headers().contains(HttpHeaderNames.CONTENT_TYPE);
         RequestBody body = hasBody ? RequestBody.create(request.body(), isJson ? JSON : null) : null;
         return new okhttp3.Request.Builder().url(url)
                 .method(request.method().name(), body)
                 .header(Paths.FORWARDED_BY, Long.toUnsignedString(id))
-                // the leader checks the host only to reject web pages, and need not know the name that this member uses for it
+                // the leader checks Host only to reject web pages, and may not recognize the host name in its peer URL
                 .header("Host", "localhost")
                 .build();
     }
@@ -111,11 +111,11 @@ final class LeaderProxy {
         @Override
         public void onResponse(Call call, Response response) {
             try (response) {
-                byte[] body = response.peekBody(ANSWER_BYTES_MAX).bytes();
+                byte[] body = response.peekBody(RESPONSE_BYTES_MAX).bytes();
                 String mediaType = response.header("Content-Type", "");
-                if (response.body().source().request(ANSWER_BYTES_MAX + 1)) {
+                if (response.body().source().request(RESPONSE_BYTES_MAX + 1)) {
                     exchange.problemLater(ErrorCode.LEADER_UNREACHABLE,
-                            "the leader's response is longer than " + ANSWER_BYTES_MAX + " bytes, so this member cannot forward it",
+                            "the leader's response is longer than " + RESPONSE_BYTES_MAX + " bytes, so this member cannot forward it",
                             isRead ? Outcome.NOT_APPLIED : Outcome.UNKNOWN);
                 } else if (JsonBodies.MEDIA_TYPE.equals(mediaType) || Problem.MEDIA_TYPE.equals(mediaType)) {
                     exchange.respondLater(response.code(), mediaType, body);

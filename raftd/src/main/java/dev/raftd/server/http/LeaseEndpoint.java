@@ -17,7 +17,7 @@ import dev.raftd.server.replica.Requests;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Lease operations: grant, list, show, keep alive, revoke. Requests for the remaining time are forwarded to the leader.
+/// Lease operations: grant, list, show, keep alive, revoke. Requests that return the remaining TTL are forwarded to the leader.
 final class LeaseEndpoint {
     private static final long TTL_SECONDS_MAX = 9_000_000_000L;
     /// Approximate size as JSON.
@@ -25,9 +25,9 @@ final class LeaseEndpoint {
 
     private final ObjectReader grantRequests = JsonBodies.reader(LeaseRequest.class)
             .without(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
-    private final ObjectWriter lease = JsonBodies.writer(LeaseResponse.class);
-    private final ObjectWriter leases = JsonBodies.writer(LeasesResponse.class);
-    private final ObjectWriter revision = JsonBodies.writer(RevisionResponse.class);
+    private final ObjectWriter leaseWriter = JsonBodies.writer(LeaseResponse.class);
+    private final ObjectWriter leaseListWriter = JsonBodies.writer(LeasesResponse.class);
+    private final ObjectWriter revisionWriter = JsonBodies.writer(RevisionResponse.class);
     private final Requests requests;
     private final LeaderProxy proxy;
 
@@ -45,8 +45,8 @@ final class LeaseEndpoint {
         }
         long ttl = Math.max(body.ttlSeconds(), requests.leaseSecondsMin());
         long id = LeaseIds.parse(body.id(), ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
-        requests.write(new Command.GrantLease(id, ttl), null, exchange.reply((CommandResult done) -> TxnEndpoint.applied(exchange, done,
-                applied -> exchange.json(lease, new LeaseResponse(LeaseIds.text(id), ttl, ttl, List.of())))));
+        requests.write(new Command.GrantLease(id, ttl), null, exchange.reply((CommandResult done) -> TxnEndpoint.ifApplied(exchange, done,
+                applied -> exchange.json(leaseWriter, new LeaseResponse(LeaseIds.text(id), ttl, ttl, List.of())))));
     }
 
     void list(ClientRequest request, Exchange exchange) throws BadRequestException {
@@ -56,8 +56,8 @@ final class LeaseEndpoint {
             try (store) {
                 all = store.leases();
             }
-            exchange.json(leases, all.size() * LEASE_BYTES, () -> new LeasesResponse(
-                    all.stream().map(l -> new LeasesResponse.Granted(LeaseIds.text(l.id()), l.ttlSeconds())).toList()));
+            exchange.json(leaseListWriter, all.size() * LEASE_BYTES, () -> new LeasesResponse(
+                    all.stream().map(l -> new LeasesResponse.GrantedLease(LeaseIds.text(l.id()), l.ttlSeconds())).toList()));
         }));
     }
 
@@ -79,7 +79,7 @@ final class LeaseEndpoint {
             }
             requests.read(true, exchange.reply(store -> {
                 try (store) {
-                    exchange.json(lease,
+                    exchange.json(leaseWriter,
                             new LeaseResponse(LeaseIds.text(id), time.grantedSeconds(), time.remainingSeconds(), store.leaseKeys(id)));
                 }
             }));
@@ -89,8 +89,8 @@ final class LeaseEndpoint {
     void revoke(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
         requests.write(new Command.RevokeLease(id(request)), null,
-                exchange.reply((CommandResult done) -> TxnEndpoint.applied(exchange, done,
-                        applied -> exchange.json(revision, new RevisionResponse(applied.revision())))));
+                exchange.reply((CommandResult done) -> TxnEndpoint.ifApplied(exchange, done,
+                        applied -> exchange.json(revisionWriter, new RevisionResponse(applied.revision())))));
     }
 
     private static long id(ClientRequest request) throws BadRequestException {

@@ -10,10 +10,10 @@ final class LeaseIds {
         return Long.toHexString(id);
     }
 
-    /// @param otherwise result if the text is null
-    static long parse(@Nullable String text, long otherwise) throws BadRequestException {
+    /// @param defaultValue returned if `text` is null
+    static long parse(@Nullable String text, long defaultValue) throws BadRequestException {
         if (text == null) {
-            return otherwise;
+            return defaultValue;
         }
         try {
             long id = text.length() > 16 || text.startsWith("+") || text.startsWith("-") ? 0 : Long.parseUnsignedLong(text, 16);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Creates the frames of the live view once for all clients, every 100 ms; does nothing while there are no clients.
+/// Creates a live view frame every 100 ms and sends it to all clients. Does nothing while there are no clients.
 ///
 /// If there were only heartbeats since the last frame, the next frame is sent after a second. If the member does not answer, an SSE comment
 /// keeps the connection open.
@@ -28,7 +28,7 @@ final class LiveFeed {
     private static final Logger LOG = LoggerFactory.getLogger(LiveFeed.class);
     private static final int PERIOD_MILLIS = 100;
     private static final int QUIET_PERIODS_MAX = 10;
-    private static final ObjectWriter FRAMES = JsonBodies.writer(LiveFrame.class);
+    private static final ObjectWriter FRAME_WRITER = JsonBodies.writer(LiveFrame.class);
     private static final byte[] KEEP_ALIVE = ": no news\n\n".getBytes(StandardCharsets.US_ASCII);
 
     private final Requests requests;
@@ -83,10 +83,10 @@ final class LiveFeed {
             return;
         }
         awaitingFrame = true;
-        requests.inspection().live(quietPeriods >= QUIET_PERIODS_MAX, answer -> execute(() -> answered(answer)));
+        requests.inspection().live(quietPeriods >= QUIET_PERIODS_MAX, answer -> execute(() -> handleResult(answer)));
     }
 
-    private void answered(Result<Optional<LiveFrame>> answer) {
+    private void handleResult(Result<Optional<LiveFrame>> answer) {
         awaitingFrame = false;
         switch (answer) {
             case Result.Ok<Optional<LiveFrame>>(Optional<LiveFrame> frame) -> frame.ifPresent(f -> {
@@ -108,7 +108,7 @@ final class LiveFeed {
     private static byte[] event(LiveFrame frame) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         text.writeBytes("event: frame\ndata: ".getBytes(StandardCharsets.US_ASCII));
-        text.writeBytes(JsonBodies.bytes(FRAMES, frame));
+        text.writeBytes(JsonBodies.bytes(FRAME_WRITER, frame));
         text.writeBytes("\n\n".getBytes(StandardCharsets.US_ASCII));
         return text.toByteArray();
     }

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// One client of the live view.
 ///
-/// The feed adds frames to a short queue without blocking; the event loop sends them when the client is ready. For a slow client, the
-/// oldest frames are dropped, and the client receives the number of dropped frames.
+/// The feed adds frames to a short queue without blocking; the event loop sends them when the client is ready. If the client is slow,
+/// the oldest frames are dropped, and the client receives a count of them.
 final class LiveStream implements ClientConnection.Streaming {
     private static final int QUEUE_MAX = 16;
 
@@ -35,7 +35,7 @@ final class LiveStream implements ClientConnection.Streaming {
         out.begin(Paths.EVENT_STREAM, this);
     }
 
-    /// May be called on any thread, but only by one at a time.
+    /// May be called on any thread, but not concurrently.
     void offer(byte[] event) {
         while (!queue.offer(event)) {
             if (queue.poll() != null) {

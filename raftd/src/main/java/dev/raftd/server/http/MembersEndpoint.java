@@ -16,17 +16,17 @@ import java.net.URISyntaxException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Membership operations: list, add, replace, promote, remove, transfer leadership. Those that need the leader are forwarded to it.
+/// Membership operations: list, add, replace, promote, remove, transfer leadership. Leader-only operations are forwarded to the leader.
 final class MembersEndpoint {
-    /// Wildcard addresses. A member can listen on them, but the others cannot connect to them.
+    /// Wildcard addresses. A member can listen on them, but its peers cannot connect to them.
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "[::]");
 
-    private final ObjectReader adds = JsonBodies.reader(MemberAddRequest.class);
-    private final ObjectReader transfers = JsonBodies.reader(TransferRequest.class);
-    private final ObjectReader replacements = JsonBodies.reader(MemberReplaceRequest.class);
-    private final ObjectWriter previews = JsonBodies.writer(ChangePreview.class);
-    private final ObjectWriter members = JsonBodies.writer(MembersResponse.class);
-    private final ObjectWriter transferred = JsonBodies.writer(TransferResponse.class);
+    private final ObjectReader addReader = JsonBodies.reader(MemberAddRequest.class);
+    private final ObjectReader transferReader = JsonBodies.reader(TransferRequest.class);
+    private final ObjectReader replaceReader = JsonBodies.reader(MemberReplaceRequest.class);
+    private final ObjectWriter previewWriter = JsonBodies.writer(ChangePreview.class);
+    private final ObjectWriter membersWriter = JsonBodies.writer(MembersResponse.class);
+    private final ObjectWriter transferWriter = JsonBodies.writer(TransferResponse.class);
     private final Requests requests;
     private final LeaderProxy proxy;
 
@@ -37,17 +37,17 @@ final class MembersEndpoint {
 
     void list(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
-        requests.members(exchange.reply(members));
+        requests.members(exchange.reply(membersWriter));
     }
 
     void add(ClientRequest request, Exchange exchange) throws BadRequestException {
-        MemberAddRequest add = JsonBodies.read(adds, request.body());
+        MemberAddRequest add = JsonBodies.read(addReader, request.body());
         requireMemberId(add.id());
         change(request, exchange, new MemberChange.Add(add.id(), url(add.peerUrl()), add.learner()));
     }
 
     void replace(ClientRequest request, Exchange exchange) throws BadRequestException {
-        MemberReplaceRequest replace = JsonBodies.read(replacements, request.body());
+        MemberReplaceRequest replace = JsonBodies.read(replaceReader, request.body());
         requireMemberId(replace.id());
         change(request, exchange, new MemberChange.Replace(memberId(request), replace.id(), url(replace.peerUrl())));
     }
@@ -64,17 +64,17 @@ final class MembersEndpoint {
         Query query = request.query(Paths.FORCE, Paths.DRY_RUN);
         boolean force = query.flag(Paths.FORCE);
         if (query.flag(Paths.DRY_RUN)) {
-            atLeader(request, exchange, () -> requests.preview(change, exchange.reply(previews)));
+            atLeader(request, exchange, () -> requests.preview(change, exchange.reply(previewWriter)));
         } else {
-            atLeader(request, exchange, () -> requests.change(change, force, exchange.reply(members)));
+            atLeader(request, exchange, () -> requests.change(change, force, exchange.reply(membersWriter)));
         }
     }
 
     void transfer(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
-        TransferRequest transfer = JsonBodies.read(transfers, request.body());
+        TransferRequest transfer = JsonBodies.read(transferReader, request.body());
         requireMemberId(transfer.to());
-        atLeader(request, exchange, () -> requests.transfer(transfer.to(), exchange.reply(transferred)));
+        atLeader(request, exchange, () -> requests.transfer(transfer.to(), exchange.reply(transferWriter)));
     }
 
     private void atLeader(ClientRequest request, Exchange exchange, Runnable serveLocally) {

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 
-/// Serves the live page, which displays the data of [LiveEndpoint], and its assets. They are resources of this package and need no build
-/// step.
+/// Serves the live page and its assets. The page displays the data from [LiveEndpoint]. The files are resources in this package and need no
+/// build step.
 final class PageEndpoint {
     /// The path prefix of the assets.
     static final String ASSETS = "/ui/";
@@ -15,7 +15,7 @@ final class PageEndpoint {
     private static final String JAVASCRIPT = "text/javascript; charset=utf-8";
     private static final AsciiString REFERRER_POLICY = AsciiString.cached("Referrer-Policy");
 
-    /// A file of the page.
+    /// A file that belongs to the page.
     enum PageAsset {
         PAGE("page.html", "text/html; charset=utf-8"),
         COLOURS("colours.css", CSS),
@@ -69,11 +69,11 @@ final class PageEndpoint {
         asset(PageAsset.PAGE, request, exchange);
     }
 
-    void asset(PageAsset part, ClientRequest request, Exchange exchange) throws BadRequestException {
+    void asset(PageAsset asset, ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
         exchange.header(HttpHeaderNames.CACHE_CONTROL, "no-store");
         exchange.header(REFERRER_POLICY, "no-referrer");
-        exchange.ok(part.mediaType, part.content);
+        exchange.ok(asset.mediaType, asset.content);
     }
 
     /// The content security policy: allows only the member's own assets and data from members, and no embedding in other pages.

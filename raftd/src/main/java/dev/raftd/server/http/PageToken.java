@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Keys are in Base64, because percent-encoding could triple their length.
 ///
-/// @param start    the last key, or its start
-/// @param count    number of keys with this start up to the last key, 0 if `start` is the whole key
-/// @param revision the revision to which the count applies, 0 without a count
+/// @param start    the last key, or its first bytes if it is long
+/// @param count    number of keys that begin with `start`, up to and including the last key; 0 if `start` is the whole key
+/// @param revision the revision to which the count applies; 0 if there is no count
 record PageToken(Bytes start, long count, long revision) {
     private static final int START_BYTES = 1 << 10;
     private static final Pattern TEXT = Pattern.compile("([\\w-]*)(?:\\.([1-9]\\d{0,17})\\.([1-9]\\d{0,17}))?");

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The query parameters of a request, each of which may occur once.
+/// The query parameters of a request, each of which may occur at most once.
 final class Query {
     private final Map<String, String> raw = new HashMap<>();
 
@@ -50,23 +50,23 @@ final class Query {
         };
     }
 
-    long number(String name, long otherwise, long min) throws BadRequestException {
-        return number(name, otherwise, min, Long.MAX_VALUE);
+    long number(String name, long defaultValue, long min) throws BadRequestException {
+        return number(name, defaultValue, min, Long.MAX_VALUE);
     }
 
     /// Parses a parameter that limits the number of items, from 1 to `max`.
-    int limit(String name, int otherwise, int max) throws BadRequestException {
-        return (int) number(name, otherwise, 1, max);
+    int limit(String name, int defaultValue, int max) throws BadRequestException {
+        return (int) number(name, defaultValue, 1, max);
     }
 
-    private long number(String name, long otherwise, long min, long max) throws BadRequestException {
+    private long number(String name, long defaultValue, long min, long max) throws BadRequestException {
         String text = raw.get(name);
         if (text == null) {
-            return otherwise;
+            return defaultValue;
         }
-        boolean digits = !text.isEmpty() && text.length() <= 19 && text.chars().allMatch(c -> c >= '0' && c <= '9');
+        boolean isAllDigits = !text.isEmpty() && text.length() <= 19 && text.chars().allMatch(c -> c >= '0' && c <= '9');
         try {
-            long value = digits ? Long.parseLong(text) : -1;
+            long value = isAllDigits ? Long.parseLong(text) : -1;
             if (value >= min && value <= max) {
                 return value;
             }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Streams the Readys to one client, one line of JSON for each.
+/// Streams Readys to one client, one line of JSON each.
 ///
 /// The raft loop adds traces to a bounded queue without blocking; the event loop sends them when the client is ready. If the queue is full,
 /// traces are skipped and counted; the client notices a gap in [ReadyTrace#seq].
@@ -53,7 +53,7 @@ final class ReadyStream implements ClientConnection.Streaming {
 
     private void offer(ReadyTrace trace) {
         if (!queue.offer(trace)) {
-            metrics.streamDropped();
+            metrics.readyDropped();
         }
         signal.queued();
     }

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.KeyValuePair;
 
-/// Keeps the first and the last lines of the process's log in memory, so that `raftctl bundle` can fetch them. The first ones contain the
+/// Keeps the first and the last lines of the process's log in memory, so that `raftctl bundle` can fetch them. The first lines contain the
 /// configuration. Created by logback.xml. Thread-safe.
 public final class RecentLogLines extends AppenderBase<ILoggingEvent> {
     private static final String NAME = "RECENT";
@@ -22,8 +22,8 @@ public final class RecentLogLines extends AppenderBase<ILoggingEvent> {
     private static final int LAST_LINES = 1_000;
     private static final int LENGTH_MAX = 2_000;
 
-    private final List<String> first = new ArrayList<>();
-    private final ArrayDeque<String> last = new ArrayDeque<>();
+    private final List<String> firstLines = new ArrayList<>();
+    private final ArrayDeque<String> lastLines = new ArrayDeque<>();
 
     @Override
     protected void append(ILoggingEvent event) {
@@ -32,16 +32,16 @@ public final class RecentLogLines extends AppenderBase<ILoggingEvent> {
         String line = event.getInstant() + " " + event.getLevel() + " " + logger.substring(logger.lastIndexOf('.') + 1) + ": "
                 + event.getFormattedMessage() + fields(event)
                 + (thrown == null ? "" : " | " + thrown.getClassName() + ": " + thrown.getMessage());
-        String single = line.replaceAll("[\\r\\n\\x1b]+", " | ");
-        String limited = single.length() > LENGTH_MAX ? single.substring(0, LENGTH_MAX) : single;
-        synchronized (last) {
-            if (first.size() < FIRST_LINES) {
-                first.add(limited);
+        String singleLine = line.replaceAll("[\\r\\n\\x1b]+", " | ");
+        String truncated = singleLine.length() > LENGTH_MAX ? singleLine.substring(0, LENGTH_MAX) : singleLine;
+        synchronized (lastLines) {
+            if (firstLines.size() < FIRST_LINES) {
+                firstLines.add(truncated);
                 return;
             }
-            last.add(limited);
-            if (last.size() > LAST_LINES) {
-                last.removeFirst();
+            lastLines.add(truncated);
+            if (lastLines.size() > LAST_LINES) {
+                lastLines.removeFirst();
             }
         }
     }
@@ -52,8 +52,8 @@ public final class RecentLogLines extends AppenderBase<ILoggingEvent> {
     }
 
     String text() {
-        synchronized (last) {
-            return Stream.concat(first.stream(), last.stream()).map(line -> line + "\n").collect(Collectors.joining());
+        synchronized (lastLines) {
+            return Stream.concat(firstLines.stream(), lastLines.stream()).map(line -> line + "\n").collect(Collectors.joining());
         }
     }
 

@@ -22,13 +22,13 @@ final class RequestDecoder extends HttpRequestDecoder {
     private final HeadScanner scanner;
     private boolean inHead = true;
     private boolean broken;
-    /// Number of bytes of the head that are scanned but not decoded yet.
+    /// Number of head bytes that have been scanned but not yet decoded.
     private int scannedAhead;
     private long headStartNanos;
     private boolean headStarted;
 
     RequestDecoder(HttpConfig.HttpLimits limits) {
-        // the scanner enforces the limits; the decoder's must not be lower
+        // the scanner enforces the limits; the decoder's own limits must not be lower
         super(new HttpDecoderConfig().setMaxInitialLineLength(limits.sizes().head().requestLineBytesMax() + 2)
                 .setMaxHeaderSize(limits.sizes().head().headersBytesMax() + 4 * limits.counts().headersMax())
                 .setMaxChunkSize(CHUNK_BYTES_MAX)
@@ -37,12 +37,12 @@ final class RequestDecoder extends HttpRequestDecoder {
         scanner = new HeadScanner(limits);
     }
 
-    /// Whether a request's head has arrived partially.
+    /// Whether only part of a request's head has arrived.
     boolean isReadingHead() {
         return headStarted;
     }
 
-    /// When the first byte of the current head arrived, by System.nanoTime.
+    /// When the first byte of the current head arrived, as a System.nanoTime value.
     long headStartNanos() {
         return headStartNanos;
     }
@@ -56,11 +56,11 @@ final class RequestDecoder extends HttpRequestDecoder {
             in.skipBytes(in.readableBytes());
             return;
         }
-        int before = in.readerIndex();
-        int decoded = out.size();
+        int indexBefore = in.readerIndex();
+        int sizeBefore = out.size();
         super.decode(ctx, in, out);
-        scannedAhead -= inHead ? in.readerIndex() - before : 0;
-        for (Object o : out.subList(decoded, out.size())) {
+        scannedAhead -= inHead ? in.readerIndex() - indexBefore : 0;
+        for (Object o : out.subList(sizeBefore, out.size())) {
             updateState(o);
         }
     }

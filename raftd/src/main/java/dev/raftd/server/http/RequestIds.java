@@ -6,10 +6,10 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// Creates request ids, which also appear in the log: a random prefix for this process, and a counter. Thread-safe.
 final class RequestIds {
-    private final String process = HexFormat.of().toHexDigits(new SecureRandom().nextInt());
+    private final String processPrefix = HexFormat.of().toHexDigits(new SecureRandom().nextInt());
     private final AtomicLong count = new AtomicLong();
 
     String next() {
-        return process + "-" + Long.toHexString(count.incrementAndGet());
+        return processPrefix + "-" + Long.toHexString(count.incrementAndGet());
     }
 }

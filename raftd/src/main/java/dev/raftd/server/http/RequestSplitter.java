@@ -2,8 +2,8 @@ package dev.raftd.server.http;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 
-/// Serves each request of a streaming call as a separate call. Ends when the client has sent its last request and all are answered.
-/// Confined to the event loop.
+/// Serves each request of a streaming call as a separate call. Ends when the client has sent its last request and all requests are
+/// answered. Confined to the event loop.
 final class RequestSplitter implements GrpcHandler {
     private final GrpcCall call;
     private final GrpcMethod method;

@@ -7,7 +7,7 @@ import java.io.FileReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/// The memory that this process occupies, under the name that all Prometheus clients use. `etcdctl check datascale` reads it.
+/// Exports this process's resident memory under the standard Prometheus metric name. `etcdctl check datascale` reads it.
 final class ResidentMemory {
     private static final String FIELD = "VmRSS:";
 

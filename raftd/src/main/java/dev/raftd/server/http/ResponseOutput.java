@@ -24,8 +24,8 @@ final class ResponseOutput {
     private boolean inputEnded;
     private int pendingWrites;
     /// When the client last read something, or when the current output started.
-    private long sinceNanos;
-    /// Number of bytes of the current write that the client had read at `sinceNanos`.
+    private long lastProgressNanos;
+    /// How many bytes of the current write the client had read as of `lastProgressNanos`.
     private long progressBytes;
 
     ResponseOutput(ChannelHandlerContext ctx) {
@@ -40,11 +40,11 @@ final class ResponseOutput {
         return nowNanos - startNanos > TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
-    void readBegins() {
+    void readStarted() {
         reading = true;
     }
 
-    void readEnds() {
+    void readEnded() {
         reading = false;
         if (flushNeeded) {
             flush();
@@ -67,7 +67,7 @@ final class ResponseOutput {
 
     ChannelFuture writeWithoutFlush(Object part) {
         if (pendingWrites++ == 0) {
-            sinceNanos = System.nanoTime();
+            lastProgressNanos = System.nanoTime();
         }
         return ctx.write(part).addListener(written);
     }
@@ -79,7 +79,7 @@ final class ResponseOutput {
 
     private void written(ChannelFuture future) {
         pendingWrites--;
-        sinceNanos = System.nanoTime();
+        lastProgressNanos = System.nanoTime();
         progressBytes = 0;
     }
 
@@ -97,9 +97,9 @@ final class ResponseOutput {
         long progress = buffer == null ? 0 : buffer.currentProgress();
         if (progress - progressBytes >= PROGRESS_BYTES_MIN) {
             progressBytes = progress;
-            sinceNanos = nowNanos;
+            lastProgressNanos = nowNanos;
         }
-        return hasElapsed(sinceNanos, nowNanos, millis);
+        return hasElapsed(lastProgressNanos, nowNanos, millis);
     }
 
     void closeWhenWritten() {
@@ -110,8 +110,8 @@ final class ResponseOutput {
         }
     }
 
-    /// Closing a socket with unread data would reset the connection and could discard the response. Therefore the client gets time to read
-    /// it and close first.
+    /// Closing a socket with unread data would reset the connection and could discard the response. So give the client time to read the
+    /// response and close first.
     void linger() {
         if (ctx.channel() instanceof DuplexChannel duplex && !inputEnded) {
             duplex.shutdownOutput();

@@ -6,7 +6,7 @@ import io.netty.handler.codec.http.HttpMethod;
 ///
 /// @param name the route's label in metrics
 record Route(HttpMethod method, String name, BodyKind body, Handler handler) {
-    /// The body that requests of the route must have.
+    /// The kind of body that a route requires.
     enum BodyKind {
         NONE,
         /// JSON with the Content-Type application/json.
@@ -21,14 +21,14 @@ record Route(HttpMethod method, String name, BodyKind body, Handler handler) {
         return body != BodyKind.NONE;
     }
 
-    /// The maximum size of the body. JSON requests of etcd's API may be a third larger than gRPC messages, because of base64.
+    /// The maximum size of the body. JSON requests to etcd's API may be a third larger than gRPC messages, because of base64.
     ///
-    /// @param configured maximum size of a request
+    /// @param configured the configured request size limit
     int bodyBytesMax(int configured) {
         return body == BodyKind.UNLABELLED_JSON ? (configured + GrpcStream.EXTRA_BYTES_MAX) / 3 * 4 : configured;
     }
 
-    /// Serves a request. Called on the event loop. An exception becomes the response.
+    /// Serves a request. Called on the event loop. A thrown exception is sent as an error response.
     @FunctionalInterface
     interface Handler {
         void handle(ClientRequest request, Exchange exchange) throws BadRequestException;

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Finds the route of a method and a path. Immutable.
+/// Finds the route for a method and path. Immutable.
 final class Router {
     private static final String KEY = Paths.KV + "/{key}";
     private static final String LEASE = Paths.LEASES + "/{id}";
@@ -20,7 +20,7 @@ final class Router {
 
     private static final Set<HttpMethod> METHODS = Set.of(HttpMethod.GET, HttpMethod.PUT, HttpMethod.POST, HttpMethod.DELETE);
 
-    /// The routes that stay available to connections beyond the limits.
+    /// The routes that stay available after a connection limit is exceeded.
     private static final Set<String> DIAGNOSTIC_ROUTES = Set.of("health", "metrics", "status", "why", "incidents", "members");
 
     private final Map<String, List<Route>> routes = new HashMap<>();
@@ -67,7 +67,7 @@ final class Router {
         routes.put(Paths.METRICS, List.of(Route.get("metrics", health::metrics)));
     }
 
-    /// Whether a connection beyond the limits may use the route.
+    /// Whether the route stays available after a connection limit is exceeded.
     static boolean isDiagnostic(Route route) {
         return DIAGNOSTIC_ROUTES.contains(route.name());
     }

@@ -9,6 +9,6 @@ record ServerContext(HttpConfig config, HeadCheck check, Router router, HttpMetr
 
     record RequestLogging(RequestIds ids, SlowRequestLog slowRequests) {}
 
-    /// @param draining set once the server is being closed
+    /// @param draining set when the server starts to shut down
     record OpenConnections(ChannelGroup channels, AtomicBoolean draining) {}
 }

@@ -10,19 +10,19 @@ import dev.raftd.server.reply.Result;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
-/// Downloads of snapshots and flight recordings.
+/// Serves snapshot and flight recording downloads.
 final class SnapshotEndpoint {
     private final Requests requests;
-    private final Executor files;
+    private final Executor diskExecutor;
     private final int downloadsMax;
     private final Semaphore downloads;
 
-    /// @param files runs tasks that read from the disk
-    SnapshotEndpoint(Requests requests, int downloadsMax, Executor files) {
+    /// @param diskExecutor runs tasks that read from the disk
+    SnapshotEndpoint(Requests requests, int downloadsMax, Executor diskExecutor) {
         this.requests = requests;
         this.downloadsMax = downloadsMax;
         downloads = new Semaphore(downloadsMax);
-        this.files = files;
+        this.diskExecutor = diskExecutor;
     }
 
     void save(ClientRequest request, Exchange exchange) throws BadRequestException {
@@ -32,7 +32,7 @@ final class SnapshotEndpoint {
         }
         SnapshotPart part = SnapshotPart.parse(request.headers());
         Reply<Backup> stream = exchange.reply(backup -> new SnapshotStream(exchange.stream(), backup,
-                part == null ? 0 : part.offsetIn(backup), files, downloads::release).start());
+                part == null ? 0 : part.offsetIn(backup), diskExecutor, downloads::release).start());
         if (part == null) {
             requests.backup(releaseOnFailure(stream));
         } else {
@@ -40,7 +40,7 @@ final class SnapshotEndpoint {
         }
     }
 
-    /// A recording stays in memory until its client has received it, so it counts towards the limit of downloads.
+    /// A recording stays in memory until its client has received it, so it counts towards the download limit.
     void record(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
         if (!tryStartDownload(exchange)) {
@@ -55,7 +55,7 @@ final class SnapshotEndpoint {
         boolean admitted = downloads.tryAcquire();
         if (!admitted) {
             exchange.problem(ErrorCode.OVERLOADED,
-                    downloadsMax + " downloads of snapshots and recordings are already running, which is the limit");
+                    downloadsMax + " snapshot and recording downloads are already running, which is the limit");
         }
         return admitted;
     }

@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The rest of a partially downloaded snapshot. The files of a snapshot are identical on all members, so index and term identify it.
+/// The rest of a partially downloaded snapshot. A snapshot's file is identical on all members, so its index and term identify it.
 ///
 /// @param from offset at which the rest starts
 record SnapshotPart(long index, long term, long from) {
@@ -23,7 +23,7 @@ record SnapshotPart(long index, long term, long from) {
                 : null;
     }
 
-    /// The offset at which to continue in this file, 0 if it is a different snapshot.
+    /// The offset at which to continue in this file, or 0 if the file is a different snapshot.
     long offsetIn(Backup backup) {
         boolean same = backup.metadata().index() == index && backup.metadata().term() == term;
         return same && from < backup.file().sizeBytes() ? from : 0;

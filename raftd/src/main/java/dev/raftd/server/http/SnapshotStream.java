@@ -15,9 +15,9 @@ import org.slf4j.LoggerFactory;
 
 /// Sends a snapshot file to one client.
 ///
-///     event loop: client is ready ──> files: read a piece ──> event loop: write it ──> …
+///     event loop: client is ready ──> disk executor: read a piece ──> event loop: write it ──> …
 ///
-/// Only one piece is in memory, in addition to the connection's unsent data. The next one is read when the client has received the previous
+/// Apart from the connection's unsent data, only one piece is in memory. The next piece is read once the client has received the previous
 /// one. Confined to the event loop, except for reading the file.
 final class SnapshotStream implements ClientConnection.Streaming {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotStream.class);
@@ -26,18 +26,18 @@ final class SnapshotStream implements ClientConnection.Streaming {
 
     private final ClientConnection.StreamOutput out;
     private final Backup backup;
-    private final Executor files;
+    private final Executor diskExecutor;
     private final Runnable onEnded;
     private long offset;
     private boolean reading;
     private boolean closed;
 
     /// @param offset position in the file at which the download starts
-    SnapshotStream(ClientConnection.StreamOutput out, Backup backup, long offset, Executor files, Runnable onEnded) {
+    SnapshotStream(ClientConnection.StreamOutput out, Backup backup, long offset, Executor diskExecutor, Runnable onEnded) {
         this.out = out;
         this.backup = backup;
         this.offset = offset;
-        this.files = files;
+        this.diskExecutor = diskExecutor;
         this.onEnded = onEnded;
     }
 
@@ -56,7 +56,7 @@ final class SnapshotStream implements ClientConnection.Streaming {
         if (!reading && !closed && out.isWritable()) {
             reading = true;
             long from = offset;
-            files.execute(() -> read(from));
+            diskExecutor.execute(() -> read(from));
         }
     }
 

@@ -39,13 +39,13 @@ final class TxnEndpoint {
     private static final int STEPS_MAX = 128;
     private static final int HISTORY_MAX = 1_000;
 
-    private final ObjectReader transactions = JsonBodies.reader(TxnRequest.class)
+    private final ObjectReader txnReader = JsonBodies.reader(TxnRequest.class)
             .without(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
-    private final ObjectReader compactions = JsonBodies.reader(CompactRequest.class);
+    private final ObjectReader compactReader = JsonBodies.reader(CompactRequest.class);
     private final ObjectWriter txnResponses = JsonBodies.writer(TxnResponse.class);
-    private final ObjectWriter deleted = JsonBodies.writer(DeleteResponse.class);
-    private final ObjectWriter histories = JsonBodies.writer(HistoryResponse.class);
-    private final ObjectWriter revisions = JsonBodies.writer(RevisionResponse.class);
+    private final ObjectWriter deleteResponses = JsonBodies.writer(DeleteResponse.class);
+    private final ObjectWriter historyResponses = JsonBodies.writer(HistoryResponse.class);
+    private final ObjectWriter revisionResponses = JsonBodies.writer(RevisionResponse.class);
     private final Requests requests;
     private final HttpConfig.RequestSizes sizes;
 
@@ -54,8 +54,8 @@ final class TxnEndpoint {
         this.sizes = sizes;
     }
 
-    /// Passes the result of an applied command to `ok`, or responds with the reason if the store rejected it.
-    static void applied(Exchange exchange, CommandResult done, Consumer<WriteResult.Applied> ok) {
+    /// Passes the result of an applied command to `ok`, or responds with an error if the store rejected the command.
+    static void ifApplied(Exchange exchange, CommandResult done, Consumer<WriteResult.Applied> ok) {
         switch (done.result()) {
             case WriteResult.Applied applied -> ok.accept(applied);
             case WriteResult.WriteRefused refused -> exchange.failed(KeyWriteReply.failure(refused));
@@ -67,7 +67,7 @@ final class TxnEndpoint {
 
     void transaction(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
-        Write write = write(JsonBodies.read(transactions, request.body()));
+        Write write = write(JsonBodies.read(txnReader, request.body()));
         WriteCheck.Fault fault = WriteCheck.of(write, STEPS_MAX);
         if (fault != null) {
             throw BadRequestException.invalid(switch (fault) {
@@ -80,7 +80,7 @@ final class TxnEndpoint {
             transaction(write, id, 0, exchange);
             return;
         }
-        // check the size before the proposal, because an entry in the log takes effect even if its response is too large
+        // check the size before proposing, because an entry in the log takes effect even if its response is too large
         requests.read(true, exchange.reply(store -> {
             long bytes;
             try (store) {
@@ -96,8 +96,8 @@ final class TxnEndpoint {
     }
 
     private void transaction(Write write, @Nullable RequestId id, long estimatedBytes, Exchange exchange) {
-        requests.write(write, id, exchange.reply((CommandResult result) -> applied(exchange, result,
-                applied -> exchange.jsonOfApplied(txnResponses, estimatedBytes, new TxnResponse(applied.revision(), applied.succeeded(),
+        requests.write(write, id, exchange.reply((CommandResult result) -> ifApplied(exchange, result,
+                applied -> exchange.jsonIgnoringLimit(txnResponses, estimatedBytes, new TxnResponse(applied.revision(), applied.succeeded(),
                         applied.results().stream().map(TxnEndpoint::result).toList())))));
     }
 
@@ -114,26 +114,26 @@ final class TxnEndpoint {
     }
 
     private static Compare compare(TxnRequest.TxnCondition c) throws BadRequestException {
-        List<Compare.Operand> given = new ArrayList<>();
+        List<Compare.Operand> operands = new ArrayList<>();
         if (c.modRevision() != null) {
-            given.add(new Compare.ModRevision(c.modRevision()));
+            operands.add(new Compare.ModRevision(c.modRevision()));
         }
         if (c.createRevision() != null) {
-            given.add(new Compare.CreateRevision(c.createRevision()));
+            operands.add(new Compare.CreateRevision(c.createRevision()));
         }
         if (c.lease() != null) {
-            given.add(new Compare.LeaseOperand(c.lease().equals("0") ? 0 : LeaseIds.parse(c.lease(), 0)));
+            operands.add(new Compare.LeaseOperand(c.lease().equals("0") ? 0 : LeaseIds.parse(c.lease(), 0)));
         }
         if (c.version() != null) {
-            given.add(new Compare.VersionOperand(c.version()));
+            operands.add(new Compare.VersionOperand(c.version()));
         }
         if (c.value() != null) {
-            given.add(new Compare.Value(c.value()));
+            operands.add(new Compare.Value(c.value()));
         }
         if (c.exists() != null) {
-            given.add(new Compare.CreateRevision(0));
+            operands.add(new Compare.CreateRevision(0));
         }
-        if (given.size() != 1 || c.key() == null || c.key().isEmpty()) {
+        if (operands.size() != 1 || c.key() == null || c.key().isEmpty()) {
             throw BadRequestException
                     .invalid(
                             "a condition is incomplete; it needs a key and exactly one of exists, modRevision, createRevision, version,"
@@ -143,7 +143,7 @@ final class TxnEndpoint {
             throw BadRequestException.invalid("a condition has both \"exists\" and \"relation\"; remove \"relation\"");
         }
         Compare.Relation relation = Boolean.TRUE.equals(c.exists()) ? Compare.Relation.GREATER : relation(c.relation());
-        return new Compare(KeyRange.of(c.key()), relation, given.getFirst());
+        return new Compare(KeyRange.of(c.key()), relation, operands.getFirst());
     }
 
     private static Compare.Relation relation(@Nullable String text) throws BadRequestException {
@@ -210,7 +210,7 @@ final class TxnEndpoint {
             throw BadRequestException.invalid("parameter prefix is missing; an empty prefix deletes all keys");
         }
         requests.write(Write.of(new Operation.Delete(KeyRange.prefix(prefix), false)), KvEndpoint.requestId(request),
-                exchange.reply((CommandResult result) -> applied(exchange, result, applied -> exchange.json(deleted,
+                exchange.reply((CommandResult result) -> ifApplied(exchange, result, applied -> exchange.json(deleteResponses,
                         new DeleteResponse(applied.revision(), ((OperationResult.Deleted) applied.results().getFirst()).count())))));
     }
 
@@ -233,7 +233,7 @@ final class TxnEndpoint {
                     return true;
                 });
             }
-            exchange.json(histories, bytes[0],
+            exchange.json(historyResponses, bytes[0],
                     () -> new HistoryResponse(revision, newest.stream().map(version -> change(version, null)).toList()));
         }));
     }
@@ -246,8 +246,9 @@ final class TxnEndpoint {
 
     void compact(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
-        long revision = JsonBodies.<CompactRequest>read(compactions, request.body()).revision();
-        requests.write(new Command.Compact(Math.max(0, revision)), null, exchange.reply((CommandResult result) -> applied(exchange, result,
-                applied -> exchange.json(revisions, new RevisionResponse(applied.revision())))));
+        long revision = JsonBodies.<CompactRequest>read(compactReader, request.body()).revision();
+        requests.write(new Command.Compact(Math.max(0, revision)), null,
+                exchange.reply((CommandResult result) -> ifApplied(exchange, result,
+                        applied -> exchange.json(revisionResponses, new RevisionResponse(applied.revision())))));
     }
 }

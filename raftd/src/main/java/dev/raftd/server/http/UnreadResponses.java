@@ -1,8 +1,8 @@
 package dev.raftd.server.http;
 
-/// Counts the responses of one HTTP/2 connection that its client has not read yet. Confined to the connection's event loop.
+/// Counts the response bytes that the client of one HTTP/2 connection has not read yet. Confined to the connection's event loop.
 ///
-/// Up to [#UNSHARED_BYTES], they count only for this connection. Bytes beyond that also count towards the limit of [LargeResponses], which
+/// The first [#UNSHARED_BYTES] count only for this connection. Bytes beyond that also count towards the limit of [LargeResponses], which
 /// all connections share.
 final class UnreadResponses {
     private static final int UNSHARED_BYTES = LargeResponses.LARGE_BYTES;
@@ -20,16 +20,16 @@ final class UnreadResponses {
 
     /// @return whether there was room for a response
     boolean add(int size) {
-        long missing = bytes + size - UNSHARED_BYTES - sharedBytes;
-        if (missing > 0) {
-            long more = roundUpToBlocks(missing);
-            if (!allConnections.reserve(more)) {
+        long shortfall = bytes + size - UNSHARED_BYTES - sharedBytes;
+        if (shortfall > 0) {
+            long reservation = roundUpToBlocks(shortfall);
+            if (!allConnections.reserve(reservation)) {
                 return false;
             }
             if (sharedBytes == 0) {
                 lastReadNanos = System.nanoTime();
             }
-            sharedBytes += more;
+            sharedBytes += reservation;
         }
         bytes += size;
         return true;
@@ -53,8 +53,8 @@ final class UnreadResponses {
         return (size + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
     }
 
-    /// Whether the client stopped reading while others need the memory.
+    /// Whether the client stopped reading while other connections need the memory.
     boolean isBlockingOthers(long responseNanosMax) {
-        return sharedBytes > 0 && allConnections.isScarce() && System.nanoTime() - lastReadNanos > responseNanosMax;
+        return sharedBytes > 0 && allConnections.isMemoryLow() && System.nanoTime() - lastReadNanos > responseNanosMax;
     }
 }

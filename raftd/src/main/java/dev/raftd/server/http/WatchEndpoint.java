@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// Streams changes of keys: one line of JSON per message, or server-sent events for browsers.
+/// Streams key changes: one line of JSON per message, or server-sent events for browsers.
 final class WatchEndpoint {
     private static final int PENDING_BYTES_MAX = 1 << 20;
     private static final String LAST_EVENT_ID = "Last-Event-ID";
@@ -30,19 +30,19 @@ final class WatchEndpoint {
     private final Watches watches;
     private final Requests requests;
     private final Semaphore slots;
-    private final int max;
+    private final int watchesMax;
     private final long progressNanos;
-    /// The last encoded frame, because all watches of a range receive the same one. Confined to the thread that calls the receivers.
-    private EncodedFrame latest = EncodedFrame.NONE;
+    /// Cached because all watches on a range receive the same frame. Confined to the thread that calls the receivers.
+    private EncodedFrame cachedFrame = EncodedFrame.NONE;
 
-    /// @param max            maximum number of concurrent watches
+    /// @param watchesMax     maximum number of concurrent watches
     /// @param progressMillis interval at which an idle client receives the current revision
-    WatchEndpoint(Watches watches, Requests requests, int max, int progressMillis) {
+    WatchEndpoint(Watches watches, Requests requests, int watchesMax, int progressMillis) {
         this.requests = requests;
         this.watches = watches;
         progressNanos = TimeUnit.MILLISECONDS.toNanos(progressMillis);
-        this.max = max;
-        slots = new Semaphore(max);
+        this.watchesMax = watchesMax;
+        slots = new Semaphore(watchesMax);
     }
 
     void watch(ClientRequest request, Exchange exchange) throws BadRequestException {
@@ -54,19 +54,19 @@ final class WatchEndpoint {
         }
         KeyRange keys = key != null ? KeyRange.of(key) : KeyRange.prefix(prefix);
         // a browser that reconnects sends the last revision that it has seen
-        String seen = request.headers().get(LAST_EVENT_ID);
-        long after = seen != null && seen.matches("[0-9]{1,18}") ? Long.parseLong(seen) : query.number("after", -1, 0);
+        String lastEventId = request.headers().get(LAST_EVENT_ID);
+        long after = lastEventId != null && lastEventId.matches("[0-9]{1,18}") ? Long.parseLong(lastEventId) : query.number("after", -1, 0);
         WatchRequest watch = new WatchRequest(keys, after + 1, query.flag("previous"), true, true);
         if (requests.leader() == 0) {
             exchange.problem(ErrorCode.NO_LEADER, "this member has no leader, so a watch could miss changes");
             return;
         }
         if (!slots.tryAcquire()) {
-            exchange.problem(ErrorCode.OVERLOADED, "this member already serves " + max + " watches, which is the limit");
+            exchange.problem(ErrorCode.OVERLOADED, "this member already serves " + watchesMax + " watches, which is the limit");
             return;
         }
-        String accepted = request.headers().get(HttpHeaderNames.ACCEPT, "");
-        new WatchClient(exchange.stream(), accepted.contains(Paths.EVENT_STREAM)).start(watch);
+        String acceptHeader = request.headers().get(HttpHeaderNames.ACCEPT, "");
+        new WatchClient(exchange.stream(), acceptHeader.contains(Paths.EVENT_STREAM)).start(watch);
     }
 
     /// Changes in both wire formats: a line of JSON, and a server-sent event.
@@ -75,25 +75,25 @@ final class WatchEndpoint {
     }
 
     private EncodedFrame encoded(long revision, List<WatchEvent> events) {
-        if (revision != latest.revision || !events.equals(latest.events)) {
+        if (revision != cachedFrame.revision || !events.equals(cachedFrame.events)) {
             List<KeyChange> changes = events.stream().map(e -> TxnEndpoint.change(e.version(), e.previous())).toList();
             WatchFrame frame = new WatchFrame(revision, changes, null);
-            latest = new EncodedFrame(revision, events, encode(frame, false), encode(frame, true));
+            cachedFrame = new EncodedFrame(revision, events, encode(frame, false), encode(frame, true));
         }
-        return latest;
+        return cachedFrame;
     }
 
-    private byte[] encode(WatchFrame frame, boolean asEvent) {
+    private byte[] encode(WatchFrame frame, boolean asSse) {
         String json = new String(JsonBodies.bytes(frames, frame), StandardCharsets.UTF_8);
         // a frame that reports a compaction has no id, so a browser that reconnects gets it again instead of silently missing changes
         String id = frame.compacted() == null ? "id: " + frame.revision() + "\n" : "";
-        return (asEvent ? id + "data: " + json + "\n\n" : json + "\n").getBytes(StandardCharsets.UTF_8);
+        return (asSse ? id + "data: " + json + "\n\n" : json + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
-    /// One client. Changes that it has not received yet are not buffered, but read from the store later.
+    /// One client. Changes that it has not received yet are not buffered; they are read from the store later.
     private final class WatchClient implements ClientConnection.Streaming, WatchReceiver {
         private final ClientConnection.StreamOutput out;
-        private final boolean asEvents;
+        private final boolean useSse;
         /// Bytes that are waiting for the event loop, plus `unreceivedBytes`.
         private final AtomicInteger pendingBytes = new AtomicInteger();
         /// Bytes written to the connection since it was last found writable. Confined to the event loop.
@@ -105,21 +105,21 @@ final class WatchEndpoint {
         /// The revision after which the watch starts, -1 to start with new changes.
         private long after = -1;
 
-        WatchClient(ClientConnection.StreamOutput out, boolean asEvents) {
+        WatchClient(ClientConnection.StreamOutput out, boolean useSse) {
             this.out = out;
-            this.asEvents = asEvents;
+            this.useSse = useSse;
         }
 
         void start(WatchRequest request) {
             after = request.fromRevision() - 1;
-            out.begin(asEvents ? Paths.EVENT_STREAM : Paths.NDJSON, this);
+            out.begin(useSse ? Paths.EVENT_STREAM : Paths.NDJSON, this);
             if (!closed) {
                 watch = watches.watch(request, this);
             }
         }
 
         private void send(WatchFrame frame) {
-            send(encode(frame, asEvents), frame.compacted() != null);
+            send(encode(frame, useSse), frame.compacted() != null);
         }
 
         private void send(byte[] line, boolean isLast) {
@@ -147,8 +147,8 @@ final class WatchEndpoint {
             send(new WatchFrame(after < 0 ? revision : after, List.of(), null));
         }
 
-        /// Sends an idle client the current revision. This keeps the connection open, and the client can resume from a revision that is not
-        /// compacted yet.
+        /// Sends an idle client the current revision. This keeps the connection open, and the client can resume from a revision that has
+        /// not been compacted yet.
         @Override
         public void ticked() {
             Watch current = watch;
@@ -166,7 +166,7 @@ final class WatchEndpoint {
         @Override
         public void changed(long revision, List<WatchEvent> changed) {
             EncodedFrame frame = encoded(revision, changed);
-            send(asEvents ? frame.serverSentEvent : frame.jsonLine, false);
+            send(useSse ? frame.serverSentEvent : frame.jsonLine, false);
         }
 
         @Override

@@ -1,10 +1,10 @@
 package dev.raftd.server.incarnation;
 
-/// One start of a member on a data directory.
+/// One run of a member's process on a data directory.
 ///
 /// @param directoryId the directory's random id, chosen when it was created
 /// @param startCount  start counter, beginning at 1
-/// @param startId     random id of this start; distinguishes starts with the same counter on copies of a directory
+/// @param startId     random id chosen at startup; distinguishes runs that have the same counter on copies of a directory
 public record Incarnation(long directoryId, long startCount, long startId) {
     public Incarnation {
         if (startCount < 1) {
@@ -13,7 +13,7 @@ public record Incarnation(long directoryId, long startCount, long startId) {
     }
 
     /// How much data the member has lost since `seen`, its latest known incarnation.
-    Loss since(Incarnation seen) {
+    Loss lossSince(Incarnation seen) {
         if (directoryId != seen.directoryId) {
             return Loss.ALL;
         }

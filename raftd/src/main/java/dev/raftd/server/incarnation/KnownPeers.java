@@ -25,7 +25,7 @@ public final class KnownPeers {
         OWN_DATA_MISSING,
         /// This member's data directory is an older copy of the one the sender remembers.
         OWN_DATA_ROLLED_BACK,
-        /// The table of members is full.
+        /// The member table is full.
         TOO_MANY
     }
 
@@ -61,15 +61,15 @@ public final class KnownPeers {
     /// Decides whether to accept a sender's messages. If both sides seem to have lost data, this member reports its own loss, because what
     /// it knows about the sender may be outdated.
     ///
-    /// @param ofSelf this member's incarnation as known to the sender, null if none
-    public HandshakeVerdict check(long sender, IncarnationHistory history, @Nullable Incarnation ofSelf) {
-        return check(self, incarnations.get(sender), history, ofSelf);
+    /// @param selfAsSeen this member's incarnation as known to the sender, null if none
+    public HandshakeVerdict check(long sender, IncarnationHistory history, @Nullable Incarnation selfAsSeen) {
+        return check(self, incarnations.get(sender), history, selfAsSeen);
     }
 
     static HandshakeVerdict check(IncarnationHistory self, @Nullable Incarnation seen, IncarnationHistory sender,
-            @Nullable Incarnation ofSelf) {
-        Loss ownLoss = ofSelf == null ? Loss.NOTHING : self.since(ofSelf);
-        Loss senderLoss = seen == null ? Loss.NOTHING : sender.since(seen);
+            @Nullable Incarnation selfAsSeen) {
+        Loss ownLoss = selfAsSeen == null ? Loss.NOTHING : self.lossSince(selfAsSeen);
+        Loss senderLoss = seen == null ? Loss.NOTHING : sender.lossSince(seen);
         return switch (ownLoss) {
             case ALL -> HandshakeVerdict.OWN_DATA_MISSING;
             case NEWEST -> HandshakeVerdict.OWN_DATA_ROLLED_BACK;
@@ -86,12 +86,13 @@ public final class KnownPeers {
         return incarnation.equals(incarnations.get(sender));
     }
 
-    /// Checks the handshake again, because another one may have completed meanwhile, and stores an accepted sender. Blocks on disk IO.
+    /// Checks the handshake again, because another handshake may have completed meanwhile, and stores an accepted sender.
+    /// Blocks on disk IO.
     ///
     /// @param removed members to remove from the table
-    public synchronized HandshakeVerdict checkAndStore(long sender, IncarnationHistory history, @Nullable Incarnation ofSelf,
+    public synchronized HandshakeVerdict checkAndStore(long sender, IncarnationHistory history, @Nullable Incarnation selfAsSeen,
             LongPredicate removed) {
-        HandshakeVerdict verdict = check(sender, history, ofSelf);
+        HandshakeVerdict verdict = check(sender, history, selfAsSeen);
         if (verdict != HandshakeVerdict.ACCEPTED || isStored(sender, history.current())) {
             return verdict;
         }

@@ -5,13 +5,13 @@
 ///                        └──> store (durable) ──> the sender may communicate
 ///
 /// A member that lost its votes or entries could vote twice in a term, or lose entries that it acknowledged. To detect this, each data
-/// directory has a random id and a durable start counter, and each member stores the latest incarnation of every other. If a copied
-/// directory is started often before it contacts another member, its counter may catch up with the original's. Therefore each directory
-/// also stores the random ids of its last 64 starts, which other members compare.
+/// directory has a random id and a durable start counter, and each member stores the latest incarnation of each peer. If a member is
+/// restarted many times on a copied directory before it contacts a peer, the copy's counter may catch up with the original's. So each
+/// directory also stores its last 64 random start ids, which the peers compare with the id they stored.
 ///
-/// 1. An incarnation is stored durably before the first message of its member is accepted.
-/// 2. A member is rejected permanently if it uses another directory, a lower start counter, or the same counter with another start id.
-///    It is also rejected if its history contains another id for the start that was stored.
+/// 1. An incarnation is stored durably before any message from that member is accepted.
+/// 2. A member is rejected permanently if it uses a different directory, a lower start counter, or the same counter with a different
+///    start id. It is also rejected if its history contains a different start id for the stored start counter.
 /// 3. Both sides of a handshake send what they know about each other, so each side can detect its own data loss and the other's.
 /// 4. The table is bounded: it has one row per member, and rows of removed members are deleted.
 ///
@@ -22,7 +22,7 @@
 /// ## Decisions
 ///
 /// - *An incarnation consists of directory, start counter and start id.* A restored copy that was started often enough has a higher start
-///   counter than the others have seen. But it reports the ids of its last 64 starts, and the id that the others stored is missing.
+///   counter than the others have seen. But it reports its last 64 start ids, and the id that the others stored is not among them.
 /// - *A member exits only if a peer that it connected to rejects it.* That peer's URL comes from the replicated list of members. An
 ///   incoming connection proves nothing, because anyone can connect.
 @NullMarked

@@ -12,7 +12,7 @@ public final class Alarms {
 
     private final ConcurrentSkipListMap<String, Alarm> raised = new ConcurrentSkipListMap<>();
 
-    /// Raises an alarm, or replaces one with the same code. Logged only if it is new.
+    /// Raises an alarm, or replaces one with the same code. Only new alarms are logged.
     public void raise(Alarm alarm) {
         if (raised.put(alarm.code(), alarm) == null) {
             LOG.error("alarm {}: {}; {}", alarm.code(), alarm.detail(), alarm.next());

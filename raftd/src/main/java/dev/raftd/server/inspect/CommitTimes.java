@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Measures the time from a leader's append to the commit. The raft loop writes, any thread reads.
 public final class CommitTimes {
-    /// Limits the memory while there is no quorum; further batches are not measured.
+    /// Limits memory use while there is no quorum; further batches are not measured.
     private static final int BATCHES_MAX = 10_000;
 
     final Histogram seconds = Durations.histogram("raftd_commit_duration_seconds",

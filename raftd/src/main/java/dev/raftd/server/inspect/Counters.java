@@ -5,9 +5,9 @@ import java.util.concurrent.atomic.LongAdder;
 
 /// A replica's counters since it started. Thread-safe.
 public final class Counters {
-    /// From the arrival of a client's write to its response.
-    public final Histogram writeSeconds = Durations.histogram("raftd_write_duration_seconds", "Duration of clients' writes");
-    /// Writes answered as applied.
+    /// Time from the arrival of a client's write to its response.
+    public final Histogram writeSeconds = Durations.histogram("raftd_write_duration_seconds", "Client write duration");
+    /// Writes reported to the client as applied.
     public final LongAdder writes = new LongAdder();
     public final LongAdder writesFailed = new LongAdder();
     public final LongAdder reads = new LongAdder();
@@ -17,7 +17,7 @@ public final class Counters {
 
     /// Entries written to the log.
     public final LongAdder appended = new LongAdder();
-    /// Batches of the log writer that contained entries.
+    /// Log writer batches that contained entries.
     public final LongAdder batches = new LongAdder();
     public final LongAdder applied = new LongAdder();
     /// Entries without a valid command or configuration change.

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Collects a member's [Evidence]. Omits the raft loop's part if the loop does not answer.
 final class DiagnosticsReporter {
-    /// Maximum number of missing entries whose size is added up.
-    private static final int COUNTED_MAX = 1_000;
+    /// Maximum number of missing entries whose sizes are summed.
+    private static final int LAG_ENTRIES_MAX = 1_000;
 
     /// The part that requires the raft loop.
     private record LoopEvidence(@Nullable StatusResponse status, @Nullable Election election, @Nullable LeaderEvidence leading,
@@ -47,10 +47,10 @@ final class DiagnosticsReporter {
     private final LeaderChanges leaderChanges;
     private final LogProgress progress;
     private final LongSupplier nanoTime;
-    private final IntSupplier starts;
+    private final IntSupplier recentStarts;
 
     DiagnosticsReporter(Inspector.MemberSettings settings, Counters counters, LogReader log, LeaderChanges leaderChanges,
-            LogProgress progress, LongSupplier nanoTime, IntSupplier starts) {
+            LogProgress progress, LongSupplier nanoTime, IntSupplier recentStarts) {
         this.settings = settings;
         tickMillis = settings.tickMillis();
         this.counters = counters;
@@ -58,56 +58,56 @@ final class DiagnosticsReporter {
         this.leaderChanges = leaderChanges;
         this.progress = progress;
         this.nanoTime = nanoTime;
-        this.starts = starts;
+        this.recentStarts = recentStarts;
     }
 
     /// Whether the raft loop will answer soon, that is, it is not in a long turn and its mailbox is not full.
-    boolean isLoopFree(Observation seen) {
-        return seen.loop().turnMillis() < settings.electionTicks() * tickMillis && !seen.loop().full();
+    boolean isLoopResponsive(Observation observed) {
+        return observed.loop().turnMillis() < settings.electionTicks() * tickMillis && !observed.loop().full();
     }
 
     /// Called on the raft loop.
     ///
     /// @param index the requested entry, 0 for none
-    /// @return creates the evidence; must be called on another thread, because it may read from the disk
-    Supplier<Evidence> evidence(RawNode raft, Observation seen, StatusResponse status, WaitingRequests waiting, long index) {
+    /// @return a supplier of the evidence; call it on another thread, because it may read from disk
+    Supplier<Evidence> evidence(RawNode raft, Observation observed, StatusResponse status, WaitingRequests waiting, long index) {
         Diagnostics diagnostics = raft.diagnostics();
-        LogState marks = raft.logState();
-        EntryPlace entry = index == 0 ? null : place(raft, marks, index);
-        Election election = election(diagnostics, raft.term(marks.lastIndex()));
+        LogState logMarks = raft.logState();
+        EntryPlace entry = index == 0 ? null : place(raft, logMarks, index);
+        Election election = election(diagnostics, raft.term(logMarks.lastIndex()));
         if (diagnostics.leading() == null) {
-            return () -> evidence(seen, new LoopEvidence(status, election, null, waiting, entry));
+            return () -> evidence(observed, new LoopEvidence(status, election, null, waiting, entry));
         }
-        LogReader.LogRange range = log.range(raft, lowestMatch(status) + 1, 0, COUNTED_MAX);
-        return () -> evidence(seen,
+        LogReader.LogRange range = log.range(raft, lowestMatch(status) + 1, 0, LAG_ENTRIES_MAX);
+        return () -> evidence(observed,
                 new LoopEvidence(status, election, leading(diagnostics, diagnostics.leading(), lags(status, range)), waiting, entry));
     }
 
-    /// The leader's evidence without the sizes of missing entries, for which it would read the disk; null if this member does not lead.
-    /// Called on the raft loop.
+    /// The leader's evidence, or null if this member is not the leader. Omits the sizes of missing entries, which would require a disk
+    /// read. Called on the raft loop.
     @Nullable
-    Evidence leaderEvidence(RawNode raft, Observation seen, StatusResponse status, WaitingRequests waiting) {
+    Evidence leaderEvidence(RawNode raft, Observation observed, StatusResponse status, WaitingRequests waiting) {
         Diagnostics diagnostics = raft.diagnostics();
         if (diagnostics.leading() == null) {
             return null;
         }
         Election election = election(diagnostics, raft.term(status.log().lastIndex()));
-        return evidence(seen, new LoopEvidence(status, election, leading(diagnostics, diagnostics.leading(), List.of()), waiting, null));
+        return evidence(observed,
+                new LoopEvidence(status, election, leading(diagnostics, diagnostics.leading(), List.of()), waiting, null));
     }
 
     /// The evidence without the raft loop's part.
-    Evidence evidence(Observation seen) {
-        return evidence(seen, LoopEvidence.UNKNOWN);
+    Evidence evidence(Observation observed) {
+        return evidence(observed, LoopEvidence.UNKNOWN);
     }
 
-    private Evidence evidence(Observation seen, LoopEvidence core) {
+    private Evidence evidence(Observation observed, LoopEvidence loopPart) {
         StatusResponse.MemberIdentity self = settings.self();
         return new Evidence(self.id(), self.clusterId(), tickMillis, settings.electionTicks(),
-                seen.notServingReason() == null ? null : seen.notServingReason().toString(), seen.view().state().toString(),
-                seen.view().term(), seen.view().leader(), leaderChanges.count(), starts.getAsInt(), seen.view().members(), core.status,
-                core.election,
-                core.leading, core.waiting, core.entry, seen.loop(), seen.cpu(), writer(seen.disk()), seen.peers().heard(),
-                seen.peers().links());
+                observed.notServingReason() == null ? null : observed.notServingReason().toString(), observed.view().state().toString(),
+                observed.view().term(), observed.view().leader(), leaderChanges.count(), recentStarts.getAsInt(),
+                observed.view().members(), loopPart.status, loopPart.election, loopPart.leading, loopPart.waiting, loopPart.entry,
+                observed.loop(), observed.cpu(), writer(observed.disk()), observed.peers().heard(), observed.peers().links());
     }
 
     private Writer writer(Observation.DiskView disk) {
@@ -115,37 +115,37 @@ final class DiagnosticsReporter {
         long nowNanos = nanoTime.getAsLong();
         return new Writer(disk.status().full(), disk.status().freeBytes(), disk.queued(), disk.writeMillis(),
                 new Evidence.RecentSyncs(syncs.lastNanos() / 1_000_000, syncs.repeatedNanos(nowNanos) / 1_000_000,
-                        syncs.steadyNanos(nowNanos) / 1_000_000));
+                        syncs.recentMinNanos(nowNanos) / 1_000_000));
     }
 
-    private static EntryPlace place(RawNode raft, LogState marks, long index) {
-        if (index > marks.lastIndex()) {
+    private static EntryPlace place(RawNode raft, LogState logMarks, long index) {
+        if (index > logMarks.lastIndex()) {
             return new EntryPlace(index, 0, "absent");
         }
-        if (index < marks.firstIndex()) {
+        if (index < logMarks.firstIndex()) {
             return new EntryPlace(index, Math.max(0, raft.term(index)), "compacted");
         }
-        return new EntryPlace(index, raft.term(index), LogReader.place(index, marks));
+        return new EntryPlace(index, raft.term(index), LogReader.place(index, logMarks));
     }
 
     private Election election(Diagnostics d, long lastTerm) {
         List<Ballot> votes = d.votes().entrySet().stream().map(e -> new Ballot(e.getKey(), e.getValue() == Vote.GRANTED)).toList();
         List<RefusedVote> refusals = d.refusals().stream().map(r -> new RefusedVote(r.candidate(), r.pre(), r.term(),
-                r.reason().name().toLowerCase(Locale.ROOT), r.logTerm(), r.index(), ago(d, r.tick()))).toList();
+                r.reason().name().toLowerCase(Locale.ROOT), r.logTerm(), r.index(), millisAgo(d, r.tick()))).toList();
         return new Election(d.electionElapsed() * tickMillis, d.electionTimeout() * tickMillis, d.inLease(), d.promotable(),
                 d.changeUnapplied(), lastTerm, votes, refusals);
     }
 
     private LeaderEvidence leading(Diagnostics d, Diagnostics.LeaderDiagnostics l, List<Lag> lags) {
-        List<Rejection> rejections = l.rejections().stream().map(r -> new Rejection(r.peer(), r.index(), r.hint(), ago(d, r.tick())))
+        List<Rejection> rejections = l.rejections().stream().map(r -> new Rejection(r.peer(), r.index(), r.hint(), millisAgo(d, r.tick())))
                 .toList();
-        return new LeaderEvidence(new UncommittedData(l.uncommittedBytes(), settings.uncommittedBytesMax(), ago(d, l.limitHitTick())),
+        return new LeaderEvidence(new UncommittedData(l.uncommittedBytes(), settings.uncommittedBytesMax(), millisAgo(d, l.limitHitTick())),
                 settings.inflightsMax(),
-                l.pendingConfIndex(), l.firstIndexOfTerm(), l.readsUnconfirmed(), l.readsEarly(), ago(d, l.transferTick()), rejections,
-                lags);
+                l.pendingConfIndex(), l.firstIndexOfTerm(), l.readsUnconfirmed(), l.readsEarly(), millisAgo(d, l.transferTick()),
+                rejections, lags);
     }
 
-    private long ago(Diagnostics diagnostics, long tick) {
+    private long millisAgo(Diagnostics diagnostics, long tick) {
         return tick < 0 ? -1 : (diagnostics.tick() - tick) * tickMillis;
     }
 
@@ -167,9 +167,9 @@ final class DiagnosticsReporter {
         entries(range).forEach(e -> sizes.put(e.index(), e.sizeBytes()));
         long last = status.log().lastIndex();
         return status.peers().stream().filter(p -> p.match() < last).map(p -> {
-            List<Integer> lacked = sizes.entrySet().stream().filter(e -> e.getKey() > p.match()).map(Map.Entry::getValue).toList();
-            return new Lag(p.id(), last - p.match(), lacked.stream().mapToLong(Integer::longValue).sum(), lacked.size() < last - p.match(),
-                    progress.millisBehind(p.match()));
+            List<Integer> missingSizes = sizes.entrySet().stream().filter(e -> e.getKey() > p.match()).map(Map.Entry::getValue).toList();
+            return new Lag(p.id(), last - p.match(), missingSizes.stream().mapToLong(Integer::longValue).sum(),
+                    missingSizes.size() < last - p.match(), progress.millisBehind(p.match()));
         }).toList();
     }
 }

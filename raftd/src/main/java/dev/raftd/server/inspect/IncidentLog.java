@@ -8,22 +8,22 @@ import java.util.TreeMap;
 /// The most recent incidents, in bounded memory. Thread-safe.
 final class IncidentLog {
     /// Enough for more than an hour if two connections break every two seconds. The beginning and the end of a problem are two incidents.
-    private static final int KEPT = 8_000;
+    private static final int INCIDENTS_MAX = 8_000;
     private static final int DETAIL_LENGTH_MAX = 300;
 
-    private final SavedRecords<Incident> last = new SavedRecords<>(Incident.class, KEPT);
+    private final SavedRecords<Incident> recent = new SavedRecords<>(Incident.class, INCIDENTS_MAX);
     private final TreeMap<String, Long> counts = new TreeMap<>();
 
     synchronized void add(Incident incident) {
         String detail = incident.detail();
-        last.add(detail.length() <= DETAIL_LENGTH_MAX
+        recent.add(detail.length() <= DETAIL_LENGTH_MAX
                 ? incident
                 : new Incident(incident.atMillis(), incident.code(), incident.member(), detail.substring(0, DETAIL_LENGTH_MAX)));
         counts.merge(incident.code(), 1L, Long::sum);
     }
 
     List<Incident> since(long millis) {
-        return last.list().stream().filter(incident -> incident.atMillis() >= millis).toList();
+        return recent.list().stream().filter(incident -> incident.atMillis() >= millis).toList();
     }
 
     /// Number of incidents by code since the process started.
@@ -32,6 +32,6 @@ final class IncidentLog {
     }
 
     SavedRecords<Incident> records() {
-        return last;
+        return recent;
     }
 }

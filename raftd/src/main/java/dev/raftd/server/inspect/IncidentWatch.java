@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Compares a member's state with that of the previous second, and records incidents that began or ended. Confined to one thread.
+/// Compares a member's state with its state a second earlier, and records incidents that began or ended. Confined to one thread.
 final class IncidentWatch {
     /// The code under which a change of leader is recorded.
     static final String LEADER_CHANGED = "leader_changed";
@@ -26,8 +26,8 @@ final class IncidentWatch {
     private final long electionMillis;
     private final IncidentLog log;
     /// Incidents that have not ended, by code and member.
-    private Map<String, Incident> open = new HashMap<>();
-    private @Nullable Observation before;
+    private Map<String, Incident> ongoing = new HashMap<>();
+    private @Nullable Observation lastObservation;
     /// Read by any thread.
     private final Map<String, Long> losses = new ConcurrentHashMap<>();
 
@@ -41,20 +41,20 @@ final class IncidentWatch {
         this.log = log;
     }
 
-    /// @param syncMillis the longest sync of the last ten seconds
+    /// @param syncMillis the longest sync in the last ten seconds
     void sample(Observation now, List<Alarm> alarms, long syncMillis, long nowMillis) {
-        Observation last = before;
-        if (last != null && (last.view().leader() != now.view().leader() || last.view().term() != now.view().term())) {
-            leader(last, now, nowMillis);
+        Observation previous = lastObservation;
+        if (previous != null && (previous.view().leader() != now.view().leader() || previous.view().term() != now.view().term())) {
+            recordLeaderChange(previous, now, nowMillis);
         }
-        before = now;
+        lastObservation = now;
         updateIncidents(now, alarms, syncMillis, nowMillis);
     }
 
-    private void leader(Observation last, Observation now, long nowMillis) {
-        long old = last.view().leader();
+    private void recordLeaderChange(Observation previous, Observation now, long nowMillis) {
+        long oldLeader = previous.view().leader();
         long leader = now.view().leader();
-        LossReason why = old == 0 ? null : reason(old, now);
+        LossReason why = oldLeader == 0 ? null : reason(oldLeader, now);
         if (why != null) {
             losses.merge(why.code, 1L, Long::sum);
         }
@@ -63,31 +63,32 @@ final class IncidentWatch {
                 description + (why == null ? "" : "; " + why.detail)));
     }
 
-    /// How many leaders were lost, by reason.
+    /// How many times this member lost its leader, by reason.
     Map<String, Long> losses() {
         return Map.copyOf(losses);
     }
 
-    /// Why the former leader does not lead any more, as far as this member can tell.
-    private LossReason reason(long old, Observation now) {
-        if (old == self) {
-            return new LossReason("stepped_down", "this member led before, and stepped down");
+    /// Why the former leader lost its leadership, as far as this member can tell.
+    private LossReason reason(long oldLeader, Observation now) {
+        if (oldLeader == self) {
+            return new LossReason("stepped_down", "this member was the leader and stepped down");
         }
-        String name = MemberIds.member(old);
-        Link link = now.peers().links().stream().filter(l -> l.peer() == old).findFirst().orElse(null);
+        String name = MemberIds.member(oldLeader);
+        Link link = now.peers().links().stream().filter(l -> l.peer() == oldLeader).findFirst().orElse(null);
         if (link != null && link.exit() != null) {
-            return new LossReason("exited", ended(old, link.exit()));
+            return new LossReason("exited", describeExit(oldLeader, link.exit()));
         }
         if (link != null && !link.connected()) {
-            return new LossReason("disconnected", name + " is not connected: " + words(link.cause()));
+            return new LossReason("disconnected", name + " is not connected: " + codeAsText(link.cause()));
         }
-        long ago = now.peers().heard().stream().filter(h -> h.peer() == old).mapToLong(h -> h.agoMillis()).findFirst().orElse(-1);
-        return ago > electionMillis / 2
-                ? new LossReason("silent", "nothing was heard from " + name + " for " + ago + " ms")
+        long silentMillis = now.peers().heard().stream().filter(h -> h.peer() == oldLeader).mapToLong(h -> h.agoMillis())
+                .findFirst().orElse(-1);
+        return silentMillis > electionMillis / 2
+                ? new LossReason("silent", "nothing was heard from " + name + " for " + silentMillis + " ms")
                 : new LossReason("gave_up", name + " gave up its leadership");
     }
 
-    private static String ended(long member, Exit exit) {
+    private static String describeExit(long member, Exit exit) {
         return MemberIds.member(member) + " ended with status " + exit.status() + " (" + exit.code() + ")";
     }
 
@@ -95,10 +96,10 @@ final class IncidentWatch {
         Set<Incident> current = new HashSet<>();
         for (Link link : now.peers().links()) {
             if (link.exit() != null) {
-                current.add(new Incident(nowMillis, "exited", link.peer(), ended(link.peer(), link.exit())));
+                current.add(new Incident(nowMillis, "exited", link.peer(), describeExit(link.peer(), link.exit())));
             } else if (!link.connected() && !link.cause().equals("connecting")) {
                 current.add(new Incident(nowMillis, "unreachable", link.peer(),
-                        "no connection to " + MemberIds.member(link.peer()) + " at " + link.url() + ": " + words(link.cause())));
+                        "no connection to " + MemberIds.member(link.peer()) + " at " + link.url() + ": " + codeAsText(link.cause())));
             } else if (link.connectMillis() >= tickMillis) {
                 current.add(new Incident(nowMillis, "slow_network", link.peer(),
                         "connections to " + MemberIds.member(link.peer()) + " take " + link.connectMillis() + " ms"));
@@ -107,7 +108,7 @@ final class IncidentWatch {
         if (now.cpu().lacksMemory()) {
             current.add(new Incident(nowMillis, MEMORY_SHORT, self,
                     "garbage collection took " + now.cpu().collectionMillis() + " ms of the last 10 s"));
-        } else if (now.cpu().lacksTime()) {
+        } else if (now.cpu().lacksCpu()) {
             current.add(new Incident(nowMillis, CPU_STARVED, self, "this member waited for a processor for "
                     + Math.max(now.cpu().lateMillis(), now.cpu().throttledMillis()) + " ms of the last 10 s"));
         }
@@ -124,8 +125,8 @@ final class IncidentWatch {
     /// The current shortage of memory or processor time, null if there is none.
     @Nullable
     Incident shortage() {
-        Incident memory = open.get(key(MEMORY_SHORT, self));
-        return memory != null ? memory : open.get(key(CPU_STARVED, self));
+        Incident memory = ongoing.get(key(MEMORY_SHORT, self));
+        return memory != null ? memory : ongoing.get(key(CPU_STARVED, self));
     }
 
     private static String key(String code, long member) {
@@ -136,22 +137,22 @@ final class IncidentWatch {
         Map<String, Incident> next = new HashMap<>();
         for (Incident incident : current) {
             String key = key(incident.code(), incident.member());
-            Incident known = open.get(key);
+            Incident known = ongoing.get(key);
             next.put(key, known == null ? incident : known);
             if (known == null) {
                 log.add(incident);
             }
         }
-        open.forEach((key, incident) -> {
+        ongoing.forEach((key, incident) -> {
             if (!next.containsKey(key)) {
                 log.add(incident.ended(nowMillis));
             }
         });
-        open = next;
+        ongoing = next;
     }
 
-    /// A code such as `connection_refused` as text.
-    private static String words(String code) {
+    /// Converts a code such as `connection_refused` to plain words.
+    private static String codeAsText(String code) {
         return code.replace('_', ' ');
     }
 }

@@ -23,7 +23,7 @@ public interface Inspection {
     /// @param index the requested entry, 0 for none
     void why(long index, Reply<Evidence> reply);
 
-    /// The incidents that this member recorded since a time.
+    /// The incidents that this member recorded since the given time.
     IncidentsResponse incidents(long sinceMillis);
 
     /// Entries of this member's log.
@@ -33,16 +33,16 @@ public interface Inspection {
     /// @param limit maximum number of entries
     void log(long from, long to, int limit, Reply<LogResponse> reply);
 
-    /// What this member recorded of an entry's journey.
+    /// This member's part of an entry's journey.
     void journey(EntrySelector selector, Reply<JourneyPart> reply);
 
-    /// The recent inputs and outputs of the core, for a replay.
+    /// The core's recent inputs and outputs, for replay.
     void recording(Reply<SavedRing> reply);
 
     /// The most recent Readys, oldest first.
     List<ReadyTrace> lastReadys(int count);
 
-    /// Passes each further Ready to the consumer until closed. The consumer is called on the raft loop and must not block.
+    /// Passes each new Ready to the consumer until the returned handle is closed. The consumer runs on the raft loop and must not block.
     AutoCloseable followReadys(Consumer<ReadyTrace> consumer);
 
     /// Starts or stops counting messages for [#live].

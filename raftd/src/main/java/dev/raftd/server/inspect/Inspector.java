@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class Inspector implements Inspection {
     /// Values from the member's configuration.
     ///
-    /// @param electionTicks       ticks without a leader after which it campaigns
-    /// @param uncommittedBytesMax limit of uncommitted entries, above which a leader rejects writes
+    /// @param electionTicks       ticks without a leader after which the member campaigns
+    /// @param uncommittedBytesMax size limit for uncommitted entries, above which a leader rejects writes
     /// @param inflightsMax        maximum number of unacknowledged appends per member
     public record MemberSettings(StatusResponse.MemberIdentity self, long tickMillis, int electionTicks, long uncommittedBytesMax,
             int inflightsMax) {}
@@ -49,7 +49,7 @@ public final class Inspector implements Inspection {
     private final ObservedMember member;
     private final Instruments instruments;
     private final LogReader log;
-    private final StatusReporter statuses;
+    private final StatusReporter statusReporter;
     private final DiagnosticsReporter diagnostics;
     private final LiveView live;
     private final Executor background;
@@ -58,12 +58,12 @@ public final class Inspector implements Inspection {
     private final IncidentLog incidents = new IncidentLog();
     private final IncidentWatch watch;
     private final SampleLog samples = new SampleLog();
-    private final OwnDiagnosis ownDiagnosis = new OwnDiagnosis(incidents);
+    private final LeaderDiagnosis leaderDiagnosis = new LeaderDiagnosis(incidents);
     private final LeaderChanges leaderChanges = new LeaderChanges();
     private final LogProgress progress = new LogProgress();
-    /// The status of the last second, for metrics.
+    /// The status at the last sample, for metrics.
     private volatile @Nullable StatusResponse lastStatus;
-    /// The evidence of the last second, if this member led.
+    /// The evidence at the last sample; null unless this member was the leader.
     private volatile @Nullable Evidence lastEvidence;
 
     /// @param background runs tasks that may read from the disk
@@ -79,7 +79,7 @@ public final class Inspector implements Inspection {
         this.clock = clock;
         this.nanoTime = nanoTime;
         watch = new IncidentWatch(settings, incidents);
-        statuses = new StatusReporter(self, instruments, this.log, nanoTime);
+        statusReporter = new StatusReporter(self, instruments, this.log, nanoTime);
         diagnostics = new DiagnosticsReporter(settings, instruments.counters(), this.log, leaderChanges, progress, nanoTime,
                 this::recentStarts);
         live = new LiveView(instruments.traffic(), clock);
@@ -94,7 +94,7 @@ public final class Inspector implements Inspection {
 
     /// Records the start of this process as an incident.
     ///
-    /// @param previousEnd how the previous process of this member ended
+    /// @param previousEnd how this member's previous process ended
     public void started(String previousEnd) {
         incidents.add(new Incident(clock.millis(), STARTED, self.id(), "this member started; " + previousEnd));
     }
@@ -108,16 +108,16 @@ public final class Inspector implements Inspection {
         long nowNanos = nanoTime.getAsLong();
         long nowMillis = clock.millis();
         instruments.stalls().sample(nowNanos);
-        Observation seen = member.observe();
-        leaderChanges.sample(seen.view().leader(), seen.view().term(), nowNanos);
+        Observation observed = member.observe();
+        leaderChanges.sample(observed.view().leader(), observed.view().term(), nowNanos);
         long syncMillis = instruments.counters().syncs.recentMaxNanos(nowNanos) / 1_000_000;
-        watch.sample(seen, instruments.alarms().list(), syncMillis, nowMillis);
-        samples.sample(seen.peers().links(), lastStatus, syncMillis, nowMillis);
-        ownDiagnosis.sample(diagnostics.isLoopFree(seen) ? lastEvidence : diagnostics.evidence(seen), nowMillis);
+        watch.sample(observed, instruments.alarms().list(), syncMillis, nowMillis);
+        samples.sample(observed.peers().links(), lastStatus, syncMillis, nowMillis);
+        leaderDiagnosis.sample(diagnostics.isLoopResponsive(observed) ? lastEvidence : diagnostics.evidence(observed), nowMillis);
         // if the mailbox is full, the metrics keep the previous status
         member.onLoop(raft -> {
             Observation now = member.observe();
-            StatusResponse status = statuses.status(raft, now);
+            StatusResponse status = statusReporter.status(raft, now);
             progress.add(nowNanos, status.log().lastIndex(), now.disk().log().syncedBytes());
             lastStatus = status;
             lastEvidence = diagnostics.leaderEvidence(raft, now, status, member.waiting());
@@ -140,7 +140,7 @@ public final class Inspector implements Inspection {
         return new IncidentsResponse(self.id(), incidents.since(sinceMillis), samples.since(sinceMillis));
     }
 
-    private void ask(Consumer<RawNode> read, Reply<?> reply) {
+    private void runOnLoop(Consumer<RawNode> read, Reply<?> reply) {
         if (!member.onLoop(read)) {
             instruments.counters().overloaded.increment();
             reply.failed(Failure.overloaded());
@@ -148,19 +148,20 @@ public final class Inspector implements Inspection {
     }
 
     private StatusResponse status(RawNode raft) {
-        return statuses.status(raft, member.observe());
+        return statusReporter.status(raft, member.observe());
     }
 
     @Override
     public void status(Reply<StatusResponse> reply) {
-        ask(raft -> reply.ok(status(raft)), reply);
+        runOnLoop(raft -> reply.ok(status(raft)), reply);
     }
 
     @Override
     public void why(long index, Reply<Evidence> reply) {
-        boolean queued = diagnostics.isLoopFree(member.observe()) && member.onLoop(raft -> {
-            Observation seen = member.observe();
-            Supplier<Evidence> evidence = diagnostics.evidence(raft, seen, statuses.status(raft, seen), member.waiting(), index);
+        boolean queued = diagnostics.isLoopResponsive(member.observe()) && member.onLoop(raft -> {
+            Observation observed = member.observe();
+            Supplier<Evidence> evidence = diagnostics.evidence(raft, observed, statusReporter.status(raft, observed), member.waiting(),
+                    index);
             background.execute(() -> reply.ok(evidence.get()));
         });
         if (!queued) {
@@ -170,7 +171,7 @@ public final class Inspector implements Inspection {
 
     @Override
     public void live(boolean always, Reply<Optional<LiveFrame>> reply) {
-        ask(raft -> reply.ok(live.frame(raft, status(raft), member.observe().view().members(), always)), reply);
+        runOnLoop(raft -> reply.ok(live.frame(raft, status(raft), member.observe().view().members(), always)), reply);
     }
 
     @Override
@@ -180,7 +181,7 @@ public final class Inspector implements Inspection {
 
     @Override
     public void log(long from, long to, int limit, Reply<LogResponse> reply) {
-        ask(raft -> {
+        runOnLoop(raft -> {
             LogReader.LogRange range = log.range(raft, from, to, limit);
             background.execute(() -> reply.answer(read(range)));
         }, reply);
@@ -199,9 +200,9 @@ public final class Inspector implements Inspection {
 
     @Override
     public void journey(EntrySelector selector, Reply<JourneyPart> reply) {
-        ask(raft -> {
-            JourneyReporter record = new JourneyReporter(self.id(), member.observe().view(), instruments.journeys());
-            switch (record.find(selector, clock)) {
+        runOnLoop(raft -> {
+            JourneyReporter reporter = new JourneyReporter(self.id(), member.observe().view(), instruments.journeys());
+            switch (reporter.find(selector, clock)) {
                 case Result.Failed<JourneyReporter.FoundJourney>(Failure failure) -> reply.failed(failure);
                 case Result.Ok<JourneyReporter.FoundJourney>(JourneyReporter.FoundJourney found) -> {
                     LogReader.LogRange range = log.range(raft, found.index(), found.index(), 1);
@@ -218,7 +219,7 @@ public final class Inspector implements Inspection {
             reply.failed(
                     Failure.notApplied(ErrorCode.RECORDING_OFF, MemberIds.member(self.id()) + " does not record events"));
         } else {
-            ask(raft -> reply.ok(recorder.save()), reply);
+            runOnLoop(raft -> reply.ok(recorder.save()), reply);
         }
     }
 

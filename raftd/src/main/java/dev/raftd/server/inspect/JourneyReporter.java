@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Creates this member's part of a journey for the API. Called on the raft loop.
 final class JourneyReporter {
-    private static final int READINGS = 5;
-    /// Rounding error of timestamps in microseconds.
-    private static final long ROUNDED_NANOS = 1_000;
+    private static final int CLOCK_READINGS = 5;
+    /// The error from rounding a timestamp to microseconds.
+    private static final long ROUNDING_ERROR_NANOS = 1_000;
 
     private final long self;
     private final MemberView view;
@@ -32,7 +32,7 @@ final class JourneyReporter {
         this.journeys = journeys;
     }
 
-    /// A part whose entry must still be read from the log, which may have compacted it.
+    /// A journey part that still lacks its entry's text. The text comes from the log, unless the entry has been compacted.
     record FoundJourney(JourneyPart part, boolean empty) {
         long index() {
             return part.index();
@@ -40,9 +40,9 @@ final class JourneyReporter {
 
         JourneyPart with(Result<LogResponse> log) {
             List<LogEntry> entries = log instanceof Result.Ok<LogResponse>(LogResponse seen) ? seen.entries() : List.of();
-            String read = entries.stream().filter(e -> e.index() == part.index() && e.term() == part.term()).map(LogEntry::text).findFirst()
+            String text = entries.stream().filter(e -> e.index() == part.index() && e.term() == part.term()).map(LogEntry::text).findFirst()
                     .orElse(null);
-            return withText(empty ? "" : read);
+            return withText(empty ? "" : text);
         }
 
         private JourneyPart withText(@Nullable String text) {
@@ -52,7 +52,7 @@ final class JourneyReporter {
     }
 
     Result<FoundJourney> find(EntrySelector selector, InstantSource clock) {
-        if (!journeys.isOn()) {
+        if (!journeys.isEnabled()) {
             return failed("this member was started with --journey-entries 0, so it records no journeys");
         }
         long index = switch (selector) {
@@ -61,14 +61,14 @@ final class JourneyReporter {
             case EntrySelector.LastCommand last -> journeys.lastCommand();
         };
         EntryTimes times = index == 0 ? null : journeys.entryTimes(index);
-        return times == null ? failed(absent(selector)) : new Result.Ok<>(found(times, clock));
+        return times == null ? failed(whyNotRecorded(selector)) : new Result.Ok<>(found(times, clock));
     }
 
     private static Result<FoundJourney> failed(String detail) {
         return new Result.Failed<>(Failure.notApplied(ErrorCode.JOURNEY_NOT_RECORDED, detail));
     }
 
-    private String absent(EntrySelector selector) {
+    private String whyNotRecorded(EntrySelector selector) {
         String member = MemberIds.member(self);
         return switch (selector) {
             case EntrySelector.At at when at.index() > journeys.newest() ->
@@ -84,26 +84,26 @@ final class JourneyReporter {
 
     private FoundJourney found(EntryTimes times, InstantSource clock) {
         long origin = times.origin();
-        ClockOrigin begin = clockOrigin(clock);
-        long originMicros = (begin.nanos + origin) / 1_000;
+        ClockOrigin start = clockOrigin(clock);
+        long originMicros = (start.nanos + origin) / 1_000;
         String role = JourneyPart.roleName(view.leads(), view.isLearner(self));
         JourneyPart part = new JourneyPart(self, role, times.index(), times.term(), times.type(), null, view.conf().voters(),
                 view.conf().votersOutgoing(), originMicros, times.stages(origin, journeys.reportedNanos(times.index())),
                 journeys.exchanges(times.index(), origin),
-                begin.errorNanos + ROUNDED_NANOS);
+                start.errorNanos + ROUNDING_ERROR_NANOS);
         return new FoundJourney(part, times.isEmpty());
     }
 
     /// The origin of the recorded times.
     ///
-    /// @param nanos      since 1970
+    /// @param nanos      since the Unix epoch
     /// @param errorNanos error bound
     private record ClockOrigin(long nanos, long errorNanos) {}
 
     /// Reads both clocks several times and uses the reading with the smallest error.
     private ClockOrigin clockOrigin(InstantSource clock) {
         ClockOrigin best = new ClockOrigin(0, Long.MAX_VALUE);
-        for (int i = 0; i < READINGS; i++) {
+        for (int i = 0; i < CLOCK_READINGS; i++) {
             long before = journeys.now();
             Instant wall = clock.instant();
             long errorNanos = Math.ceilDiv(journeys.now() - before, 2);

@@ -3,7 +3,7 @@ package dev.raftd.server.inspect;
 /// How often the leader changed in the last minute. One thread samples, any thread reads.
 final class LeaderChanges {
     private static final int SECONDS = 60;
-    /// A leader that has led for this long is stable, so earlier changes do not count any more.
+    /// After this long, a leader is considered stable and earlier changes no longer count.
     private static final long STABLE_NANOS = 20_000_000_000L;
 
     private final RecentValues changes = new RecentValues(Long::sum, SECONDS);
@@ -12,7 +12,7 @@ final class LeaderChanges {
     private long changedNanos;
     private volatile int count;
 
-    /// Call it once a second. The same leader in another term counts as a change, because there was an election.
+    /// Called once a second. The same leader in another term counts as a change, because there was an election.
     ///
     /// @param leader 0 if none is known
     void sample(long leader, long leaderTerm, long nowNanos) {

@@ -30,7 +30,7 @@ final class LiveView {
     private final Traffic traffic;
     private final InstantSource clock;
     private long seq;
-    private @Nullable ShownState last;
+    private @Nullable ShownState lastShown;
 
     LiveView(Traffic traffic, InstantSource clock) {
         this.traffic = traffic;
@@ -40,13 +40,13 @@ final class LiveView {
     /// @param always whether to return a frame even if there were only heartbeats since the previous one
     Optional<LiveFrame> frame(RawNode raft, StatusResponse status, List<Member> members, boolean always) {
         ShownState now = ShownState.of(status, members);
-        if (!always && !traffic.hasNews() && now.equals(last)) {
+        if (!always && !traffic.hasNonHeartbeats() && now.equals(lastShown)) {
             return Optional.empty();
         }
-        last = now;
-        Traffic.TrafficSample seen = traffic.take();
-        return Optional.of(new LiveFrame(++seq, clock.instant().toString(), status, members, terms(raft, status.log()), seen.sent(),
-                seen.received(), seen.omitted()));
+        lastShown = now;
+        Traffic.TrafficSample sample = traffic.take();
+        return Optional.of(new LiveFrame(++seq, clock.instant().toString(), status, members, terms(raft, status.log()), sample.sent(),
+                sample.received(), sample.omitted()));
     }
 
     private static List<TermRun> terms(RawNode raft, RaftLogStatus log) {

@@ -2,8 +2,7 @@ package dev.raftd.server.inspect;
 
 import java.util.ArrayDeque;
 
-/// The last index and the size of the log at each of the last seconds. Shows how far behind an index is without reading the log.
-/// Thread-safe.
+/// Per-second samples of the log's last index and size. They show how far behind an index is without reading the log. Thread-safe.
 final class LogProgress {
     private static final int SECONDS_MAX = 600;
 
@@ -11,7 +10,7 @@ final class LogProgress {
 
     private final ArrayDeque<Mark> marks = new ArrayDeque<>();
 
-    /// To be called once a second.
+    /// Called once a second.
     ///
     /// @param bytes written to the log so far
     synchronized void add(long nowNanos, long lastIndex, long bytes) {
@@ -23,7 +22,7 @@ final class LogProgress {
         }
     }
 
-    /// The age of the oldest entry after an index, accurate to a second; 0 if there is none, or if it is newer.
+    /// The age of the oldest entry after an index, accurate to a second; 0 if there is none, or if it is newer than the last sample.
     synchronized double secondsBehind(long index) {
         if (marks.isEmpty()) {
             return 0;
@@ -43,12 +42,12 @@ final class LogProgress {
         if (marks.isEmpty() || marks.getLast().lastIndex <= index) {
             return 0;
         }
-        Mark then = marks.getFirst();
+        Mark baseline = marks.getFirst();
         for (Mark mark : marks) {
             if (mark.lastIndex <= index) {
-                then = mark;
+                baseline = mark;
             }
         }
-        return marks.getLast().bytes - then.bytes;
+        return marks.getLast().bytes - baseline.bytes;
     }
 }

@@ -49,17 +49,17 @@ final class LogReader {
     /// Called on any other thread, because it may read from the disk.
     List<LogEntry> read(LogRange range) {
         long stableTo = Math.min(range.to, range.marks.unstable().offset() - 1);
-        // some entries may have been compacted meanwhile
+        // some entries may have been compacted in the meantime
         long from = Math.max(range.from, log.firstIndex());
         List<Entry> entries = new ArrayList<>();
         if (from <= stableTo) {
-            // a new leader may have replaced entries by fewer ones meanwhile
+            // a new leader may have truncated the log in the meantime
             long readableTo = Math.min(stableTo, log.lastIndex());
             List<Entry> stable = from <= readableTo ? log.entries(from, readableTo + 1, BYTES_MAX) : null;
             entries.addAll(stable == null ? List.of() : stable);
         }
-        boolean wholeStable = from > stableTo || !entries.isEmpty() && entries.getLast().index() == stableTo;
-        if (wholeStable) {
+        boolean isStablePartComplete = from > stableTo || !entries.isEmpty() && entries.getLast().index() == stableTo;
+        if (isStablePartComplete) {
             entries.addAll(range.unstable);
         }
         return entries.stream().map(e -> entry(e, range.marks)).toList();
@@ -73,7 +73,7 @@ final class LogReader {
                 new StablePart(s.unstable().offset() - 1, s.unstable().offset(), s.unstable().offsetInProgress(), s.unstable().length()));
     }
 
-    /// The place of an entry in the log.
+    /// Which part of the log an entry is in.
     static String place(long index, LogState marks) {
         return index < marks.unstable().offset() ? "stable" : index < marks.unstable().offsetInProgress() ? "in-progress" : "unstable";
     }

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 
 /// What the raft loop is doing now, readable even while the loop is busy. The loop writes, any thread reads.
 public final class LoopMonitor {
-    final Histogram applySeconds = Durations.histogram("raftd_apply_duration_seconds", "Duration of applying a batch of entries");
+    final Histogram applySeconds = Durations.histogram("raftd_apply_duration_seconds", "Time taken to apply a batch of entries");
     private final LongSupplier nanoTime;
     private final long tickNanos;
     private final long pauseNanosMin;
@@ -18,8 +18,8 @@ public final class LoopMonitor {
     private volatile long endNanos;
     private volatile long applying;
     private long applyingSinceNanos;
-    private volatile long lateNanos;
-    private volatile long lateAtNanos;
+    private volatile long lastPauseNanos;
+    private volatile long lastPauseAtNanos;
 
     /// @param pauseNanosMin a tick with at least this delay means that the process was suspended or starved
     public LoopMonitor(long tickNanos, long pauseNanosMin, LongSupplier nanoTime) {
@@ -31,18 +31,18 @@ public final class LoopMonitor {
     /// @param tickDueNanos 0 if no tick is due yet
     public void turnBegins(long nowNanos, long tickDueNanos) {
         if (tickDueNanos != 0 && nowNanos - tickDueNanos >= tickNanos / 2) {
-            late(nowNanos, tickDueNanos);
+            recordLateTick(nowNanos, tickDueNanos);
         }
         startNanos = nowNanos;
         inTurn = true;
     }
 
-    private void late(long nowNanos, long tickDueNanos) {
+    private void recordLateTick(long nowNanos, long tickDueNanos) {
         if (nowNanos - tickDueNanos >= pauseNanosMin) {
-            lateNanos = nowNanos - tickDueNanos;
-            lateAtNanos = nowNanos;
+            lastPauseNanos = nowNanos - tickDueNanos;
+            lastPauseAtNanos = nowNanos;
         }
-        // count only the time in which the loop was idle but was not scheduled
+        // count only the time that the idle loop spent waiting to be scheduled
         long idleNanos = nowNanos - Math.max(tickDueNanos, endNanos);
         if (idleNanos >= tickNanos / 2) {
             lateTicks.add(1, nowNanos);
@@ -92,8 +92,8 @@ public final class LoopMonitor {
     }
 
     public Evidence.Loop evidence(int queued, boolean full, long nowNanos) {
-        return new Evidence.Loop(queued, full, turnMillis(nowNanos), applying, millis(lateNanos),
-                lateNanos == 0 ? -1 : millis(nowNanos - lateAtNanos));
+        return new Evidence.Loop(queued, full, turnMillis(nowNanos), applying, millis(lastPauseNanos),
+                lastPauseNanos == 0 ? -1 : millis(nowNanos - lastPauseAtNanos));
     }
 
     private static long millis(long nanos) {

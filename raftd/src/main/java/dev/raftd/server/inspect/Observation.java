@@ -1,7 +1,7 @@
 package dev.raftd.server.inspect;
 
 import dev.raftd.api.ErrorCode;
-import dev.raftd.api.Evidence.Heard;
+import dev.raftd.api.Evidence.LastHeard;
 import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence.Loop;
 import dev.raftd.api.Evidence;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// A member's state at one moment, read without the raft loop. The source of status, `why`, live view and metrics.
 ///
 /// @param notServingReason why this member does not serve requests, null if it does
-/// @param agreedIndex      the last index at which the stores of all members were equal
+/// @param agreedIndex      the last index at which the stores of all members were found to be equal
 public record Observation(MemberView view, @Nullable ErrorCode notServingReason, long agreedIndex, ClientsView clients, Loop loop,
         Evidence.Cpu cpu, DiskView disk, PeersView peers) {
 
@@ -29,5 +29,5 @@ public record Observation(MemberView view, @Nullable ErrorCode notServingReason,
     public record DiskView(DiskStatus status, SegmentedLog.Stats log, int queued, long writeMillis) {}
 
     /// The other members.
-    public record PeersView(List<Heard> heard, List<Link> links) {}
+    public record PeersView(List<LastHeard> heard, List<Link> links) {}
 }

@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Time in which the whole process was stopped, by garbage collection or by the CPU limit of its control group, and the load and memory
-/// shortage of its machine. One thread samples, any thread reads.
+/// Measures how long the whole process was stalled by garbage collection or by its control group's CPU limit. Also tracks CPU pressure and
+/// swap usage. One thread samples, any thread reads.
 public final class ProcessStalls {
     private static final String CGROUPS = "/sys/fs/cgroup";
     private static final Pattern THROTTLED = Pattern.compile("throttled_(usec|time) (\\d+)");
@@ -37,22 +37,22 @@ public final class ProcessStalls {
 
     public ProcessStalls() {
         cpuStat = cpuStat();
-        collectionMillisBefore = collected();
-        throttledNanosBefore = throttled(cpuStat);
+        collectionMillisBefore = totalCollectionMillis();
+        throttledNanosBefore = totalThrottledNanos(cpuStat);
     }
 
-    /// Call it once a second.
+    /// Called once a second.
     public void sample(long nowNanos) {
-        long collected = collected();
+        long collected = totalCollectionMillis();
         collectionMillis.add(collected - collectionMillisBefore, nowNanos);
         collectionMillisBefore = collected;
-        File now = cpuStat();
-        long throttled = throttled(now);
+        File currentStat = cpuStat();
+        long throttled = totalThrottledNanos(currentStat);
         // a process can be moved to another group while it runs
-        if (Objects.equals(now, cpuStat)) {
+        if (Objects.equals(currentStat, cpuStat)) {
             throttledMillis.add(Math.max(0, throttled - throttledNanosBefore) / NANOS_PER_MILLI, nowNanos);
         }
-        cpuStat = now;
+        cpuStat = currentStat;
         throttledNanosBefore = throttled;
         pressurePercent = pressurePercent(lines(PRESSURE));
         swappedBytes = swappedBytes(lines(PROCESS));
@@ -84,13 +84,13 @@ public final class ProcessStalls {
         return (int) (100 * (runtime.totalMemory() - runtime.freeMemory()) / runtime.maxMemory());
     }
 
-    private static long collected() {
+    private static long totalCollectionMillis() {
         return ManagementFactory.getGarbageCollectorMXBeans().stream().filter(c -> !c.getName().contains("Concurrent"))
                 .mapToLong(GarbageCollectorMXBean::getCollectionTime).filter(millis -> millis > 0).sum();
     }
 
     /// Throttled nanoseconds since the control group was created; 0 without a CPU limit.
-    private static long throttled(@Nullable File file) {
+    private static long totalThrottledNanos(@Nullable File file) {
         for (String line : file == null ? List.<String>of() : lines(file)) {
             Matcher matcher = THROTTLED.matcher(line);
             if (matcher.matches()) {
@@ -115,7 +115,7 @@ public final class ProcessStalls {
         return candidates.stream().filter(File::canRead).findFirst().orElse(null);
     }
 
-    /// Reads a file of the kernel, which needs no access to a disk.
+    /// Reads a kernel pseudo-file, which involves no disk I/O.
     private static List<String> lines(File file) {
         try (BufferedReader reader = new BufferedReader(new FileReader(file, StandardCharsets.US_ASCII))) {
             return reader.lines().toList();

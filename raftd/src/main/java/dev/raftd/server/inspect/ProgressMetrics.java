@@ -23,7 +23,7 @@ final class ProgressMetrics {
         this.registry = registry;
         this.status = status;
         gauge("raftd_term", "Term of this member", s -> s.raft().term());
-        gauge("raftd_is_leader", "1 if this member leads", s -> s.raft().role().equals("StateLeader") ? 1 : 0);
+        gauge("raftd_is_leader", "1 if this member is the leader", s -> s.raft().role().equals("StateLeader") ? 1 : 0);
         gauge("raftd_last_index", "Index of the last entry in the log", s -> s.log().lastIndex());
         gauge("raftd_committed_index", "Index of the last committed entry", s -> s.log().committed());
         gauge("raftd_applied_index", "Index of the last applied entry", s -> s.log().applied());
@@ -42,7 +42,7 @@ final class ProgressMetrics {
                 .callback(
                         callback -> member.get().peers().links().forEach(l -> callback.call(connected(l), Long.toUnsignedString(l.peer()))))
                 .register(registry);
-        GaugeWithCallback.builder().name("raftd_cpu_lost_seconds").help("Time of the last ten seconds that the process could not use")
+        GaugeWithCallback.builder().name("raftd_cpu_lost_seconds").help("Time lost to process stalls in the last ten seconds")
                 .labelNames("reason").callback(callback -> {
                     callback.call(member.get().cpu().lateMillis() / MILLIS, "waiting");
                     callback.call(member.get().cpu().throttledMillis() / MILLIS, "cpu_limit");

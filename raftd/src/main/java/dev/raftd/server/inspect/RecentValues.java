@@ -2,9 +2,9 @@ package dev.raftd.server.inspect;
 
 import java.util.function.LongBinaryOperator;
 
-/// The sum or the maximum of the values of the last seconds, ten by default.
+/// The sum or maximum of the values in a sliding time window, ten seconds by default.
 ///
-///     second  10  11  12  13  ...        a value is stored in the cell of its second; outdated cells count as empty
+///     second  10  11  12  13  ...        a value is stored in the cell for its second; outdated cells count as empty
 ///     cell     0   1   2   3
 ///
 /// Thread-safe.
@@ -16,16 +16,16 @@ public final class RecentValues {
     private final long[] seconds;
     private final long[] values;
 
-    /// @param merge combines two values that are not negative: `Long::sum` or `Math::max`
+    /// @param merge combines two non-negative values: `Long::sum` or `Math::max`
     public RecentValues(LongBinaryOperator merge) {
         this(merge, SECONDS_DEFAULT);
     }
 
-    /// @param lastSeconds how long a value counts
-    public RecentValues(LongBinaryOperator merge, int lastSeconds) {
+    /// @param windowSeconds how long a value counts
+    public RecentValues(LongBinaryOperator merge, int windowSeconds) {
         this.merge = merge;
-        seconds = new long[lastSeconds];
-        values = new long[lastSeconds];
+        seconds = new long[windowSeconds];
+        values = new long[windowSeconds];
     }
 
     public synchronized void add(long value, long nowNanos) {
@@ -40,7 +40,7 @@ public final class RecentValues {
         return merge.applyAsLong(between(nowNanos, 0, seconds.length / 2), between(nowNanos, seconds.length / 2, seconds.length));
     }
 
-    /// The value that both the newer and the older half of the period reached.
+    /// The highest value that was reached in both halves of the window.
     public synchronized long repeated(long nowNanos) {
         return Math.min(between(nowNanos, 0, seconds.length / 2), between(nowNanos, seconds.length / 2, seconds.length));
     }

@@ -36,8 +36,8 @@ final class ReplicaMetrics {
     }
 
     private void registerRequests() {
-        counter("raftd_writes", "Writes answered as applied", counters.writes);
-        counter("raftd_writes_failed", "Writes answered as not applied or unknown", counters.writesFailed);
+        counter("raftd_writes", "Writes reported as applied", counters.writes);
+        counter("raftd_writes_failed", "Writes that failed or whose outcome is unknown", counters.writesFailed);
         gauge("raftd_writes_waiting", "Writes waiting for their response", () -> replica.get().clients().writesWaiting());
         counter("raftd_reads", "Reads served", counters.reads);
         counter("raftd_reads_failed", "Reads that failed", counters.readsFailed);
@@ -46,7 +46,7 @@ final class ReplicaMetrics {
 
     private void registerEntries() {
         counter("raftd_entries_appended", "Entries written to the log", counters.appended);
-        counter("raftd_entries_batches", "Batches in which entries were written to the log", counters.batches);
+        counter("raftd_entries_batches", "Batches of entries written to the log", counters.batches);
         counter("raftd_entries_applied", "Entries applied to the store", counters.applied);
         counter("raftd_entries_skipped", "Entries without a valid command", counters.skipped);
         counter("raftd_snapshots_taken", "Snapshots taken of this member's store", counters.snapshotsTaken);
@@ -76,7 +76,7 @@ final class ReplicaMetrics {
         gauge("raftd_store_keys", "Number of keys", () -> replica.get().view().store().usage().keys());
         gauge("raftd_store_quota_bytes", "Size above which the store accepts no more data, 0 for no limit",
                 () -> replica.get().view().store().quotaBytes());
-        gauge("raftd_watches", "Watches of this member's clients", () -> replica.get().clients().watches().count());
+        gauge("raftd_watches", "Client watches on this member", () -> replica.get().clients().watches().count());
         gauge("raftd_watches_behind", "Watches whose clients have not accepted all changes yet",
                 () -> replica.get().clients().watches().behind());
         GaugeWithCallback.builder().name("raftd_alarm").help("1 for each active alarm").labelNames("code")
@@ -85,11 +85,11 @@ final class ReplicaMetrics {
 
     private void registerLog() {
         SyncTimes syncs = counters.syncs;
-        counter("raftd_log_syncs", "Syncs of the log", syncs::count);
+        counter("raftd_log_syncs", "Log syncs", syncs::count);
         counter("raftd_log_sync_seconds", "Total duration of log syncs", () -> syncs.totalNanos() / NANOS);
-        counter("raftd_log_syncs_slow", "Syncs of the log that took more than a second", syncs::slow);
+        counter("raftd_log_syncs_slow", "Log syncs that took more than a second", syncs::slow);
         gauge("raftd_log_sync_seconds_max", "Duration of the longest log sync", () -> syncs.maxNanos() / NANOS);
-        gauge("raftd_log_segments", "Segment files of the log", () -> log().segments());
+        gauge("raftd_log_segments", "Log segment files", () -> log().segments());
         gauge("raftd_log_bytes", "Size of the log's segment files", () -> log().logBytes());
         gauge("raftd_log_cached_bytes", "Size of recent entries cached in memory", () -> log().cachedBytes());
         counter("raftd_log_written_bytes", "Bytes written to the log and synced", () -> log().syncedBytes());

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Samples of the disk and of the links to the other members, one every ten seconds for the last hour.
 final class SampleLog {
-    private static final int SECONDS = 10;
-    private static final int KEPT = 3_600 / SECONDS;
+    private static final int INTERVAL_SECONDS = 10;
+    private static final int SAMPLES_MAX = 3_600 / INTERVAL_SECONDS;
 
-    private final SavedRecords<LoadSample> last = new SavedRecords<>(LoadSample.class, KEPT);
+    private final SavedRecords<LoadSample> samples = new SavedRecords<>(LoadSample.class, SAMPLES_MAX);
     /// Accessed by one thread.
     private int seconds;
 
@@ -24,21 +24,21 @@ final class SampleLog {
     /// @param status     null if the raft loop has not answered yet
     /// @param syncMillis the longest sync of the last ten seconds
     void sample(List<Link> links, @Nullable StatusResponse status, long syncMillis, long nowMillis) {
-        if (seconds++ % SECONDS != 0) {
+        if (seconds++ % INTERVAL_SECONDS != 0) {
             return;
         }
         Map<Long, Long> unacknowledged = status == null
                 ? Map.of()
                 : status.peers().stream().collect(Collectors.toMap(PeerStatus::id, PeerStatus::inflightBytes));
-        last.add(new LoadSample(nowMillis, syncMillis, links.stream()
+        samples.add(new LoadSample(nowMillis, syncMillis, links.stream()
                 .map(link -> new LinkSample(link.peer(), link.connectMillis(), unacknowledged.getOrDefault(link.peer(), 0L))).toList()));
     }
 
     List<LoadSample> since(long millis) {
-        return last.list().stream().filter(sample -> sample.atMillis() >= millis).toList();
+        return samples.list().stream().filter(sample -> sample.atMillis() >= millis).toList();
     }
 
     SavedRecords<LoadSample> records() {
-        return last;
+        return samples;
     }
 }

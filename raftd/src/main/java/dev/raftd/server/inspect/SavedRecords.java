@@ -10,40 +10,40 @@ import org.jspecify.annotations.Nullable;
 /// The most recent records of one type, in bounded memory. They can be saved as text for the next process. Thread-safe.
 public final class SavedRecords<T> {
     private final Class<T> type;
-    private final int kept;
+    private final int capacity;
     private final ObjectMapper json = ApiJson.lenient();
-    private final ArrayDeque<T> last = new ArrayDeque<>();
+    private final ArrayDeque<T> records = new ArrayDeque<>();
     private boolean isSaved = true;
 
-    /// @param type a record that rejects null fields
-    /// @param kept maximum number of records
-    public SavedRecords(Class<T> type, int kept) {
+    /// @param type     a record that rejects null fields
+    /// @param capacity maximum number of records
+    public SavedRecords(Class<T> type, int capacity) {
         this.type = type;
-        this.kept = kept;
+        this.capacity = capacity;
     }
 
     public synchronized void add(T record) {
-        last.add(record);
-        if (last.size() > kept) {
-            last.removeFirst();
+        records.add(record);
+        if (records.size() > capacity) {
+            records.removeFirst();
         }
         isSaved = false;
     }
 
     /// The records, oldest first.
     public synchronized List<T> list() {
-        return List.copyOf(last);
+        return List.copyOf(records);
     }
 
     /// The records as text, one per line; null if none was added since the last call. If the text cannot be saved,
-    /// call [#notSaved].
+    /// call [#markUnsaved].
     public synchronized @Nullable String unsaved() {
         if (isSaved) {
             return null;
         }
         StringBuilder text = new StringBuilder();
         try {
-            for (T record : last) {
+            for (T record : records) {
                 text.append(json.writeValueAsString(record)).append('\n');
             }
         } catch (JsonProcessingException e) {
@@ -54,7 +54,7 @@ public final class SavedRecords<T> {
     }
 
     /// Makes [#unsaved] return the records again.
-    public synchronized void notSaved() {
+    public synchronized void markUnsaved() {
         isSaved = false;
     }
 
@@ -63,8 +63,8 @@ public final class SavedRecords<T> {
         for (String line : text.lines().toList()) {
             try {
                 T record = json.readValue(line, type);
-                if (record != null && last.size() < kept) {
-                    last.add(record);
+                if (record != null && records.size() < capacity) {
+                    records.add(record);
                 }
             } catch (JsonProcessingException e) {
                 // an incomplete line

@@ -5,25 +5,25 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Durations of log syncs. The log writer writes, any thread reads.
+/// Log sync durations. The log writer writes, any thread reads.
 public final class SyncTimes {
     private static final long SLOW_NANOS = 1_000_000_000L;
-    private static final int LATEST_COUNT = 5;
+    private static final int HISTORY_SIZE = 5;
 
-    final Histogram seconds = Durations.histogram("raftd_log_sync_duration_seconds", "Duration of syncs of the log");
+    final Histogram seconds = Durations.histogram("raftd_log_sync_duration_seconds", "Log sync duration");
     private final LongAdder count = new LongAdder();
     private final LongAdder slow = new LongAdder();
     private final LongAdder totalNanos = new LongAdder();
     private final LongAccumulator maxNanos = new LongAccumulator(Math::max, 0);
     private final RecentValues recentMaxNanos = new RecentValues(Math::max);
-    private final AtomicLongArray latestNanos = new AtomicLongArray(LATEST_COUNT);
+    private final AtomicLongArray historyNanos = new AtomicLongArray(HISTORY_SIZE);
     private volatile long lastNanos;
 
     /// @param nanos    duration of the sync
     /// @param nowNanos the monotonic time at its end
     public void add(long nanos, long nowNanos) {
         lastNanos = nanos;
-        latestNanos.set((int) (count() % LATEST_COUNT), nanos);
+        historyNanos.set((int) (count() % HISTORY_SIZE), nanos);
         seconds.observe(nanos / 1e9);
         count.increment();
         totalNanos.add(nanos);
@@ -56,16 +56,16 @@ public final class SyncTimes {
         return recentMaxNanos.at(nowNanos);
     }
 
-    /// The duration that syncs reached both in the last five seconds and in the five seconds before.
+    /// The longest sync of the last five seconds or that of the five seconds before, whichever is shorter.
     long repeatedNanos(long nowNanos) {
         return recentMaxNanos.repeated(nowNanos);
     }
 
     /// The shortest of the last five syncs; 0 if there was no sync in the last ten seconds.
-    long steadyNanos(long nowNanos) {
+    long recentMinNanos(long nowNanos) {
         long nanos = recentMaxNanos(nowNanos);
-        for (int i = 0; i < LATEST_COUNT; i++) {
-            nanos = Math.min(nanos, latestNanos.get(i));
+        for (int i = 0; i < HISTORY_SIZE; i++) {
+            nanos = Math.min(nanos, historyNanos.get(i));
         }
         return nanos;
     }

@@ -9,8 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Counts the messages between this member and the others since the last call of [#take], by kind. Without a reader, a message costs only
-/// one field access. Thread-safe.
+/// Counts the messages between this member and the others since the last call of [#take], by kind. While counting is off, a message costs
+/// only one field access. Thread-safe.
 public final class Traffic {
     private static final int KINDS_MAX = 256;
 
@@ -19,9 +19,9 @@ public final class Traffic {
     /// @param omitted messages not counted by kind because there were too many kinds
     public record TrafficSample(List<LiveMessage> sent, List<LiveMessage> received, long omitted) {}
 
-    private record MessageClass(MessageType type, long from, long to, long term, boolean reject) {
-        static MessageClass of(Message m) {
-            return new MessageClass(m.type(), m.from(), m.to(), m.term(), m.reject());
+    private record MessageKind(MessageType type, long from, long to, long term, boolean reject) {
+        static MessageKind of(Message m) {
+            return new MessageKind(m.type(), m.from(), m.to(), m.term(), m.reject());
         }
     }
 
@@ -31,33 +31,33 @@ public final class Traffic {
         private long count;
     }
 
-    private final Map<MessageClass, Sum> sent = new LinkedHashMap<>();
-    private final Map<MessageClass, Sum> received = new LinkedHashMap<>();
+    private final Map<MessageKind, Sum> sent = new LinkedHashMap<>();
+    private final Map<MessageKind, Sum> received = new LinkedHashMap<>();
     private long omitted;
-    private boolean news;
-    private volatile boolean watched;
+    private boolean hasNonHeartbeats;
+    private volatile boolean isCounting;
 
     /// Starts or stops counting.
     public synchronized void watch(boolean enabled) {
-        watched = enabled;
+        isCounting = enabled;
         take();
     }
 
     public void sent(Message m) {
-        if (watched) {
+        if (isCounting) {
             add(sent, m);
         }
     }
 
     public void received(Message m) {
-        if (watched) {
+        if (isCounting) {
             add(received, m);
         }
     }
 
-    private synchronized void add(Map<MessageClass, Sum> to, Message m) {
-        news |= m.type() != MessageType.MSG_HEARTBEAT && m.type() != MessageType.MSG_HEARTBEAT_RESP;
-        MessageClass kind = MessageClass.of(m);
+    private synchronized void add(Map<MessageKind, Sum> to, Message m) {
+        hasNonHeartbeats |= m.type() != MessageType.MSG_HEARTBEAT && m.type() != MessageType.MSG_HEARTBEAT_RESP;
+        MessageKind kind = MessageKind.of(m);
         Sum sum = to.get(kind);
         if (sum == null) {
             if (to.size() == KINDS_MAX) {
@@ -73,20 +73,20 @@ public final class Traffic {
     }
 
     /// Whether there were messages other than heartbeats since the last [#take].
-    public synchronized boolean hasNews() {
-        return news;
+    public synchronized boolean hasNonHeartbeats() {
+        return hasNonHeartbeats;
     }
 
     public synchronized TrafficSample take() {
-        TrafficSample seen = new TrafficSample(list(sent), list(received), omitted);
+        TrafficSample sample = new TrafficSample(list(sent), list(received), omitted);
         sent.clear();
         received.clear();
         omitted = 0;
-        news = false;
-        return seen;
+        hasNonHeartbeats = false;
+        return sample;
     }
 
-    private static List<LiveMessage> list(Map<MessageClass, Sum> sums) {
+    private static List<LiveMessage> list(Map<MessageKind, Sum> sums) {
         List<LiveMessage> messages = new ArrayList<>(sums.size());
         sums.forEach((kind, sum) -> messages.add(
                 new LiveMessage(kind.type.toString(), kind.from, kind.to, kind.term, kind.reject,

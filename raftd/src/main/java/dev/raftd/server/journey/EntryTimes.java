@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// The recorded data of one entry. Valid until the raft loop's next turn.
+/// The data recorded for one entry. Valid until the raft loop's next turn.
 public final class EntryTimes {
     /// In the order of the lanes in [StageTimes].
     private static final Stage[] STAGES = {Stage.RECEIVED, Stage.PROPOSED, Stage.FORWARDED, Stage.PROPOSAL_RECEIVED, Stage.APPEND_RECEIVED,
@@ -40,12 +40,12 @@ public final class EntryTimes {
         };
     }
 
-    /// Whether it is the empty entry at the start of a leader's term.
+    /// Whether this is the empty entry at the start of a leader's term.
     public boolean isEmpty() {
         return chunk.kind[slot] == StageTimes.EMPTY;
     }
 
-    /// When it was appended, 0 if it was not.
+    /// When the entry was appended, 0 if it was not.
     public long appendedNanos() {
         return chunk.stages[StageTimes.APPENDED][slot];
     }
@@ -53,7 +53,7 @@ public final class EntryTimes {
     /// The stages in chronological order.
     ///
     /// @param origin        subtracted from each time
-    /// @param reportedNanos when this member's watches had reported it, 0 if they have not
+    /// @param reportedNanos when this member's watches reported the entry, 0 if they have not
     public List<JourneyStage> stages(long origin, long reportedNanos) {
         List<JourneyStage> stages = new ArrayList<>();
         for (int lane = 0; lane < StageTimes.LANES; lane++) {
@@ -94,7 +94,7 @@ public final class EntryTimes {
         return first;
     }
 
-    /// Message round trips with peers about this entry, where both times are known.
+    /// This entry's message exchanges with peers, if both the send and receive times are known.
     List<JourneyExchange> exchanges(long origin) {
         List<JourneyExchange> all = new ArrayList<>();
         add(all, chunk.from[slot], chunk.stages[StageTimes.ACK_SENT][slot], chunk.stages[StageTimes.APPEND_RECEIVED][slot], origin);

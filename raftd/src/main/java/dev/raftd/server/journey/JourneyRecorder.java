@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// If recording is disabled, all methods do nothing and no clock is read.
 public final class JourneyRecorder {
-    /// A batch of the log writer that made entries durable.
+    /// A batch of entries that the log writer made durable.
     ///
     /// @param entries  the entries of each MsgStorageAppend
     /// @param ackTo    the member that received the acknowledgement, 0 for none
@@ -32,7 +32,7 @@ public final class JourneyRecorder {
 
     /// Maximum number of neighbouring messages, before and after an entry, used to estimate clock offsets.
     private static final int NEIGHBOURS = 16;
-    /// Maximum distance of these messages in indexes.
+    /// Maximum distance between the entry and these messages, in log indexes.
     private static final int NEIGHBOUR_INDEXES_MAX = 4_096;
     /// Maximum distance in time, because clocks drift.
     private static final long NEIGHBOUR_NANOS_MAX = 10_000_000_000L;
@@ -48,8 +48,8 @@ public final class JourneyRecorder {
     private long newest;
     private long committed;
     /// The last accessed chunk and its number, which is the index divided by the chunk size.
-    private @Nullable StageTimes recent;
-    private long recentNumber = -1;
+    private @Nullable StageTimes cachedChunk;
+    private long cachedChunkNumber = -1;
 
     /// @param entries   minimum number of recent entries to keep, 0 to disable recording
     /// @param committed the initial commit index
@@ -62,7 +62,7 @@ public final class JourneyRecorder {
         startNanos = chunks.length == 0 ? 0 : nanoTime.getAsLong();
     }
 
-    public boolean isOn() {
+    public boolean isEnabled() {
         return chunks.length > 0;
     }
 
@@ -71,19 +71,19 @@ public final class JourneyRecorder {
         return Math.max(0, chunks.length - 1) * (long) StageTimes.SLOTS;
     }
 
-    /// The current time on the recording's scale, greater than 0; 0 if recording is disabled. Any thread.
+    /// Nanoseconds since recording started, at least 1; 0 if recording is disabled. May be called on any thread.
     public long now() {
-        return isOn() ? nanoTime.getAsLong() - startNanos + 1 : 0;
+        return isEnabled() ? nanoTime.getAsLong() - startNanos + 1 : 0;
     }
 
     /// Called when this member's watches have reported the changes of these entries to their clients. Any thread.
     public void reported(long afterIndex, long upToIndex) {
-        if (isOn()) {
+        if (isEnabled()) {
             reports.add(afterIndex, upToIndex, now());
         }
     }
 
-    /// When this member's watches had reported an entry's changes, 0 if they have not.
+    /// When this member's watches reported an entry's changes, 0 if they have not.
     public long reportedNanos(long index) {
         return reports.of(index);
     }
@@ -94,7 +94,7 @@ public final class JourneyRecorder {
     ///
     /// @param receivedNanos 0 if the request did not arrive over HTTP
     public void proposed(long index, long term, long receivedNanos, long proposedNanos) {
-        if (isOn()) {
+        if (isEnabled()) {
             StageTimes chunk = assign(index, term);
             int slot = slot(index);
             chunk.stages[StageTimes.RECEIVED][slot] = receivedNanos;
@@ -115,7 +115,7 @@ public final class JourneyRecorder {
 
     /// Called when the client request has been answered.
     public void answered(long index) {
-        if (isOn()) {
+        if (isEnabled()) {
             stamp(StageTimes.ANSWERED, index, index, now());
         }
     }
@@ -123,28 +123,28 @@ public final class JourneyRecorder {
     /// Called when the node has processed a message from another member.
     ///
     /// @param receivedNanos when it arrived
-    /// @param now           the node's state after the message
-    public void stepped(Message m, StepResult result, long receivedNanos, BasicStatus now) {
-        if (!isOn()) {
+    /// @param status        the node's state after the message
+    public void stepped(Message m, StepResult result, long receivedNanos, BasicStatus status) {
+        if (!isEnabled()) {
             return;
         }
-        boolean leads = now.state() == StateType.LEADER;
-        if (m.type() == MessageType.MSG_APP && m.term() == now.term() && !m.entries().isEmpty()) {
+        boolean isLeader = status.state() == StateType.LEADER;
+        if (m.type() == MessageType.MSG_APP && m.term() == status.term() && !m.entries().isEmpty()) {
             appends.add(m.entries().getFirst().index(), m.entries().getLast().index(), m.from(), receivedNanos);
         } else if (m.type() == MessageType.MSG_PROP && result instanceof StepResult.Appended a) {
             proposalReceived(a.index(), a.term(), m, receivedNanos);
-        } else if (m.type() == MessageType.MSG_APP_RESP && leads && !m.reject()) {
+        } else if (m.type() == MessageType.MSG_APP_RESP && isLeader && !m.reject()) {
             acknowledged(m.from(), m.index(), receivedNanos);
         } else if (m.type() == MessageType.MSG_SNAP) {
             // entries recorded up to the snapshot's index may never have been committed
-            committed = now.commit();
+            committed = status.commit();
         }
-        committedTo(now.commit(), leads ? m.from() : 0);
+        committedTo(status.commit(), isLeader ? m.from() : 0);
     }
 
     /// Called when a write to the local disk has completed. This may complete the quorum.
-    public void diskStepped(BasicStatus now) {
-        committedTo(now.commit(), now.state() == StateType.LEADER ? self : 0);
+    public void diskStepped(BasicStatus status) {
+        committedTo(status.commit(), status.state() == StateType.LEADER ? self : 0);
     }
 
     private void proposalReceived(long first, long term, Message m, long nanos) {
@@ -177,7 +177,7 @@ public final class JourneyRecorder {
     ///
     /// @param committedBy the member whose acknowledgement completed the quorum, 0 if unknown
     public void committedTo(long index, long committedBy) {
-        if (!isOn() || index <= committed) {
+        if (!isEnabled() || index <= committed) {
             return;
         }
         long now = now();
@@ -193,7 +193,7 @@ public final class JourneyRecorder {
 
     /// Called when entries were appended to the unstable part of the log.
     public void appended(List<Entry> entries) {
-        if (!isOn()) {
+        if (!isEnabled()) {
             return;
         }
         if (!entries.isEmpty()) {
@@ -230,7 +230,7 @@ public final class JourneyRecorder {
 
     /// Called when a message is being sent.
     public void sent(Message m) {
-        if (!isOn() || m.type() != MessageType.MSG_APP || m.entries().isEmpty()) {
+        if (!isEnabled() || m.type() != MessageType.MSG_APP || m.entries().isEmpty()) {
             return;
         }
         int column = columns.allocate(m.to());
@@ -273,7 +273,7 @@ public final class JourneyRecorder {
 
     /// Called when the store has applied entries.
     public void applied(List<Entry> entries) {
-        if (isOn()) {
+        if (isEnabled()) {
             stamp(StageTimes.APPLIED, entries.getFirst().index(), entries.getLast().index(), now());
         }
     }
@@ -282,8 +282,8 @@ public final class JourneyRecorder {
         columns.leaderChanged();
     }
 
-    /// Deletes the data of peers that are not members any more.
-    public void members(Collection<Long> ids) {
+    /// Deletes the data of peers that are no longer members.
+    public void retainMembers(Collection<Long> ids) {
         for (int c = columns.release(ids); c != PeerColumns.NONE; c = columns.release(ids)) {
             for (StageTimes chunk : chunks) {
                 if (chunk != null) {
@@ -320,7 +320,7 @@ public final class JourneyRecorder {
         if (chunk == null) {
             chunk = new StageTimes();
             chunks[chunkNumber(index)] = chunk;
-            recent = chunk;
+            cachedChunk = chunk;
         }
         if (!chunk.has(index, term)) {
             chunk.assign(index, term);
@@ -331,7 +331,7 @@ public final class JourneyRecorder {
 
     /// The chunk that contains the index; null if it is not recorded.
     private @Nullable StageTimes of(long index) {
-        if (!isOn() || index < 1) {
+        if (!isEnabled() || index < 1) {
             return null;
         }
         StageTimes chunk = at(index);
@@ -342,13 +342,13 @@ public final class JourneyRecorder {
         return (int) ((index >>> StageTimes.BITS) % chunks.length);
     }
 
-    /// The chunk of an index. Usually the same as for the previous access, which saves a division.
+    /// The chunk for an index. Usually the same as for the previous access, which saves a division.
     private @Nullable StageTimes at(long index) {
-        if (index >>> StageTimes.BITS != recentNumber) {
-            recentNumber = index >>> StageTimes.BITS;
-            recent = chunks[chunkNumber(index)];
+        if (index >>> StageTimes.BITS != cachedChunkNumber) {
+            cachedChunkNumber = index >>> StageTimes.BITS;
+            cachedChunk = chunks[chunkNumber(index)];
         }
-        return recent;
+        return cachedChunk;
     }
 
     // queries
@@ -391,7 +391,7 @@ public final class JourneyRecorder {
         return chunk == null ? null : new EntryTimes(chunk, slot(index), columns);
     }
 
-    /// Message round trips about the entry and its neighbours, oldest first.
+    /// Message round trips for the entry and its neighbours, oldest first.
     ///
     /// @param origin subtracted from each time
     public List<JourneyExchange> exchanges(long index, long origin) {

@@ -40,7 +40,7 @@ final class PeerColumns {
         return column;
     }
 
-    /// Frees one column of a peer that is not a member any more.
+    /// Frees the column of one peer that is no longer a member.
     ///
     /// @return the column, [#NONE] if all peers are members
     int release(Collection<Long> members) {

@@ -10,7 +10,7 @@ final class ReceivedAppends {
     private long[] values = new long[16 * FIELDS];
     private int count;
     /// The last match. Entries are looked up in order, so the next one is usually in the same message.
-    private int last;
+    private int lastMatch;
 
     void add(long first, long last, long from, long nanos) {
         int offset = count++ * FIELDS;
@@ -25,12 +25,12 @@ final class ReceivedAppends {
 
     /// A message that contained the index, usually the first one; -1 if there is none.
     int of(long index) {
-        if (last < count && contains(last, index)) {
-            return last;
+        if (lastMatch < count && contains(lastMatch, index)) {
+            return lastMatch;
         }
         for (int i = 0; i < count; i++) {
             if (contains(i, index)) {
-                last = i;
+                lastMatch = i;
                 return i;
             }
         }
@@ -51,6 +51,6 @@ final class ReceivedAppends {
 
     void clear() {
         count = 0;
-        last = 0;
+        lastMatch = 0;
     }
 }

@@ -18,7 +18,7 @@ final class WatchReports {
         nanos[slot] = atNanos;
     }
 
-    /// When an entry's changes were reported; 0 if they were not, or too long ago.
+    /// When an entry's changes were reported; 0 if they were not, or if it was too long ago.
     synchronized long of(long index) {
         for (int i = count - 1; i >= Math.max(0, count - KEPT); i--) {
             int slot = i % KEPT;

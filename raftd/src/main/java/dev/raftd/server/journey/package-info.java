@@ -1,11 +1,11 @@
-/// Records the journey of recent entries, that is, when each passed each stage on this member. Uses a fixed amount of memory.
+/// Records the journey of recent entries, that is, when each entry reached each stage on this member. Uses a fixed amount of memory.
 ///
 ///     replica: proposed, appended, sent, stored, stepped, applied, answered ──> JourneyRecorder ── entryTimes(index) ──> EntryTimes
 ///                                                                             (chunks of primitive arrays, a slot for index % capacity)
 ///
 /// 1. A slot belongs to one entry, identified by index and term. It is cleared before another entry uses it.
-/// 2. Only the first time of each stage is recorded, not that of retransmissions. A message is therefore always received after its recorded
-///    sending time.
+/// 2. Each stage is recorded only the first time, not for retransmissions. A message is therefore always received after its recorded
+///    send time.
 /// 3. No decision depends on the recorded data.
 ///
 /// Recording an entry allocates no memory once the chunks exist. The only clock is the configured one.

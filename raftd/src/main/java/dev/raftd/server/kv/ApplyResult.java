@@ -7,7 +7,7 @@ public sealed interface ApplyResult {
 
     /// A client's command was applied.
     ///
-    /// @param index index of the entry that produced the result: an earlier one if this entry repeated it
+    /// @param index index of the entry that produced the result: an earlier entry if this one is a repeat
     /// @param term  term of that entry
     record AppliedWrite(ProposalOrigin origin, long index, long term, WriteResult result) implements ApplyResult {}
 

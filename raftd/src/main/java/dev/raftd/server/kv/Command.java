@@ -11,7 +11,7 @@ public sealed interface Command permits Write, Command.GrantLease, Command.Revok
         public GrantLease {
             if (id == 0 || ttlSeconds <= 0) {
                 throw new IllegalArgumentException(
-                        "a lease needs an id other than 0 and a positive time to live, not " + id + " and " + ttlSeconds);
+                        "a lease needs a non-zero id and a positive time to live, but got " + id + " and " + ttlSeconds);
             }
         }
     }
@@ -19,8 +19,8 @@ public sealed interface Command permits Write, Command.GrantLease, Command.Revok
     /// Revokes a lease and deletes its keys in one revision. Rejected if the lease does not exist.
     record RevokeLease(long id) implements Command {}
 
-    /// Revokes an expired lease, like [RevokeLease]. Has no effect if the lease was granted again under the same id, or if another leader
-    /// has renewed it since.
+    /// Revokes an expired lease, like [RevokeLease]. Has no effect if the lease has since been granted again under the same id, or renewed
+    /// by another leader.
     ///
     /// @param grantIndex index of the entry that granted the lease
     /// @param term       term of the leader that found it expired

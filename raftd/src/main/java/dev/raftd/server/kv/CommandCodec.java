@@ -32,7 +32,7 @@ public final class CommandCodec {
         /// @param fingerprint hash of the command without its envelope
         record DecodedCommand(Proposal proposal, long fingerprint) implements DecodedEntry {}
 
-        /// Written by a newer version. Its effect is unknown, so this member must not continue after it.
+        /// Written by a newer version. Its effect is unknown, so this member must not apply any later entries.
         record UnknownFormat(int format) implements DecodedEntry {}
 
         /// Not a valid command. All members skip it.
@@ -89,7 +89,7 @@ public final class CommandCodec {
         return bytes.toByteArray();
     }
 
-    /// Sets the sequence number of an encoded proposal. It is assigned by the raft loop, while other threads do the encoding.
+    /// Sets the sequence number of an encoded proposal. The raft loop assigns the number after another thread has encoded the proposal.
     public static void setSequence(byte[] encoded, long sequence) {
         LONGS.set(encoded, SEQUENCE_OFFSET, sequence);
     }
@@ -234,7 +234,7 @@ public final class CommandCodec {
         };
     }
 
-    /// The hash of a key, comparable to that of the first key of a write.
+    /// The hash of a key, computed in the same way as for a write's first key.
     public static long keyHash(Bytes key) {
         return keyHash(key.array(), 0, key.size());
     }

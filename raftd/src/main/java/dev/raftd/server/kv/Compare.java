@@ -4,7 +4,7 @@ import dev.raftd.api.Bytes;
 
 /// A condition of a [Write] that must hold for every key of a range.
 ///
-/// A range without keys is treated as one key whose numbers are all 0. A comparison of its value is always false.
+/// An empty range is treated as one key whose version, revisions and lease are 0. Comparing its value always yields false.
 public record Compare(KeyRange keys, Relation relation, Operand operand) {
     /// How the key's field must relate to the operand.
     public enum Relation {
@@ -31,7 +31,7 @@ public record Compare(KeyRange keys, Relation relation, Operand operand) {
         Operation.requireKey(keys.from());
     }
 
-    /// Holds if the key was last changed in this revision; 0 means that it does not exist.
+    /// Holds if the key was last changed in this revision; 0 means that the key does not exist.
     public static Compare modRevision(Bytes key, long revision) {
         return new Compare(KeyRange.of(key), Relation.EQUAL, new ModRevision(revision));
     }

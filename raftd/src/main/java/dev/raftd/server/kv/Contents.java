@@ -34,7 +34,7 @@ final class Contents {
         }
     }
 
-    /// The id of a row that is identified by a number. Rows are sorted by unsigned numbers.
+    /// Encodes a number as a row id. These ids sort as unsigned numbers.
     static Bytes id(long number) {
         return Bytes.of(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
     }

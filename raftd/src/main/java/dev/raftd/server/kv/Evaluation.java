@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Computes the result and the changes of a [Write] without changing the store.
 ///
-/// Compares and checks see the state before the write; each operation also sees the changes of the previous ones. Use one instance per
-/// write.
+/// Compares and checks see the state before the write; each operation also sees the changes made by earlier operations. Use one instance
+/// per write.
 final class Evaluation implements RangeReader {
     /// Maximum number of keys that the compares of one write examine. This takes about 10 ms, during which no other entry is applied.
     static final int KEYS_COMPARED_MAX = 100_000;
@@ -37,7 +37,7 @@ final class Evaluation implements RangeReader {
     private long keysLeft = Long.MAX_VALUE;
     private int keysCompared;
 
-    /// @param revision  the store's revision at which the write runs: the current one, or an earlier one to repeat a result
+    /// @param revision  the store's revision at which the write runs: the current one, or an earlier one to reproduce a result
     /// @param compacted the oldest revision that is readable
     Evaluation(View view, long revision, long compacted) {
         this.view = view;
@@ -65,8 +65,8 @@ final class Evaluation implements RangeReader {
 
     // checks
 
-    /// Why the write cannot run, null if it can. Only checks the branch that would run. As in etcd, errors of puts take
-    /// precedence over those of ranges.
+    /// Why the write cannot run, null if it can. Only checks the branch that would run. As in etcd, put errors take precedence over range
+    /// errors.
     @Nullable
     StoreRefusal check(Write write) {
         StoreRefusal rangeRefusal = null;
@@ -107,7 +107,7 @@ final class Evaluation implements RangeReader {
         return requested != 0 && requested < compacted ? StoreRefusal.COMPACTED : null;
     }
 
-    /// Whether a write that ran before reads a revision that was compacted since.
+    /// Whether a repeated write reads a revision that has been compacted since its first run.
     boolean readsCompacted(Write write) {
         for (Operation operation : branch(write, succeeds(write))) {
             boolean reads = switch (operation) {
@@ -241,7 +241,7 @@ final class Evaluation implements RangeReader {
         return keysLeft >= 0;
     }
 
-    /// Maximum number of keys that a query reads. Unknown for a past revision, because counting them would mean reading them.
+    /// Maximum number of keys that a query reads. Unknown for a past revision, because counting the keys would mean reading them.
     private long cost(RangeQuery query) {
         if (query.revision() != 0) {
             return Long.MAX_VALUE;

@@ -6,9 +6,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers commands by their idempotency keys until [#ENTRIES_KEPT] later entries have been applied. Each takes about 30 bytes.
+/// Remembers commands by their idempotency keys until [#ENTRIES_KEPT] later entries have been applied. Each command takes about 30 bytes.
 ///
-///     IDEMPOTENCY_KEYS   bucket(4)   result*, from new to old
+///     IDEMPOTENCY_KEYS   bucket(4)   result*, newest first
 ///     result                         key's hash(8) fingerprint(8) index term before outcome, the last four as varints
 ///
 /// A bucket drops its outdated results when a new one is added, so no separate index by age is needed.

@@ -44,7 +44,7 @@ public record KeyWrite(Bytes key, @Nullable Bytes value, long ifRevision, long l
         return ifRevision == UNCONDITIONAL ? write : write.ifRevision(key, ifRevision);
     }
 
-    /// The inverse of [#command]; null if it is not a write of this form.
+    /// The inverse of [#command]; null if the command is not a write of this form.
     public static @Nullable KeyWrite of(Command command) {
         if (!(command instanceof Write write) || write.operations().size() != 1) {
             return null;

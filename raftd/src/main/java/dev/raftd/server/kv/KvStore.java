@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The store to which committed entries are applied in order. Other threads only see what [#publish] made visible.
 public final class KvStore {
-    /// Maximum number of keys that the ranges of a write read while it is applied, which takes about 0.1 ms. If there are more, the member
-    /// that answers the client reads them later, see [WriteResult.DeferredRead].
+    /// Maximum number of keys read for a write's ranges while the write is applied. Reading this many takes about 0.1 ms. If there are
+    /// more, the member that answers the client reads them later, see [WriteResult.DeferredRead].
     private static final int KEYS_READ_MAX = 1_000;
     /// Number of old versions that a running compaction examines for each new version.
     private static final int COMPACTION_FACTOR = 4;
-    /// Limits a slice of the compaction to about 80 ms, even after a delete of many keys.
+    /// Limits a slice of the compaction to about 80 ms, even after many keys were deleted at once.
     private static final int CHANGES_PER_SLICE_MAX = 10_000;
 
     private final Versions versions;
@@ -42,17 +42,17 @@ public final class KvStore {
     private long compacted;
     private StoreObserver observer = StoreObserver.NONE;
     /// Number of new versions that [#compactAfterWrites] has not accounted for yet.
-    private long recentChanges;
+    private long unaccountedChanges;
     private long hash;
-    private boolean refusesData;
-    private boolean refusesChanges;
+    private boolean hasSpaceAlarm;
+    private boolean hasCorruptAlarm;
 
     /// An empty store, before entry 1.
     public KvStore() {
         this(new MemoryVersions(), Position.EMPTY);
     }
 
-    /// Continues with the contents of an engine.
+    /// Creates a store from an engine's existing contents.
     KvStore(Versions versions, Position position) {
         this.versions = versions;
         contents = new Contents(versions);
@@ -109,7 +109,7 @@ public final class KvStore {
         versions.set(SystemTable.CONTENT, Bytes.EMPTY, Contents.id(content()));
         Position position = new Position(appliedIndex, appliedTerm, revision, hash, compacted);
         try (View view = versions.publish(position)) {
-            return new StoreState(position, view.usage(), membership, refusesData, refusesChanges);
+            return new StoreState(position, view.usage(), membership, hasSpaceAlarm, hasCorruptAlarm);
         }
     }
 
@@ -167,16 +167,16 @@ public final class KvStore {
         return switch (p.requestId()) {
             case null -> new ApplyResult.AppliedWrite(p.origin(), e.index(), e.term(), run(e, p.command()));
             case RequestId.IdempotencyKey id -> {
-                RememberedResult before = IdempotencyTable.find(contents, id.key(), e.index());
-                yield before != null
-                        ? answerRepeat(e, p, fingerprint, before)
+                RememberedResult original = IdempotencyTable.find(contents, id.key(), e.index());
+                yield original != null
+                        ? answerRepeat(e, p, fingerprint, original)
                         : runAndRemember(e, p, fingerprint, result -> IdempotencyTable.add(contents, id.key(), result));
             }
             case RequestId.SessionRequestId id -> {
-                RememberedResult before = sessions.find(id);
-                StoreRefusal refusal = before != null ? null : sessions.refusal(id);
-                yield before != null
-                        ? answerRepeat(e, p, fingerprint, before)
+                RememberedResult original = sessions.find(id);
+                StoreRefusal refusal = original != null ? null : sessions.refusal(id);
+                yield original != null
+                        ? answerRepeat(e, p, fingerprint, original)
                         : refusal != null
                                 ? refused(e, p, refusal)
                                 : runAndRemember(e, p, fingerprint, result -> sessions.add(id, result));
@@ -200,38 +200,38 @@ public final class KvStore {
         return new ApplyResult.AppliedWrite(p.origin(), e.index(), e.term(), new WriteResult.WriteRefused(revision, refusal));
     }
 
-    /// Returns the result of the first time that the command was applied.
-    private ApplyResult answerRepeat(Entry e, Proposal p, long fingerprint, RememberedResult before) {
-        return before.fingerprint() == fingerprint
-                ? new ApplyResult.AppliedWrite(p.origin(), before.index(), before.term(), repeatedResult(p.command(), before))
+    /// Returns the result from when the command was first applied.
+    private ApplyResult answerRepeat(Entry e, Proposal p, long fingerprint, RememberedResult original) {
+        return original.fingerprint() == fingerprint
+                ? new ApplyResult.AppliedWrite(p.origin(), original.index(), original.term(), repeatedResult(p.command(), original))
                 : refused(e, p, StoreRefusal.REQUEST_ID_REUSED);
     }
 
-    private WriteResult repeatedResult(Command command, RememberedResult before) {
-        if (before.refusal() != null) {
-            return new WriteResult.WriteRefused(before.after(), before.refusal());
+    private WriteResult repeatedResult(Command command, RememberedResult original) {
+        if (original.refusal() != null) {
+            return new WriteResult.WriteRefused(original.after(), original.refusal());
         }
         if (!(command instanceof Write write)) {
-            return new WriteResult.Applied(before.after());
+            return new WriteResult.Applied(original.after());
         }
-        if (before.before() < compacted) {
-            return new WriteResult.AppliedBefore(before.after());
+        if (original.before() < compacted) {
+            return new WriteResult.AppliedBefore(original.after());
         }
         try (View view = versions.writerView()) {
             // do not read ranges here: at a past revision, even counting their keys means reading them
-            Evaluation evaluation = new Evaluation(view, before.before(), compacted).limitReads(0);
+            Evaluation evaluation = new Evaluation(view, original.before(), compacted).limitReads(0);
             if (evaluation.readsCompacted(write)) {
-                return new WriteResult.AppliedBefore(before.after());
+                return new WriteResult.AppliedBefore(original.after());
             }
             WriteResult result = evaluation.run(write);
-            return evaluation.isComplete() ? result : new WriteResult.DeferredRead(before.after(), write, before.before());
+            return evaluation.isComplete() ? result : new WriteResult.DeferredRead(original.after(), write, original.before());
         }
     }
 
     private WriteResult run(Entry e, Command command) {
         boolean isMaintenance = command instanceof Command.SetAlarm || command instanceof Command.Compact
                 || command instanceof Command.OpenSession;
-        if (refusesChanges && !isMaintenance) {
+        if (hasCorruptAlarm && !isMaintenance) {
             return new WriteResult.WriteRefused(revision, StoreRefusal.CORRUPT);
         }
         return switch (command) {
@@ -252,8 +252,8 @@ public final class KvStore {
     private void readAlarms(View view) {
         Set<StoreAlarm.AlarmCause> causes = EnumSet.noneOf(StoreAlarm.AlarmCause.class);
         AlarmTable.all(view).forEach(alarm -> causes.add(alarm.cause()));
-        refusesData = causes.contains(StoreAlarm.AlarmCause.NO_SPACE);
-        refusesChanges = causes.contains(StoreAlarm.AlarmCause.CORRUPT);
+        hasSpaceAlarm = causes.contains(StoreAlarm.AlarmCause.NO_SPACE);
+        hasCorruptAlarm = causes.contains(StoreAlarm.AlarmCause.CORRUPT);
     }
 
     private WriteResult setAlarm(Command.SetAlarm change) {
@@ -295,7 +295,7 @@ public final class KvStore {
         if (added == 0) {
             return null;
         }
-        if (refusesData) {
+        if (hasSpaceAlarm) {
             return StoreRefusal.SPACE_ALARM;
         }
         long quota = membership.quotaBytes();
@@ -307,9 +307,9 @@ public final class KvStore {
             revision++;
             for (StoreChange change : changes) {
                 contents.add(change);
-                LeaseTable.changed(contents, change);
+                LeaseTable.update(contents, change);
             }
-            recentChanges += changes.size();
+            unaccountedChanges += changes.size();
         }
     }
 
@@ -380,8 +380,8 @@ public final class KvStore {
     /// Continues a running compaction in proportion to the keys written since the last call. The quota no longer counts compacted
     /// versions, so they would fill the heap if writes were faster than the compaction.
     public void compactAfterWrites() {
-        int changes = (int) Math.min(recentChanges, CHANGES_PER_SLICE_MAX);
-        recentChanges = continueCompaction(COMPACTION_FACTOR * changes) ? 0 : recentChanges - changes;
+        int changes = (int) Math.min(unaccountedChanges, CHANGES_PER_SLICE_MAX);
+        unaccountedChanges = continueCompaction(COMPACTION_FACTOR * changes) ? 0 : unaccountedChanges - changes;
     }
 
     // members
@@ -434,7 +434,7 @@ public final class KvStore {
         }
     }
 
-    /// Skips an entry without effect.
+    /// Advances past an entry without applying it.
     public void skip(Entry e) {
         requireNext(e);
         advance(e, 0);
@@ -470,8 +470,8 @@ public final class KvStore {
     /// Turns the store into the initial state of another cluster with one member. All other members are removed, so that their ids are
     /// never reused.
     ///
-    /// @param founder   the only member; its id must not be that of a removed member
-    /// @param revisions how far to advance the store's revision; the keys keep theirs
+    /// @param founder   the only member; must not reuse a removed member's id
+    /// @param revisions how far to advance the store's revision; the keys keep their revisions
     public void startNewCluster(MemberInfo founder, long revisions) {
         Invariant.check(!membership.removed().containsKey(founder.id()), "removed member %d cannot found a cluster", founder.id());
         Invariant.check(revisions >= 0, "the revision must not be advanced by %d", revisions);

@@ -80,15 +80,15 @@ final class LeaseTable {
         contents.set(SystemTable.LEASE_KEYS, id(version.lease(), version.key()), Bytes.EMPTY);
     }
 
-    /// The size of the row that [#changed] adds for a change, 0 if it adds none.
+    /// The size of the row that [#update] adds for a change, 0 if it adds none.
     static int addedBytes(StoreChange change) {
         KeyVersion before = change.before();
         long to = change.after().lease();
         return to == 0 || before != null && before.lease() == to ? 0 : new TableRow(id(to, change.after().key()), Bytes.EMPTY).size();
     }
 
-    /// Updates the rows after a change of a key, which may have been attached to another lease before.
-    static void changed(Contents contents, StoreChange change) {
+    /// Updates the rows after a key has changed. The key may have been attached to another lease before.
+    static void update(Contents contents, StoreChange change) {
         KeyVersion before = change.before();
         long from = before == null ? 0 : before.lease();
         long to = change.after().lease();

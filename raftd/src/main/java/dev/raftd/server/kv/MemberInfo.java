@@ -3,14 +3,14 @@ package dev.raftd.server.kv;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The store's data about a member. Raft's configuration determines whether it votes.
+/// The store's data about a member. Raft's configuration determines whether the member votes.
 ///
 /// @param clientUrls the client URLs, separated by commas; null until the member has announced them
 /// @param quotaBytes the storage limit; 0 for none, or if the member has not announced it yet
-/// @param name       a name for display; empty until the member has announced it
+/// @param name       the display name; empty until the member has announced it
 public record MemberInfo(long id, String peerUrl, @Nullable String clientUrls, PlannedRole plannedRole, long quotaBytes,
         String name) {
-    /// A member without a planned change of its role.
+    /// A member with no planned role change.
     public MemberInfo(long id, String peerUrl, @Nullable String clientUrl) {
         this(id, peerUrl, clientUrl, PlannedRole.STAYS, 0, "");
     }

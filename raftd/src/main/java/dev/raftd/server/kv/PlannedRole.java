@@ -1,6 +1,6 @@
 package dev.raftd.server.kv;
 
-/// A planned change of a member's role. Stored when the member is added, so that any leader can complete it.
+/// A planned change of a member's role. Stored when the member is added, so that any leader can complete the change.
 ///
 /// @param member the member to replace; only for [PlanKind#REPLACES], otherwise 0
 public record PlannedRole(PlanKind kind, long member) {
@@ -8,7 +8,7 @@ public record PlannedRole(PlanKind kind, long member) {
     public static final PlannedRole STAYS = new PlannedRole(PlanKind.STAYS, 0);
     /// A learner that becomes a voter once it has caught up.
     public static final PlannedRole BECOMES_VOTER = new PlannedRole(PlanKind.BECOMES_VOTER, 0);
-    /// The member still votes while the configuration is joint, and is removed when that ends.
+    /// The member still votes while the configuration is joint, and is removed when the joint configuration ends.
     public static final PlannedRole LEAVES = new PlannedRole(PlanKind.LEAVES, 0);
 
     /// Order and ordinals are part of the snapshot's format.

@@ -3,10 +3,10 @@ package dev.raftd.server.kv;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The last proposal of each of a member's recent incarnations, oldest incarnation first.
+/// The last proposal from each recent incarnation of a member, oldest incarnation first.
 ///
-/// Several incarnations are needed because a proposal that an earlier incarnation forwarded may be delayed at a slow leader and arrive
-/// among those of the next incarnation.
+/// Several incarnations are needed because a slow leader may delay a proposal forwarded by an earlier incarnation, so that it arrives among
+/// the next incarnation's proposals.
 record ProposalHistory(List<ProposalOrigin> last) {
     /// Maximum number of incarnations per member. A repeated proposal of an older incarnation is not recognised.
     static final int INCARNATIONS_MAX = 8;

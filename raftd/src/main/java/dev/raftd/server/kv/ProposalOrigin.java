@@ -4,5 +4,5 @@ package dev.raftd.server.kv;
 ///
 /// @param member      the proposing member
 /// @param incarnation random id of the member's process, so that a restarted member ignores results meant for its previous process
-/// @param sequence    number of the proposal, in the order in which the process passed its proposals to Raft
+/// @param sequence    sequence number, assigned in the order in which the process passes its proposals to Raft
 public record ProposalOrigin(long member, long incarnation, long sequence) {}

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the result of a query in parts, with memory that does not depend on the size of the range. Not thread-safe.
+/// Reads the result of a query in pages, so memory use does not depend on the size of the range. Not thread-safe.
 public final class RangeCursor {
-    /// Number of keys that are selected at once in key order.
+    /// Page size for queries in key order.
     private static final int PAGE_KEYS = 1_000;
-    /// The same for other orders, in which each page scans the whole range.
+    /// Page size for other orders, where each page scans the whole range.
     private static final int SORTED_PAGE_KEYS = 100_000;
 
     private final RangeReader reader;
@@ -20,21 +20,21 @@ public final class RangeCursor {
     private final long revision;
     /// Selected versions that were not returned yet. They share their data with the store.
     private final Queue<KeyVersion> page = new ArrayDeque<>();
-    private @Nullable KeyVersion last;
-    private boolean lastPage;
+    private @Nullable KeyVersion lastReturned;
+    private boolean isLastPage;
     /// Number of key-values that the limit still allows.
-    private long left;
+    private long remaining;
 
     RangeCursor(RangeReader reader, RangeQuery query, long revision) {
         this.reader = reader;
         this.query = query;
         this.revision = revision;
-        lastPage = query.detail() == RangeQuery.Detail.COUNT_ONLY;
-        left = query.limit() == 0 ? Long.MAX_VALUE : query.limit();
+        isLastPage = query.detail() == RangeQuery.Detail.COUNT_ONLY;
+        remaining = query.limit() == 0 ? Long.MAX_VALUE : query.limit();
     }
 
     public boolean hasNext() {
-        return left > 0 && fillPage();
+        return remaining > 0 && fillPage();
     }
 
     /// The next key-values that fit into `bytesMax`, but at least one if any is left.
@@ -49,8 +49,8 @@ public final class RangeCursor {
                 break;
             }
             kvs.add(RangeReader.keyValue(version, values));
-            last = page.remove();
-            left--;
+            lastReturned = page.remove();
+            remaining--;
         }
         return kvs;
     }
@@ -62,10 +62,10 @@ public final class RangeCursor {
 
     /// @return whether a version is left, regardless of the limit
     private boolean fillPage() {
-        if (page.isEmpty() && !lastPage) {
-            long wanted = Math.min(left, query.order().equals(RangeQuery.RangeOrder.BY_KEY) ? PAGE_KEYS : SORTED_PAGE_KEYS) + 1;
-            page.addAll(reader.first(query, last, wanted));
-            lastPage = page.size() < wanted;
+        if (page.isEmpty() && !isLastPage) {
+            long wanted = Math.min(remaining, query.order().equals(RangeQuery.RangeOrder.BY_KEY) ? PAGE_KEYS : SORTED_PAGE_KEYS) + 1;
+            page.addAll(reader.first(query, lastReturned, wanted));
+            isLastPage = page.size() < wanted;
         }
         return !page.isEmpty();
     }

@@ -14,7 +14,7 @@ public record RangeQuery(KeyRange keys, long revision, Filter filter, RangeOrder
         public static final Filter NONE = new Filter(0, 0, 0, 0);
     }
 
-    /// Ties are sorted by key.
+    /// Ties are broken by key.
     public record RangeOrder(Target target, boolean descending) {
         public static final RangeOrder BY_KEY = new RangeOrder(Target.KEY, false);
     }

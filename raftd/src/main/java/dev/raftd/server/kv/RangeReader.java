@@ -33,12 +33,13 @@ interface RangeReader {
         if (query.detail() == RangeQuery.Detail.COUNT_ONLY) {
             return new RangeResult(revision, List.of(), false, count);
         }
-        // one more than the limit shows whether there are more
+        // read one extra key to find out whether the limit cuts off the result
         long wanted = query.limit() == 0 || query.limit() == Long.MAX_VALUE ? Long.MAX_VALUE : query.limit() + 1;
         return result(query, revision, first(query, null, wanted), count);
     }
 
-    /// The first versions that pass a query's filter, in its order. Ignores its limit. The memory depends on `count`, not on the range.
+    /// The first versions that pass a query's filter, in the query's order. Ignores the query's limit. Memory use depends on `count`, not
+    /// on the range.
     ///
     /// @param after the version after which to continue in that order, null to start at the beginning
     default List<KeyVersion> first(RangeQuery query, @Nullable KeyVersion after, long count) {

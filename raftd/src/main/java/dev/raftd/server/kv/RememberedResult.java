@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 /// saw, without applying its changes.
 ///
 /// @param fingerprint hash of the command, to reject another command with the same id
-/// @param index       index of the entry that ran it
-/// @param before      the store's revision before it
-/// @param changed     whether it changed the store; if so, the revision increased by one
-/// @param refusal     null if it took effect
+/// @param index       index of the entry that ran the command
+/// @param before      the store's revision before the command
+/// @param changed     whether the command changed the store; if so, the revision increased by one
+/// @param refusal     null if the command took effect
 record RememberedResult(long fingerprint, long index, long term, long before, boolean changed, @Nullable StoreRefusal refusal) {
     static final int BYTES = 4 * Long.BYTES + 2;
 

@@ -2,7 +2,7 @@ package dev.raftd.server.kv;
 
 import dev.raftd.api.Bytes;
 
-/// An id that a client assigns to a command, so that the store applies it only once, even if it arrives repeatedly.
+/// An id that a client assigns to a command, so that the store applies the command only once, even if it arrives repeatedly.
 public sealed interface RequestId {
     /// A key that the client uses for only one command. The store remembers it for [IdempotencyTable#ENTRIES_KEPT] log entries; a
     /// command that is repeated later is applied again.

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 ///
 ///     SESSIONS   session(8)   lastUse(8) [sequence(8) result]*, in the order of the sequence numbers
 ///
-/// A full session forgets its lowest sequence number, and rejects new commands below the remaining ones. If there are too many sessions,
-/// the least recently used one is evicted.
+/// A full session forgets its lowest sequence number, and rejects new commands whose sequence number is below all that it remembers. If
+/// there are too many sessions, the least recently used one is evicted.
 public final class Sessions {
     /// Maximum number of concurrent commands in one session.
     public static final int COMMANDS_KEPT = 32;

@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Locale;
 
-/// Builds a store from the output of a [SnapshotEncoder], in pieces of any size.
+/// Builds a store from the output of a [SnapshotEncoder], which may arrive in pieces of any size.
 public final class SnapshotDecoder {
     private static final SystemTable[] TABLES = SystemTable.values();
 
@@ -32,9 +32,9 @@ public final class SnapshotDecoder {
         int offset = 0;
         try {
             for (int size = recordSize(offset); size >= 0; size = recordSize(offset)) {
-                int head = headSize(offset);
-                record(CodedInputStream.newInstance(pending, offset + head, size));
-                offset += head + size;
+                int prefix = lengthPrefixSize(offset);
+                record(CodedInputStream.newInstance(pending, offset + prefix, size));
+                offset += prefix + size;
             }
         } catch (IOException | IllegalArgumentException e) {
             throw new CodecException("snapshot record " + records + ": " + e.getMessage(), e);
@@ -69,7 +69,7 @@ public final class SnapshotDecoder {
     }
 
     /// Size of the length prefix of the record at the offset.
-    private int headSize(int offset) {
+    private int lengthPrefixSize(int offset) {
         int at = offset;
         while (pending[at] < 0) {
             at++;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///       kind 4 old       same fields as kind 3                                          an older version, or a tombstone (version 0)
 ///       kind 5 end       number of records before it                                   last, once
 ///
-/// Keys are sorted; the versions of a key are ordered from old to new. Equal states have equal encodings on all members, regardless of the
+/// Keys are sorted; the versions of a key are ordered oldest first. Equal states have equal encodings on all members, regardless of the
 /// progress of a compaction. The snapshot file adds checksums.
 public final class SnapshotEncoder {
     static final int FORMAT = 3;
@@ -41,7 +41,7 @@ public final class SnapshotEncoder {
     // reused, because allocating new ones for each record would be expensive
     private final CodedOutputStream length = CodedOutputStream.newInstance(chunk);
     private final CodedOutputStream body = CodedOutputStream.newInstance(scratch);
-    /// The version visited last. It is written once the next one shows whether it is the newest of its key.
+    /// The version visited last. It is held back until the next version shows whether it is its key's newest.
     private @Nullable KeyVersion pending;
     private long records;
 

@@ -12,7 +12,7 @@ import java.nio.ByteOrder;
 /// Hashes that reveal differences between two stores without comparing their contents.
 ///
 ///     content(i) = sum of the hashes of all keys and rows in the store after entry i; hashes of removed data are subtracted
-///     state(i)   = roll(state(i - 1), i, revision(i), content(i), change of the configuration)
+///     state(i)   = roll(state(i - 1), i, revision(i), content(i), configuration change)
 ///
 /// The content hash depends only on the current contents, so it can be verified after reading a snapshot. The state hash includes the
 /// content hashes of all previous indexes: once two stores have differed in anything, all later state hashes differ, and a binary search
@@ -80,8 +80,8 @@ final class StateHash {
         return avalanche(h);
     }
 
-    private static long bytes(long before, Bytes text) {
-        byte[] array = text.array();
+    private static long bytes(long before, Bytes data) {
+        byte[] array = data.array();
         long h = step(before, array.length);
         int at = 0;
         if (array.length >= 4 * Long.BYTES) {

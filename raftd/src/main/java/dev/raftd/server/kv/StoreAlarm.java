@@ -1,6 +1,6 @@
 package dev.raftd.server.kv;
 
-/// An alarm of the whole cluster, active until a client clears it. Clients can raise alarms through etcd's API. A member started by
+/// A cluster-wide alarm, active until a client clears it. Clients can raise alarms through etcd's API. A member started by
 /// `raftd etcd` raises [AlarmCause#NO_SPACE] when a write exceeds the quota.
 ///
 /// @param member the member id that the client sent, or 0; not validated

@@ -12,7 +12,7 @@ import java.util.List;
 
 /// Builds a store from key versions and leases imported from etcd, and keeps their revisions.
 public final class StoreImport {
-    /// By key, and from old to new.
+    /// By key, then oldest first.
     private static final Comparator<KeyVersion> ORDER = Comparator.comparing(KeyVersion::key).thenComparingLong(KeyVersion::modRevision)
             .thenComparingInt(KeyVersion::sub);
 

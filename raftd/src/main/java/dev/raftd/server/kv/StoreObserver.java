@@ -1,6 +1,6 @@
 package dev.raftd.server.kv;
 
-/// Observes changes of the store while an entry is applied. Called on the raft loop.
+/// Observes changes to the store while an entry is applied. Called on the raft loop.
 public interface StoreObserver {
     StoreObserver NONE = new StoreObserver() {
         @Override

@@ -6,10 +6,10 @@ import java.util.SortedMap;
 
 /// The position, size and members of the store: everything that is available without reading keys. Immutable.
 ///
-/// @param spaceAlarm   whether a NOSPACE alarm is active, so that the store accepts no puts and no leases until a client clears it
-/// @param corruptAlarm whether a CORRUPT alarm is active, so that the store accepts no changes at all until a client clears it
+/// @param spaceAlarm   whether a NOSPACE alarm is active: the store rejects puts and new leases until a client clears the alarm
+/// @param corruptAlarm whether a CORRUPT alarm is active: the store rejects all changes until a client clears the alarm
 public record StoreState(Position position, Usage usage, Membership membership, boolean spaceAlarm, boolean corruptAlarm) {
-    /// Version of the computation of [#hash]. Hashes with different versions cannot be compared.
+    /// Version of the algorithm that computes [#hash]. Hashes with different versions cannot be compared.
     public static final int HASH_FORMAT = StateHash.FORMAT;
 
     /// The store counts as full if at most 1/FULL_DIVISOR of its quota is free, or if the largest request may not fit.
@@ -27,7 +27,7 @@ public record StoreState(Position position, Usage usage, Membership membership, 
         return position.index();
     }
 
-    /// Equal on all members whose stores had the same states up to the applied index.
+    /// The state hash. Equal on all members whose stores went through the same states up to the applied index.
     public long hash() {
         return position.hash();
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoreView implements AutoCloseable {
     /// A lower bound for [KeyVersion#size].
     private static final int VERSION_BYTES_MIN = 88;
-    /// With a limit of 64 MiB, a request can sort or filter two million keys.
+    /// The size charged for each examined key. With a limit of 64 MiB, a request can sort or filter two million keys.
     private static final int EXAMINED_KEY_BYTES = 32;
 
     private final View view;
@@ -62,8 +62,8 @@ public final class StoreView implements AutoCloseable {
         return view.get(key, revision);
     }
 
-    /// The first keys that start with `prefix` and are above `after`, sorted. Request one more than needed to find out whether there are
-    /// more.
+    /// Up to `limit` keys that start with `prefix` and sort after `after`, in key order. To find out whether more keys follow, request one
+    /// extra.
     public List<KeyValue> range(Bytes prefix, @Nullable Bytes after, int limit) {
         List<KeyValue> found = new ArrayList<>();
         visit(prefix, after, version -> {
@@ -77,7 +77,7 @@ public final class StoreView implements AutoCloseable {
 
     /// The key at a position in a range; the last one if there are fewer keys, and the start of the range if there are none.
     ///
-    /// @param position counted from 1
+    /// @param position 1 for the first key
     public Bytes key(KeyRange keys, long revision, long position) {
         Bytes[] found = {keys.from()};
         long[] visited = {0};
@@ -91,10 +91,10 @@ public final class StoreView implements AutoCloseable {
     /// The number of key-values of a query that fit into `bytesMax`, but at least one. Copies no data.
     public PageSize pageSize(RangeQuery query, int limit, long bytesMax) {
         PageSize[] size = {new PageSize(0, 0, false)};
-        boolean values = query.detail() == RangeQuery.Detail.KEYS_AND_VALUES;
+        boolean withValues = query.detail() == RangeQuery.Detail.KEYS_AND_VALUES;
         view.range(query.keys().from(), query.keys().to(), query.revision() == 0 ? View.NEWEST : query.revision(), version -> {
             PageSize before = size[0];
-            long bytes = before.bytes + version.keySize() + (values ? version.valueSize() : 0);
+            long bytes = before.bytes + version.keySize() + (withValues ? version.valueSize() : 0);
             boolean fits = before.count < limit && (bytes <= bytesMax || before.count == 0);
             size[0] = fits ? new PageSize(before.count + 1, bytes, false) : new PageSize(before.count, before.bytes, true);
             return fits;
@@ -102,7 +102,7 @@ public final class StoreView implements AutoCloseable {
         return size[0];
     }
 
-    /// @param more whether there are further keys
+    /// @param more whether more keys follow
     public record PageSize(int count, long bytes, boolean more) {}
 
     private void visit(Bytes prefix, @Nullable Bytes after, Visitor<KeyVersion> visitor) {
@@ -119,12 +119,12 @@ public final class StoreView implements AutoCloseable {
         return Evaluation.check(revision, revision(), compactedRevision());
     }
 
-    /// Answers a query whose revision passes [#check].
+    /// Answers a query. Its revision must pass [#check].
     public RangeResult range(RangeQuery query) {
         return reader(query).range(query, revision());
     }
 
-    /// Answers a query whose revision passes [#check] in parts. This view must stay open meanwhile.
+    /// Answers a query in parts. Its revision must pass [#check], and this view must stay open while the cursor is in use.
     public RangeCursor cursor(RangeQuery query) {
         return new RangeCursor(reader(query), query, revision());
     }
@@ -158,8 +158,8 @@ public final class StoreView implements AutoCloseable {
 
     /// The size of the key-values that a query returns. Stops counting above `bytesMax`. Copies no data.
     ///
-    /// A query that sorts or filters examines its whole range. It counts at least [#EXAMINED_KEY_BYTES] for each key, so that a limit on
-    /// the size also limits the work.
+    /// A query that sorts or filters examines its whole range. Each key then counts as at least [#EXAMINED_KEY_BYTES], so that a size limit
+    /// also limits the work.
     public long sizeBytes(RangeQuery query, long bytesMax) {
         if (query.detail() == RangeQuery.Detail.COUNT_ONLY) {
             return 0;
@@ -170,8 +170,8 @@ public final class StoreView implements AutoCloseable {
     }
 
     private long returnedBytes(RangeQuery query, long bytesMax) {
-        boolean values = query.detail() == RangeQuery.Detail.KEYS_AND_VALUES;
-        ToLongFunction<KeyVersion> size = version -> version.size() - (values ? 0 : version.valueSize());
+        boolean withValues = query.detail() == RangeQuery.Detail.KEYS_AND_VALUES;
+        ToLongFunction<KeyVersion> size = version -> version.size() - (withValues ? 0 : version.valueSize());
         if (query.limit() > 0 && !query.order().equals(RangeQuery.RangeOrder.BY_KEY)) {
             // this many keys exceed the maximum, whatever their size
             long tooMany = bytesMax / VERSION_BYTES_MIN + 1;
@@ -216,7 +216,7 @@ public final class StoreView implements AutoCloseable {
         view.versions(keys.from(), keys.to(), visitor);
     }
 
-    /// The alarms that stay until a client clears them.
+    /// The alarms that stay active until a client clears them.
     public List<StoreAlarm> alarms() {
         return AlarmTable.all(view);
     }
@@ -240,7 +240,7 @@ public final class StoreView implements AutoCloseable {
         return LeaseTable.keys(view, lease);
     }
 
-    /// For the encoder of snapshots.
+    /// For the snapshot encoder.
     View view() {
         return view;
     }

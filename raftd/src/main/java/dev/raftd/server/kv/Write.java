@@ -5,9 +5,9 @@ import java.util.List;
 
 /// A transaction: runs `operations` if all compares hold, otherwise `otherwise`. Makes all changes in one revision, or none.
 ///
-/// Compares see the store before the outermost write.
+/// Compares see the store as it was before the outermost transaction.
 public record Write(List<Compare> compares, List<Operation> operations, List<Operation> otherwise) implements Command, Operation {
-    /// Maximum nesting that is accepted into the log.
+    /// Maximum nesting depth of a transaction in the log.
     public static final int DEPTH_MAX = 128;
 
     public Write {
@@ -81,12 +81,12 @@ public record Write(List<Compare> compares, List<Operation> operations, List<Ope
 
     private static boolean isReadOnly(List<Operation> operations) {
         for (Operation o : operations) {
-            boolean reads = switch (o) {
+            boolean readOnly = switch (o) {
                 case Operation.Put _,Operation.Delete _ -> false;
                 case RangeQuery range -> true;
                 case Write write -> write.isReadOnly();
             };
-            if (!reads) {
+            if (!readOnly) {
                 return false;
             }
         }

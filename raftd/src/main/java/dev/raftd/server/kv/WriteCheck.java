@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Checks of a transaction that do not need the store. Only writes that pass are proposed. The rules are etcd's.
+/// Validates a transaction without reading the store. Only writes that pass are proposed. The rules are etcd's.
 ///
 /// 1. No key is put twice, or both put and deleted. Mutually exclusive branches may put the same key. Nested writes are checked together
 ///    with their parents.
@@ -52,11 +52,12 @@ public final class WriteCheck {
 
     private static boolean fits(Write write, int operationsMax, int depth) {
         int largest = Math.max(write.compares().size(), Math.max(write.operations().size(), write.otherwise().size()));
-        return largest <= operationsMax && depth <= Write.DEPTH_MAX && fit(write.operations(), operationsMax - largest, depth + 1)
-                && fit(write.otherwise(), operationsMax - largest, depth + 1);
+        return largest <= operationsMax && depth <= Write.DEPTH_MAX
+                && nestedWritesFit(write.operations(), operationsMax - largest, depth + 1)
+                && nestedWritesFit(write.otherwise(), operationsMax - largest, depth + 1);
     }
 
-    private static boolean fit(List<Operation> operations, int operationsMax, int depth) {
+    private static boolean nestedWritesFit(List<Operation> operations, int operationsMax, int depth) {
         for (Operation operation : operations) {
             if (operation instanceof Write nested && !fits(nested, operationsMax, depth)) {
                 return false;

@@ -22,7 +22,7 @@ public sealed interface WriteResult {
         }
     }
 
-    /// The command took effect when it was first sent with its request id, but the data of its result has been compacted since.
+    /// The command took effect when it was first sent with its request id, but the data needed for its result has since been compacted.
     record AppliedBefore(long revision) implements WriteResult {}
 
     /// The command took effect, but its ranges contain too many keys to read while it is applied. [StoreView#read(DeferredRead)] returns

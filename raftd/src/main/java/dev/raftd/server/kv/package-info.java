@@ -11,10 +11,10 @@
 ///                                                                         │
 ///                                          StoreView <── publish, view ───┘ ── SnapshotEncoder ──> chunks ── SnapshotDecoder ──> KvStore
 ///
-/// 1. The same entries in the same order yield the same store, byte for byte in its snapshot, on every member and after every restart.
+/// 1. The same entries in the same order yield the same store, with a byte-identical snapshot, on every member and after every restart.
 /// 2. Entries are applied once, in order and without gaps: only entry `appliedIndex + 1` is accepted.
-/// 3. An empty store is at revision 1. A command that changes keys takes one revision, regardless of their number; other commands take
-///    none.
+/// 3. An empty store is at revision 1. A command that changes keys creates one revision, however many keys it changes; other commands
+///    create none.
 /// 4. A [Write] is applied completely or not at all: an [Evaluation] computes all changes before the first one is made.
 /// 5. Every valid command can be applied. Reasons to reject it are either checked before it is proposed ([WriteCheck]), or produce the same
 ///    result on all members ([StoreRefusal]).
@@ -33,8 +33,8 @@
 ///   operations to run if they all hold, and the operations to run otherwise. All results and changes are computed before the first change
 ///   is made, so a transaction is applied completely or not at all.
 /// - *The smallest quota applies to all members.* Members announce how much their heap can hold, and the store applies the smallest quota
-///   to each write in the log. So all members accept the same writes, and each can load them. etcd checks its quota only before the
-///   proposal.
+///   to each write in the log. As a result, all members accept the same writes, and the data fits on each of them. etcd checks its quota
+///   only before the proposal.
 @NullMarked
 package dev.raftd.server.kv;
 

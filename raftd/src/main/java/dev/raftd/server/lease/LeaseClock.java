@@ -15,7 +15,7 @@ public final class LeaseClock {
     /// The lifetime of a lease.
     ///
     /// @param grantedSeconds   time to live after a keep-alive
-    /// @param remainingSeconds time until it expires, rounded down
+    /// @param remainingSeconds time until the lease expires, rounded down
     public record LeaseTime(long id, long grantedSeconds, long remainingSeconds) {}
 
     private static final Comparator<Timer> BY_DEADLINE = Comparator.<Timer>comparingLong(t -> t.deadlineTick)
@@ -68,7 +68,7 @@ public final class LeaseClock {
         }
     }
 
-    /// The time to live in ticks: rounded up, plus one because the first tick may follow immediately.
+    /// The time to live in ticks: rounded up, plus one because the next tick may be about to happen.
     private long ticks(Lease lease) {
         return (lease.ttlSeconds() * 1_000 + tickMillis - 1) / tickMillis + 1;
     }
@@ -99,15 +99,15 @@ public final class LeaseClock {
 
     /// Renews a lease.
     ///
-    /// @param since the tick at which the client's request arrived, from which the new time to live counts
+    /// @param requestTick the tick at which the client's request arrived; the new time to live starts there
     /// @return false if the lease does not exist or has expired
-    public boolean renew(long lease, long since) {
+    public boolean renew(long lease, long requestTick) {
         Timer timer = timers.get(lease);
         if (timer == null || timer.expiring) {
             return false;
         }
         byDeadline.remove(timer);
-        timer.deadlineTick = Math.max(timer.deadlineTick, since + ticks(timer.lease));
+        timer.deadlineTick = Math.max(timer.deadlineTick, requestTick + ticks(timer.lease));
         byDeadline.add(timer);
         return true;
     }

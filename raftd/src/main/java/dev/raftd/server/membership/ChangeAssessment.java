@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// The effect of a membership change, and whether it is allowed.
 ///
 /// @param stages    the resulting configurations, the current one first
-/// @param refusal   why it is rejected; null if it is allowed
+/// @param refusal   why the change is rejected; null if it is allowed
 /// @param forceable whether `force` overrides the rejection
 /// @param risk      the risk of forcing the change
 /// @param note      a remark for the operator
@@ -21,8 +21,8 @@ public record ChangeAssessment(MemberChange change, List<Electorate> stages, @Nu
         return forceable && force ? null : refusal;
     }
 
-    public ChangeAssessment refused(Failure why, boolean canBeForced, String riskOfForcing) {
-        return refusal != null && !forceable ? this : new ChangeAssessment(change, stages, why, canBeForced, riskOfForcing, note);
+    public ChangeAssessment withRefusal(Failure reason, boolean canBeForced, String riskOfForcing) {
+        return refusal != null && !forceable ? this : new ChangeAssessment(change, stages, reason, canBeForced, riskOfForcing, note);
     }
 
     ChangeAssessment withNote(String newNote) {

@@ -34,7 +34,7 @@ public final class ChangeRules {
     private final @Nullable String pending;
 
     /// @param isActive whether a member was heard from recently; always true for this member
-    /// @param lagMax   maximum number of missing entries for a member that counts as caught up
+    /// @param lagMax   maximum number of entries that a member may lag behind and still count as caught up
     /// @param pending  describes an unapplied change that a new one must wait for; null if none is known
     public ChangeRules(MemberView view, RawNode raft, LongPredicate isActive, long lagMax, @Nullable String pending) {
         this.view = view;
@@ -77,7 +77,7 @@ public final class ChangeRules {
         return pending == null ? null : refused(pending + "; wait until it is complete");
     }
 
-    private @Nullable Failure checkNewMember(MemberChange.MemberToAdd newMember, long replaced) {
+    private @Nullable Failure checkNewMember(MemberChange.MemberToAdd newMember, long replacedId) {
         long id = newMember.id();
         if (id < 1) {
             return Failure.notApplied(ErrorCode.INVALID_ARGUMENT, "member id " + id + " is invalid; it must be from 1 to 2^63-1");
@@ -86,15 +86,15 @@ public final class ChangeRules {
             return Failure.notApplied(ErrorCode.INVALID_ARGUMENT, MemberIds.member(id) + " has no peer URL");
         }
         if (view.isMember(id)) {
-            return exists(MemberIds.member(id) + " exists already");
+            return exists(MemberIds.member(id) + " already exists");
         }
         if (view.store().wasRemoved(id)) {
             return exists(MemberIds.member(id) + " was removed; choose an id that was never used");
         }
-        return checkPeerUrl(newMember.peerUrl(), replaced);
+        return checkPeerUrl(newMember.peerUrl(), replacedId);
     }
 
-    /// @param owner the member that may use the URL already, 0 for none
+    /// @param owner the member that is allowed to have this URL already, 0 for none
     private @Nullable Failure checkPeerUrl(String url, long owner) {
         for (MemberInfo member : view.store().members().values()) {
             if (sameUrl(member.peerUrl(), url) && member.id() != owner) {
@@ -174,12 +174,12 @@ public final class ChangeRules {
     }
 
     /// Adds the changes that the leader makes automatically once the new member is healthy.
-    private void addStages(MemberChange later, long newMemberId, ConfState conf, List<Electorate> stages) throws ConfChangeException {
-        LongPredicate healthyThen = id -> id == newMemberId || isHealthy(id);
-        ConfState next = Restore.after(conf, later.proposal().asV2());
-        stages.add(new Electorate(CAUGHT_UP, next, healthyThen));
+    private void addStages(MemberChange followUp, long newMemberId, ConfState conf, List<Electorate> stages) throws ConfChangeException {
+        LongPredicate healthyOnceCaughtUp = id -> id == newMemberId || isHealthy(id);
+        ConfState next = Restore.after(conf, followUp.proposal().asV2());
+        stages.add(new Electorate(CAUGHT_UP, next, healthyOnceCaughtUp));
         if (!next.votersOutgoing().isEmpty()) {
-            stages.add(new Electorate(AFTER_THAT, Restore.after(next, ConfChangeV2.leaveJoint()), healthyThen));
+            stages.add(new Electorate(AFTER_THAT, Restore.after(next, ConfChangeV2.leaveJoint()), healthyOnceCaughtUp));
         }
     }
 
@@ -206,7 +206,7 @@ public final class ChangeRules {
         for (Electorate stage : a.stages().subList(1, a.stages().size())) {
             String reason = stage.whyNoQuorum();
             if (reason != null) {
-                return a.refused(refused(reason), true, stage.risk());
+                return a.withRefusal(refused(reason), true, stage.risk());
             }
         }
         return a;
@@ -218,7 +218,7 @@ public final class ChangeRules {
             return a;
         }
         String risk = a.risk();
-        return a.refused(refused(MemberIds.member(id) + " is not ready to become a voter: " + lag), true,
+        return a.withRefusal(refused(MemberIds.member(id) + " is not ready to become a voter: " + lag), true,
                 risk != null
                         ? risk
                         : MemberIds.member(id) + " counts as a voter from the start: writes may have to wait for it");
@@ -239,8 +239,8 @@ public final class ChangeRules {
             if (peer == id) {
                 long behind = last - progress.match();
                 boolean active = isActive.test(id);
-                boolean near = behind <= lagMax && progress.state() == ProgressState.REPLICATE;
-                lag[0] = active && near ? "" : behind + " entries behind" + (active ? "" : ", not responding");
+                boolean caughtUp = behind <= lagMax && progress.state() == ProgressState.REPLICATE;
+                lag[0] = active && caughtUp ? "" : behind + " entries behind" + (active ? "" : ", not responding");
             }
         });
         return lag[0].isEmpty() ? null : lag[0];

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A configuration and the health of its members.
 ///
-/// @param name label for the stage of a change at which the configuration is in force, such as `now` or `then`
+/// @param name label for this stage of a membership change, such as `now` or `then`
 public record Electorate(String name, ConfState conf, LongPredicate isHealthy) {
     private static int quorum(Collection<Long> voters) {
         return MajorityConfig.quorum(voters.size());
@@ -42,17 +42,17 @@ public record Electorate(String name, ConfState conf, LongPredicate isHealthy) {
         return isJoint() ? Math.min(incoming, conf.votersOutgoing().size() - quorum(conf.votersOutgoing())) : incoming;
     }
 
-    /// Why there would be no quorum, with the numbers; null if there is one.
+    /// Explains why there would be no quorum, with the voter counts; null if there is a quorum.
     @Nullable
     public String whyNoQuorum() {
         if (failuresToleratedNow() >= 0) {
             return null;
         }
-        List<Long> half = healthyBeyondQuorum(conf.voters()) < 0 ? conf.voters() : conf.votersOutgoing();
-        List<Long> healthy = healthy(half);
-        return "of the " + half.size() + " voters after the change (" + MemberIds.list(half) + "), only " + healthy.size()
+        List<Long> voters = healthyBeyondQuorum(conf.voters()) < 0 ? conf.voters() : conf.votersOutgoing();
+        List<Long> healthy = healthy(voters);
+        return "of the " + voters.size() + " voters after the change (" + MemberIds.list(voters) + "), only " + healthy.size()
                 + (healthy.size() == 1 ? " is" : " are")
-                + " healthy" + (healthy.isEmpty() ? "" : " (" + MemberIds.list(healthy) + ")") + ", but a quorum needs " + quorum(half);
+                + " healthy" + (healthy.isEmpty() ? "" : " (" + MemberIds.list(healthy) + ")") + ", but a quorum needs " + quorum(voters);
     }
 
     /// The consequences of losing the quorum.

@@ -25,11 +25,12 @@ public sealed interface MemberChange {
 
         PlannedRole plannedRole();
 
-        /// Whether the leader first connects to the URL, and rejects the change if it belongs to another service or cannot be resolved.
+        /// Whether the leader first connects to the URL, and rejects the change if the URL belongs to another service or cannot be
+        /// resolved.
         boolean probed();
     }
 
-    /// @param learner whether it stays a learner; otherwise it is promoted once it has caught up
+    /// @param learner whether the member stays a learner; otherwise it is promoted once it has caught up
     /// @param probed  whether to check what responds at the URL first; see [MemberToAdd#probed]
     record Add(long id, String peerUrl, boolean learner, boolean probed) implements MemberToAdd {
         public Add(long id, String peerUrl, boolean learner) {

@@ -17,16 +17,16 @@ import org.jspecify.annotations.Nullable;
 
 /// The replica's published state. Immutable and replaced as a whole, so its parts are consistent.
 ///
-/// @param reader  opens the store for reading, at `store` or later; the caller must close it
-/// @param conf    the configuration at the store's applied index
-/// @param leader  0 for none
-/// @param removed whether this member was removed from the cluster
-/// @param waits   for each member with a pending promotion, what it waits for; empty unless this member leads
+/// @param reader      opens a view that is at least as new as `store`; the caller must close the view
+/// @param conf        the configuration at the store's applied index
+/// @param leader      0 for none
+/// @param removed     whether this member was removed from the cluster
+/// @param waitReasons for each member with a pending promotion, what it waits for; empty unless this member leads
 public record MemberView(StoreState store, Supplier<StoreView> reader, ConfState conf, long leader, long term, StateType state,
         boolean removed,
-        Map<Long, String> waits) {
+        Map<Long, String> waitReasons) {
     public MemberView withStore(StoreState newStore, ConfState newConf) {
-        return new MemberView(newStore, reader, newConf, leader, term, state, removed, waits);
+        return new MemberView(newStore, reader, newConf, leader, term, state, removed, waitReasons);
     }
 
     public MemberView withLeader(long newLeader, long newTerm, StateType newState) {
@@ -37,8 +37,8 @@ public record MemberView(StoreState store, Supplier<StoreView> reader, ConfState
         return new MemberView(store, reader, conf, leader, term, state, true, Map.of());
     }
 
-    public MemberView withWaits(Map<Long, String> newWaits) {
-        return new MemberView(store, reader, conf, leader, term, state, removed, newWaits);
+    public MemberView withWaitReasons(Map<Long, String> newWaitReasons) {
+        return new MemberView(store, reader, conf, leader, term, state, removed, newWaitReasons);
     }
 
     public boolean leads() {
@@ -81,13 +81,13 @@ public record MemberView(StoreState store, Supplier<StoreView> reader, ConfState
     private @Nullable PendingRole pendingRole(MemberInfo info) {
         PlannedRole planned = info.plannedRole();
         if (planned.willBePromoted()) {
-            return new PendingRole(PendingRole.VOTER, planned.member(), 0, waits.get(info.id()));
+            return new PendingRole(PendingRole.VOTER, planned.member(), 0, waitReasons.get(info.id()));
         }
-        PlannedRole replaced = PlannedRole.replaces(info.id());
-        long by = store.members().values().stream().filter(m -> m.plannedRole().equals(replaced)).mapToLong(MemberInfo::id).findFirst()
-                .orElse(0);
-        boolean leaves = by != 0 || planned.equals(PlannedRole.LEAVES);
-        return leaves ? new PendingRole(PendingRole.REMOVED, 0, by, null) : null;
+        PlannedRole replacement = PlannedRole.replaces(info.id());
+        long replacedBy = store.members().values().stream().filter(m -> m.plannedRole().equals(replacement)).mapToLong(MemberInfo::id)
+                .findFirst().orElse(0);
+        boolean leaves = replacedBy != 0 || planned.equals(PlannedRole.LEAVES);
+        return leaves ? new PendingRole(PendingRole.REMOVED, 0, replacedBy, null) : null;
     }
 
     @Nullable

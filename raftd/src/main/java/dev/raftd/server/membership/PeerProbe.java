@@ -3,7 +3,7 @@ package dev.raftd.server.membership;
 /// Checks what responds at a peer URL before a member with that URL is added.
 @FunctionalInterface
 public interface PeerProbe {
-    /// Never finds a response; for simulations without URLs.
+    /// Always reports no response; for simulations without URLs.
     PeerProbe NONE = peerUrl -> new ProbeResult.NoResponse();
 
     /// May block for about a second, so it is called on the background executor.
@@ -24,7 +24,7 @@ public interface PeerProbe {
 
         /// Something else.
         ///
-        /// @param what such as `it answered 404`
+        /// @param what a description, such as `it answered 404`
         record Other(String what) implements ProbeResult {}
     }
 }

@@ -23,7 +23,7 @@ public final class PeerUrlCheck {
                     + Long.toUnsignedString(newMember.id()) + " --join " + joinUrl(view) + " --listen-peer " + url
                     + " --listen-client "
                     + clientUrl(url, view.store().members().values()));
-            case ProbeResult.Unresolved u -> a.refused(refused("the host name " + u.host() + " cannot be resolved"), true,
+            case ProbeResult.Unresolved u -> a.withRefusal(refused("the host name " + u.host() + " cannot be resolved"), true,
                     "the members cannot reach " + MemberIds.member(newMember.id()) + " until its host name can be resolved");
             case ProbeResult.ClusterMember r when !r.clusterId().equals(clusterId) ->
                 refused(a, url + " belongs to a member of another cluster (" + r.clusterId() + ")");
@@ -35,7 +35,7 @@ public final class PeerUrlCheck {
     }
 
     private static ChangeAssessment refused(ChangeAssessment a, String detail) {
-        return a.refusal() == null ? a.refused(refused(detail), false, "") : a;
+        return a.refusal() == null ? a.withRefusal(refused(detail), false, "") : a;
     }
 
     private static Failure refused(String detail) {

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 public final class Promotions {
     /// What the leader must do now.
     ///
-    /// @param waits              for each member with a pending promotion, what it waits for
+    /// @param waitReasons        for each member with a pending promotion, what it waits for
     /// @param propose            the change to propose, null for none
     /// @param transferLeadership whether to transfer leadership first, because the leader itself is being replaced
-    public record NextSteps(Map<Long, String> waits, @Nullable MemberChange propose, boolean transferLeadership, boolean leaveJoint) {
+    public record NextSteps(Map<Long, String> waitReasons, @Nullable MemberChange propose, boolean transferLeadership, boolean leaveJoint) {
         static final NextSteps NOTHING = new NextSteps(Map.of(), null, false, false);
     }
 
@@ -28,7 +28,7 @@ public final class Promotions {
         this.retryTicks = retryTicks;
     }
 
-    /// Delays the next step, because the last one failed or is still running.
+    /// Delays the next step, because the previous one failed or is still running.
     public void pause(long tick) {
         pausedUntilTick = tick + retryTicks;
     }
@@ -44,7 +44,7 @@ public final class Promotions {
             return leaveJointIfOverdue(tick);
         }
         jointSinceTick = tick;
-        Map<Long, String> waits = new TreeMap<>(Long::compareUnsigned);
+        Map<Long, String> waitReasons = new TreeMap<>(Long::compareUnsigned);
         MemberChange propose = null;
         boolean transferLeadership = false;
         for (MemberInfo member : view.store().members().values()) {
@@ -55,19 +55,19 @@ public final class Promotions {
             Failure refusal = rules.assess(change).refusal();
             if (refusal != null) {
                 String lag = rules.lag(member.id());
-                waits.put(member.id(), lag != null ? lag : refusal.detail());
+                waitReasons.put(member.id(), lag != null ? lag : refusal.detail());
             } else if (propose == null && !transferLeadership) {
                 transferLeadership = hasSuccessor && change instanceof MemberChange.CompleteReplacement completion
                         && completion.old() == view.leader();
                 propose = transferLeadership ? null : change;
-                waits.put(member.id(), transferLeadership ? "leadership is being transferred first" : "it is about to be promoted");
+                waitReasons.put(member.id(), transferLeadership ? "leadership is being transferred first" : "it is about to be promoted");
             }
         }
         boolean paused = tick < pausedUntilTick;
-        return new NextSteps(waits, paused ? null : propose, !paused && transferLeadership, false);
+        return new NextSteps(waitReasons, paused ? null : propose, !paused && transferLeadership, false);
     }
 
-    /// The core leaves a joint configuration automatically, unless its proposal was dropped during a leadership transfer.
+    /// The Raft core leaves a joint configuration automatically, unless its proposal was dropped during a leadership transfer.
     private NextSteps leaveJointIfOverdue(long tick) {
         boolean overdue = tick - jointSinceTick >= retryTicks;
         jointSinceTick = overdue ? tick : jointSinceTick;

@@ -7,9 +7,10 @@ import java.util.Set;
 
 /// Decides when a removed member may shut down: not before the remaining members can work without it.
 ///
-/// Example: member 1 is removed from a cluster of members 1 and 2. Both must commit the removal. If member 1 stopped before member 2 knows
-/// that it is committed, member 2 could never get a majority. A removed member therefore keeps taking part in Raft until a majority of the
-/// others has rejected its connections because of the removal. That proves that they have applied it. Confined to the raft loop.
+/// Example: member 1 is removed from a cluster of members 1 and 2. Both must commit the removal. If member 1 stopped before member 2
+/// learned that the removal is committed, member 2 could never get a majority. A removed member therefore keeps taking part in Raft until a
+/// majority of the others has rejected its connections because of the removal. The rejections prove that those members have applied the
+/// removal. Confined to the raft loop.
 public final class RemovalShutdown {
     /// Election timeouts to wait for a majority if the member has not applied its removal. Its list of members may then be outdated, so the
     /// majority that it waits for may not exist any more.
@@ -34,9 +35,9 @@ public final class RemovalShutdown {
         confirmingMembers.add(member);
     }
 
-    /// Whether the member must shut down now. Returns true once.
+    /// Whether the member must shut down now. Returns true only once.
     ///
-    /// @param applied whether it has applied its removal
+    /// @param applied whether the member has applied its own removal
     public boolean isDue(ConfState conf, boolean applied, long tick) {
         if (removedTick < 0 || isShutDown || tick - removedTick < electionTicks) {
             return false;

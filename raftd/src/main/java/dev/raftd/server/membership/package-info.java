@@ -13,7 +13,7 @@
 /// ## Decisions
 ///
 /// - *Force overrides only the health check.* A leader rejects a change that leaves fewer healthy voters than a quorum in any
-///   intermediate or final configuration. Force does not override the other rules: the last voter, used ids and URLs, and changes in
+///   intermediate or final configuration. Force cannot remove the last voter, reuse an id or a URL, or start a change while another is in
 ///   progress.
 /// - *The URL of a new member is probed before the proposal.* Nothing should respond there yet. A response means that the URL is wrong,
 ///   which would otherwise be noticed only when the new member cannot be reached.

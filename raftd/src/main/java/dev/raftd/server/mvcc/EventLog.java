@@ -6,21 +6,21 @@ import java.util.Arrays;
 /// Versions of all keys in the order of their revisions, for watches and for compaction: an immutable list.
 ///
 /// A list shares its chunks with the shorter lists that it was made from, so adding a version copies nothing. Each version is stored with
-/// the size of the data that becomes unreadable once a compaction reaches it, see [#released].
+/// the number of bytes that a compaction releases when it reaches that version; see [#released].
 final class EventLog {
     static final EventLog EMPTY = new EventLog(new Chunk[0], 0, 0);
-    private static final int CHUNK = 4096;
+    private static final int CHUNK_SIZE = 4096;
 
     private record Chunk(byte[][] versions, int[] released) {
         Chunk() {
-            this(new byte[CHUNK][], new int[CHUNK]);
+            this(new byte[CHUNK_SIZE][], new int[CHUNK_SIZE]);
         }
 
         /// A copy without the elements before `first`, so that these can be garbage-collected.
         Chunk from(int first) {
             Chunk copy = new Chunk();
-            System.arraycopy(versions, first, copy.versions, first, CHUNK - first);
-            System.arraycopy(released, first, copy.released, first, CHUNK - first);
+            System.arraycopy(versions, first, copy.versions, first, CHUNK_SIZE - first);
+            System.arraycopy(released, first, copy.released, first, CHUNK_SIZE - first);
             return copy;
         }
     }
@@ -36,8 +36,8 @@ final class EventLog {
         this.end = end;
     }
 
-    /// The number of bytes that a compaction releases when it reaches a version: the size of the version that it replaced and, for a
-    /// tombstone, its own size. Negative for a tombstone, to mark that it releases two versions.
+    /// The number of bytes that a compaction releases when it reaches a version: the size of the previous version plus, for a tombstone,
+    /// the size of the tombstone itself. Negative for a tombstone, to mark that it releases two versions.
     ///
     /// @param replaced size of the version that existed before, 0 if there was none
     static int released(byte[] version, int replaced) {
@@ -47,14 +47,14 @@ final class EventLog {
     /// Appends a version. Each list may be extended only once.
     EventLog plus(byte[] version, int released) {
         Chunk[] all = chunks;
-        if (end == chunks.length * CHUNK) {
+        if (end == chunks.length * CHUNK_SIZE) {
             all = Arrays.copyOf(chunks, chunks.length + 1);
             all[chunks.length] = new Chunk();
         }
-        Chunk chunk = all[end / CHUNK];
-        Invariant.check(chunk.versions[end % CHUNK] == null, "the event log was extended twice at position %d", end);
-        chunk.versions[end % CHUNK] = version;
-        chunk.released[end % CHUNK] = released;
+        Chunk chunk = all[end / CHUNK_SIZE];
+        Invariant.check(chunk.versions[end % CHUNK_SIZE] == null, "the event log was extended twice at position %d", end);
+        chunk.versions[end % CHUNK_SIZE] = version;
+        chunk.released[end % CHUNK_SIZE] = released;
         return new EventLog(all, begin, end + 1);
     }
 
@@ -63,12 +63,12 @@ final class EventLog {
     }
 
     byte[] get(int position) {
-        return chunks[position / CHUNK].versions[position % CHUNK];
+        return chunks[position / CHUNK_SIZE].versions[position % CHUNK_SIZE];
     }
 
     /// Whether a compaction that reaches this event has something to drop.
-    boolean isReleasing(int position) {
-        return chunks[position / CHUNK].released[position % CHUNK] != 0;
+    boolean releasesData(int position) {
+        return chunks[position / CHUNK_SIZE].released[position % CHUNK_SIZE] != 0;
     }
 
     /// The position of the first event at or after a revision.
@@ -92,7 +92,7 @@ final class EventLog {
         long bytes = 0;
         long versions = 0;
         for (int position = search(compacted + 1); position < to; position++) {
-            int released = chunks[position / CHUNK].released[position % CHUNK];
+            int released = chunks[position / CHUNK_SIZE].released[position % CHUNK_SIZE];
             bytes += Math.abs(released);
             versions += released > 0 ? 1 : released < 0 ? 2 : 0;
         }
@@ -105,11 +105,11 @@ final class EventLog {
         if (first == begin) {
             return this;
         }
-        Chunk[] kept = Arrays.copyOfRange(chunks, first / CHUNK, chunks.length);
+        Chunk[] kept = Arrays.copyOfRange(chunks, first / CHUNK_SIZE, chunks.length);
         if (kept.length > 0) {
-            kept[0] = kept[0].from(first % CHUNK);
+            kept[0] = kept[0].from(first % CHUNK_SIZE);
         }
-        return new EventLog(kept, first % CHUNK, end - first / CHUNK * CHUNK);
+        return new EventLog(kept, first % CHUNK_SIZE, end - first / CHUNK_SIZE * CHUNK_SIZE);
     }
 
     void visit(long fromRevision, Visitor<KeyVersion> visitor) {

@@ -5,10 +5,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A copy-on-write B+tree with one writer that maps each key to its slot (its versions). [#share] gives readers a root that never changes.
-/// It copies nothing; the next batch copies each node before changing it for the first time.
+/// Sharing copies nothing; the next batch copies each node before changing it for the first time.
 final class KeyTree {
     private static final int ENTRIES_MAX = 48;
-    /// A smaller node is merged with its neighbour, if one node can hold both.
+    /// A node with fewer entries is merged with its neighbour if the entries of both fit into one node.
     private static final int ENTRIES_MIN = ENTRIES_MAX / 4;
 
     private TreeNode root;
@@ -44,11 +44,11 @@ final class KeyTree {
 
     /// Inserts or replaces the slot of a key.
     ///
-    /// @param created  1 if the key was created, -1 if it was deleted, otherwise 0
-    /// @param revision of that change
-    void put(byte[] key, Object slot, int created, long revision) {
+    /// @param liveDelta 1 if the key was created, -1 if it was deleted, otherwise 0
+    /// @param revision  the revision of the change
+    void put(byte[] key, Object slot, int liveDelta, long revision) {
         root = root.writable(batch);
-        put(root, key, slot, created, revision);
+        put(root, key, slot, liveDelta, revision);
         if (root.size() > ENTRIES_MAX) {
             TreeNode parent = new TreeNode(batch, false, root.low, root.high, new Object[]{root});
             split(parent, 0);
@@ -56,13 +56,13 @@ final class KeyTree {
         }
     }
 
-    private void put(TreeNode node, byte[] key, Object slot, int created, long revision) {
-        node.changed(created, revision);
+    private void put(TreeNode node, byte[] key, Object slot, int liveDelta, long revision) {
+        node.recordChange(liveDelta, revision);
         int at = node.search(key);
         if (!node.isLeaf) {
             int position = at >= 0 ? at : -2 - at;
             TreeNode child = writableChild(node, position);
-            put(child, key, slot, created, revision);
+            put(child, key, slot, liveDelta, revision);
             if (child.size() > ENTRIES_MAX) {
                 split(node, position);
             }

@@ -9,12 +9,13 @@ import java.util.Arrays;
 
 /// A key with its value as of one revision, or the tombstone that a delete leaves. Immutable.
 ///
-/// One array holds everything, and the store keeps that array:
+/// All fields are encoded in a single array, which is what the store keeps:
 ///
 ///     hash(8) modRevision(8) createRevision(8) version(8) lease(8) sub(4) keySize(4) key value      big-endian
 public final class KeyVersion {
     static final int HEADER_BYTES = 48;
-    /// Memory that a version takes in addition to its array's contents: the array's header and padding, and the entries in tree and log.
+    /// Memory that a version takes in addition to its array's contents: the array's header and padding, and its entries in the key tree and
+    /// the event log.
     static final int OVERHEAD_BYTES = 40;
     private static final int MOD = 8;
     private static final int CREATE = 16;

@@ -6,12 +6,13 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps everything in the heap: a [KeyTree] of the versions by key, an [EventLog] of the same versions by revision, a tree of the rows.
+/// Keeps everything in the heap: a [KeyTree] of the versions by key, an [EventLog] of the same versions by revision, and a tree of table
+/// rows.
 ///
 /// Each version takes about 90 bytes in addition to its key and value, see [KeyVersion#size].
 public final class MemoryVersions implements Versions {
     private static final VarHandle OPEN_VIEWS;
-    private static final VersionMetadata ROW = new VersionMetadata(0, 0, 0, 0, 0, 0);
+    private static final VersionMetadata ROW_METADATA = new VersionMetadata(0, 0, 0, 0, 0, 0);
 
     static {
         try {
@@ -31,8 +32,8 @@ public final class MemoryVersions implements Versions {
     private long revision;
     private int sub;
     private long compacted;
-    /// Progress of the compaction: number of examined events, counted from the first one in `events`.
-    private int examined;
+    /// Compaction progress: the number of events examined so far, counted from the start of `events`.
+    private int examinedEvents;
     /// The compaction is complete up to this revision.
     private long examinedRevision;
     private volatile VersionsState published;
@@ -76,8 +77,8 @@ public final class MemoryVersions implements Versions {
         } else {
             usage = usage.put(version.size(), replaced);
         }
-        int created = version.isTombstone() ? -1 : replaced == 0 ? 1 : 0;
-        keys.put(key, VersionHistory.plus(slot, array), created, revision);
+        int liveDelta = version.isTombstone() ? -1 : replaced == 0 ? 1 : 0;
+        keys.put(key, VersionHistory.plus(slot, array), liveDelta, revision);
         events = events.plus(array, EventLog.released(array, replaced));
     }
 
@@ -110,11 +111,11 @@ public final class MemoryVersions implements Versions {
         usage = usage.changeRow(set(rows, table, id, row));
     }
 
-    /// @return the change of the table's size, if the table counts towards the quota
+    /// @return the change in the table's size; 0 if the table does not count towards the quota
     static int set(KeyTree rows, SystemTable table, Bytes id, @Nullable Bytes row) {
         byte[] key = rowKey(table, id);
         byte[] before = (byte[]) KeyTree.get(rows.root(), key);
-        byte[] after = row == null ? null : KeyVersion.encode(Bytes.of(key), row, ROW);
+        byte[] after = row == null ? null : KeyVersion.encode(Bytes.of(key), row, ROW_METADATA);
         if (after != null) {
             rows.put(key, after, 0, 0);
         } else if (before != null) {
@@ -158,28 +159,28 @@ public final class MemoryVersions implements Versions {
         if (to > compacted) {
             usage = events.compact(usage, compacted, to);
             // the tombstones at the previous compacted revision had to be kept until now
-            examined = Math.min(examined, events.search(compacted) - events.begin());
+            examinedEvents = Math.min(examinedEvents, events.search(compacted) - events.begin());
             compacted = to;
         }
         if (examinedRevision == compacted) {
             return true;
         }
         int end = events.search(compacted + 1) - events.begin();
-        for (int left = budget; left > 0 && examined < end; left--) {
-            compact(events.begin() + examined++);
+        for (int left = budget; left > 0 && examinedEvents < end; left--) {
+            compact(events.begin() + examinedEvents++);
         }
-        if (examined < end) {
+        if (examinedEvents < end) {
             return false;
         }
         events = events.from(compacted);
-        examined = 0;
+        examinedEvents = 0;
         examinedRevision = compacted;
         return true;
     }
 
     /// Drops the versions that an event and its successors made unreadable.
     private void compact(int position) {
-        if (!events.isReleasing(position)) {
+        if (!events.releasesData(position)) {
             return;
         }
         byte[] key = KeyVersion.key(events.get(position));

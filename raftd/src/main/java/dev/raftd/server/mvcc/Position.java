@@ -1,6 +1,6 @@
 package dev.raftd.server.mvcc;
 
-/// The position of a store's state in the log and in the store's history.
+/// Identifies a store state by its position in the log and in the revision history.
 ///
 /// @param index     index of the last applied entry
 /// @param term      term of that entry

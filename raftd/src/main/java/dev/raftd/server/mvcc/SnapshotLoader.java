@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// Builds a store from the rows and versions of a [View], in the order in which the view visits them. This needs no searches, so it is much
 /// faster than repeating the writes.
 ///
-/// Throws an `IllegalArgumentException` for versions in another order, and for versions that a view would not return.
+/// Throws an `IllegalArgumentException` for versions that are out of order, and for versions that a view would not return.
 public final class SnapshotLoader {
     private static final int DIGIT_BITS = 11;
     private static final int EVENTS_MIN = 1024;
@@ -41,7 +41,7 @@ public final class SnapshotLoader {
 
     public void add(KeyVersion version) {
         if (slot == null || !version.hasKey(key)) {
-            next(version.key().array());
+            startKey(version.key().array());
         }
         byte[] before = slot == null ? null : VersionHistory.newest(slot);
         requireNext(version, before);
@@ -52,13 +52,13 @@ public final class SnapshotLoader {
             usage = version.isTombstone() ? usage.delete(version.size(), size) : usage.put(version.size(), size);
         }
         if (version.modRevision() >= position.compacted()) {
-            event(version, size);
+            addEvent(version, size);
         }
         slot = VersionHistory.plus(slot, version.array());
     }
 
-    private void next(byte[] nextKey) {
-        end();
+    private void startKey(byte[] nextKey) {
+        finishKey();
         if (Arrays.compareUnsigned(key, nextKey) >= 0) {
             throw new IllegalArgumentException("key " + Bytes.of(nextKey) + " after " + Bytes.of(key));
         }
@@ -66,14 +66,14 @@ public final class SnapshotLoader {
         slot = null;
     }
 
-    private void end() {
+    private void finishKey() {
         if (slot != null) {
             countCompacted();
             keys.add(key, slot);
         }
     }
 
-    /// Only the last version up to the compacted revision counts. Called when that version is known.
+    /// Of a key's versions up to the compacted revision, only the last one counts towards the usage. Called once that version is known.
     private void countCompacted() {
         byte[] last = slot == null ? null : VersionHistory.newest(slot);
         if (last != null && KeyVersion.modRevision(last) <= position.compacted() && !KeyVersion.isTombstone(last)) {
@@ -97,7 +97,7 @@ public final class SnapshotLoader {
         }
     }
 
-    private void event(KeyVersion version, int replaced) {
+    private void addEvent(KeyVersion version, int replaced) {
         int at = events.size();
         if (at == released.length) {
             revisions = Arrays.copyOf(revisions, 2 * at);
@@ -112,7 +112,7 @@ public final class SnapshotLoader {
 
     /// The finished store.
     public MemoryVersions finish() {
-        end();
+        finishKey();
         return new MemoryVersions(position, keys.build(), rows, eventLog(), usage);
     }
 
@@ -126,7 +126,7 @@ public final class SnapshotLoader {
         return log;
     }
 
-    /// Sorts positions by the corresponding numbers, keeping the order of equal ones. A radix sort, because a comparison sort would spend
+    /// Sorts positions by the corresponding numbers; the sort is stable. Uses a radix sort, because a comparison sort would spend
     /// most of its time waiting for memory.
     private static int[] sort(int[] positions, long[] numbers) {
         long bits = 0;

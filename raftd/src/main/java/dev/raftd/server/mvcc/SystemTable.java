@@ -6,11 +6,11 @@ public enum SystemTable {
     MEMBERS,
     /// Ids of removed members, which are never used again.
     REMOVED,
-    /// The last proposals of each member, to recognise a proposal that arrives twice.
+    /// The most recent proposals of each member, to recognise a proposal that arrives twice.
     PROPOSALS,
     /// Results of commands with an idempotency key.
     IDEMPOTENCY_KEYS,
-    /// Client sessions with their last results.
+    /// Client sessions with their most recent results.
     SESSIONS,
     /// Granted leases by id.
     LEASES,

@@ -9,24 +9,24 @@ import org.jspecify.annotations.Nullable;
 /// A node of a [KeyTree]: entries in the order of their keys. The entries of a leaf are slots, see [VersionHistory]; those of a branch are
 /// nodes.
 ///
-/// The batch that created a node may change it. After that batch was published the node is immutable, and any thread may read it.
+/// The batch that created a node may change it. Once that batch is published, the node is immutable, and any thread may read it.
 final class TreeNode {
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
     final long batch;
     final boolean isLeaf;
-    /// Keys below this node are at or above `low` and below `high`; null means no upper bound.
+    /// Keys in this subtree are at or above `low` and below `high`; null means no upper bound.
     final byte[] low;
     final byte @Nullable [] high;
     /// Number of bytes that all keys between these bounds have in common.
-    private final int prefix;
+    private final int prefixLength;
     /// The four bytes after the prefix of each key. They decide most comparisons, so that a search rarely reads a key from memory.
     private int[] heads;
     private Object[] entries;
-    /// Number of keys below this node that exist.
+    /// Number of live (not deleted) keys in this subtree.
     private int live;
-    /// No key below this node changed after this revision.
-    private long changed;
+    /// No key in this subtree changed after this revision.
+    private long maxModRevision;
 
     TreeNode(long batch, boolean isLeaf, byte[] low, byte @Nullable [] high, Object[] entries) {
         this.batch = batch;
@@ -34,12 +34,13 @@ final class TreeNode {
         this.low = low;
         this.high = high;
         this.entries = entries;
-        prefix = high == null ? 0 : Arrays.mismatch(low, high);
+        prefixLength = high == null ? 0 : Arrays.mismatch(low, high);
         heads = new int[entries.length];
         for (int i = 0; i < entries.length; i++) {
             heads[i] = head(key(i));
             live += isLeaf ? VersionHistory.live(entries[i]) : child(i).live;
-            changed = Math.max(changed, isLeaf ? KeyVersion.modRevision(VersionHistory.newest(entries[i])) : child(i).changed);
+            maxModRevision = Math.max(maxModRevision,
+                    isLeaf ? KeyVersion.modRevision(VersionHistory.newest(entries[i])) : child(i).maxModRevision);
         }
     }
 
@@ -48,11 +49,11 @@ final class TreeNode {
         isLeaf = from.isLeaf;
         low = from.low;
         high = from.high;
-        prefix = from.prefix;
+        prefixLength = from.prefixLength;
         heads = from.heads;
         entries = from.entries.clone();
         live = from.live;
-        changed = from.changed;
+        maxModRevision = from.maxModRevision;
     }
 
     /// This node if the batch may change it, or else a copy.
@@ -76,13 +77,13 @@ final class TreeNode {
         return isLeaf ? KeyVersion.key(VersionHistory.newest(entries[at])) : child(at).low;
     }
 
-    /// Four bytes of a key as a number with the same order; a shorter key is followed by zeros.
+    /// The four bytes after the prefix, as a number that sorts in the same order. A shorter key is padded with zeros.
     private int head(byte[] key) {
-        if (key.length >= prefix + Integer.BYTES) {
-            return (int) INTS.get(key, prefix);
+        if (key.length >= prefixLength + Integer.BYTES) {
+            return (int) INTS.get(key, prefixLength);
         }
         int head = 0;
-        for (int i = prefix; i < prefix + Integer.BYTES; i++) {
+        for (int i = prefixLength; i < prefixLength + Integer.BYTES; i++) {
             head = head << Byte.SIZE | (i < key.length ? key[i] & 0xff : 0);
         }
         return head;
@@ -119,13 +120,13 @@ final class TreeNode {
         return Arrays.compareUnsigned(child(at).low, key);
     }
 
-    /// In a leaf, the first position whose key is at or above this one; in a branch, the child that this key belongs to.
+    /// In a leaf, the position of the first entry at or above `key`; in a branch, the position of the child that covers `key`.
     int position(byte[] key) {
         int at = search(key);
         return at >= 0 ? at : isLeaf ? -1 - at : -2 - at;
     }
 
-    // Changes, by the batch that owns this node.
+    // Mutators. Only the batch that owns this node may call them.
 
     void replace(int at, Object entry) {
         entries[at] = entry;
@@ -153,10 +154,10 @@ final class TreeNode {
         entries = newEntries;
     }
 
-    /// Records that a key below this node changed at a revision, and whether it was created or deleted.
-    void changed(int created, long revision) {
-        live += created;
-        changed = Math.max(changed, revision);
+    /// Records that a key in this subtree changed at a revision, and whether it was created or deleted.
+    void recordChange(int liveDelta, long revision) {
+        live += liveDelta;
+        maxModRevision = Math.max(maxModRevision, revision);
     }
 
     /// Moves the upper half of the entries to a new node.
@@ -181,7 +182,7 @@ final class TreeNode {
         return new TreeNode(newBatch, isLeaf, low, next.high, all);
     }
 
-    // Reading. A null bound does not exclude anything below this node.
+    // Reading. A null bound excludes nothing in this subtree.
 
     /// Visits the slots of a range in key order.
     ///
@@ -204,9 +205,10 @@ final class TreeNode {
         return to == null ? entries.length : isLeaf ? position(to) : position(to) + 1;
     }
 
-    /// Counts the keys of a range that existed at a revision. Only descends into nodes that the range cuts or that changed since.
+    /// Counts the keys of a range that existed at a revision. Descends only into nodes that lie partly outside the range or changed after
+    /// that revision.
     long count(byte @Nullable [] from, byte @Nullable [] to, long revision) {
-        if (from == null && to == null && changed <= revision) {
+        if (from == null && to == null && maxModRevision <= revision) {
             return live;
         }
         long count = 0;

@@ -1,10 +1,10 @@
 package dev.raftd.server.mvcc;
 
-/// The amount of data in a state of the store. Equal on all members at the same applied index, so a quota may depend on it.
+/// The amount of data in the store. Equal on all members at the same applied index, so a quota may depend on it.
 ///
 /// @param keys      number of keys that exist
 /// @param versions  number of versions that are newer than the compacted revision, or were current at it
-/// @param liveBytes size of the newest version of each key that exists, and of the leases
+/// @param liveBytes total size of the newest version of every existing key, plus the leases
 /// @param oldBytes  size of all other versions
 public record Usage(long keys, long versions, long liveBytes, long oldBytes) {
     static final Usage EMPTY = new Usage(0, 0, 0, 0);
@@ -26,7 +26,7 @@ public record Usage(long keys, long versions, long liveBytes, long oldBytes) {
     }
 
     /// The usage after a delete.
-    Usage delete(int tombstone, int replaced) {
-        return new Usage(keys - 1, versions + 1, liveBytes - replaced, oldBytes + replaced + tombstone);
+    Usage delete(int tombstoneSize, int replaced) {
+        return new Usage(keys - 1, versions + 1, liveBytes - replaced, oldBytes + replaced + tombstoneSize);
     }
 }

@@ -4,10 +4,10 @@ import dev.raftd.Invariant;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The versions of a key that was changed: an immutable list, from old to new.
+/// The versions of a key that has more than one: an immutable list, oldest first.
 ///
 /// A list shares its array with the shorter lists that it was made from, so adding a version copies nothing. Most keys have a single
-/// version; their slot in the tree holds its array and no list. The static methods accept both kinds of slot.
+/// version; their slot in the tree holds that version's array instead of a list. The static methods accept both kinds of slot.
 final class VersionHistory {
     /// The first `size` elements never change.
     private final byte[][] versions;
@@ -79,7 +79,7 @@ final class VersionHistory {
         return from;
     }
 
-    /// The slot after a compaction: the same if nothing is dropped, null if everything is.
+    /// The slot after a compaction: unchanged if nothing is dropped, null if everything is dropped.
     static @Nullable Object compact(Object slot, long revision) {
         if (slot instanceof VersionHistory history) {
             int dropped = history.dropped(revision);
@@ -96,8 +96,8 @@ final class VersionHistory {
         return new VersionHistory(Arrays.copyOfRange(versions, first, size), size - first);
     }
 
-    /// The number of versions that a compaction drops. Of the versions below its revision, the newest one is kept, unless it is a tombstone
-    /// or was replaced in that revision.
+    /// The number of versions that a compaction drops. The newest version below `revision` is kept, unless it is a tombstone or was
+    /// replaced at `revision`.
     private int dropped(long revision) {
         int below = countUpTo(revision - 1);
         boolean isReplaced = below < size && KeyVersion.modRevision(versions[below]) == revision;

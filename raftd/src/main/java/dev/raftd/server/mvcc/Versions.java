@@ -28,8 +28,8 @@ public interface Versions {
     /// The last published state, as a separate view. May be called on any thread.
     View published();
 
-    /// Compacts at a revision, in slices: each call examines up to `budget` old versions. The first call for a revision immediately raises
-    /// the oldest readable revision; it may have a budget of 0.
+    /// Compacts incrementally at a revision: each call examines up to `budget` old versions. The first call for a revision immediately
+    /// raises the oldest readable revision; its budget may be 0.
     ///
     /// @return whether the compaction is complete
     boolean compact(long revision, int budget);

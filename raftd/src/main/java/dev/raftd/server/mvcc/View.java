@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A consistent state of the store, which never changes. May be used on any thread, and must be closed.
 ///
-/// Reads take a revision that is not compacted; [#NEWEST] and every revision above the view's own read its newest state. A range includes
-/// `from` and excludes `to`; an empty `to` means no upper bound.
+/// The revision of a read must not be compacted. [#NEWEST], or any revision above the view's revision, selects the newest state. A range
+/// includes `from` and excludes `to`; an empty `to` means no upper bound.
 public interface View extends AutoCloseable {
     /// Reads the newest state.
     long NEWEST = Long.MAX_VALUE;

@@ -11,9 +11,10 @@
 ///                                          └── compact, a slice at a time
 ///
 /// 1. Writes become visible to other threads together, in [Versions#publish]. A published view never changes, even during a compaction.
-/// 2. Versions are ordered by revision and sub-revision, which only increase. Reading at a revision finds a key's last version up to it.
-/// 3. A compaction at revision R keeps the versions from R on, and those that a read at R finds. A tombstone at R is kept, too, so that a
-///    watch that starts at R reports the delete.
+/// 2. Versions are ordered by revision and sub-revision, which only increase. A read at revision R returns the key's newest version at or
+///    below R.
+/// 3. A compaction at revision R keeps the versions from R on, and the older ones that are still current at R. A tombstone at R is kept,
+///    too, so that a watch that starts at R reports the delete.
 /// 4. The contents of a view and [View#usage] depend only on the writes and the compacted revision, not on the progress of
 ///    [Versions#compact].
 /// 5. Every view must be closed.
@@ -24,9 +25,9 @@
 ///
 /// ## Decisions
 ///
-/// - *The engine reports no durable index.* [MemoryVersions] writes no files of its own. Its contents are durable only in snapshot files, so
-///   the log is released up to the older of the two snapshots. An engine with its own files would have to report up to which index they are
-///   durable, and the log could only be released up to there.
+/// - *The engine reports no durable index.* [MemoryVersions] writes no files of its own. Its contents are durable only in snapshot files,
+///   so the log is released up to the older of the two snapshots. An engine with its own files would have to report the last durable index,
+///   and the log could be released only up to that index.
 @NullMarked
 package dev.raftd.server.mvcc;
 

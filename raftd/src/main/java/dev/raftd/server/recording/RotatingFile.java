@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class RotatingFile {
     private static final Logger LOG = LoggerFactory.getLogger(RotatingFile.class);
     private static final String SUFFIX = ".rec";
-    /// The available space is divided into this many files, of which the oldest is deleted first.
+    /// The available space is divided into this many files. The oldest file is deleted first.
     private static final int FILES = 8;
     /// Limits the number of small files that repeated restarts create.
     private static final int FILES_MAX = 64;
@@ -28,13 +28,13 @@ final class RotatingFile {
     private final String prefix;
     private final long sizeBytesMax;
     private final long fileBytesMax;
-    private final Deque<Disk.FileSize> old = new ArrayDeque<>();
+    private final Deque<Disk.FileSize> oldFiles = new ArrayDeque<>();
     private long oldBytes;
     private long number;
     private @Nullable DiskFile file;
     private String name = "";
     private long fileBytes;
-    private boolean listed;
+    private boolean directoryListed;
     private boolean failing;
     private volatile long lostEvents;
 
@@ -105,21 +105,21 @@ final class RotatingFile {
 
     /// Finds the files of previous runs.
     private void findExistingFiles() throws IOException {
-        if (listed) {
+        if (directoryListed) {
             return;
         }
         for (Disk.FileSize existing : directory.list()) {
             long existingNumber = number(existing.name());
             if (existingNumber > 0) {
-                old.addLast(existing);
+                oldFiles.addLast(existing);
                 oldBytes += existing.sizeBytes();
                 number = Math.max(number, existingNumber);
             }
         }
-        listed = true;
+        directoryListed = true;
     }
 
-    /// Returns 0 for other files.
+    /// The sequence number in a file name; 0 if the file is not a recording of this member.
     private long number(String existing) {
         if (!existing.startsWith(prefix) || !existing.endsWith(SUFFIX)) {
             return 0;
@@ -132,8 +132,8 @@ final class RotatingFile {
     }
 
     private void makeRoom() throws IOException {
-        while (!old.isEmpty() && (oldBytes > sizeBytesMax - fileBytesMax || old.size() >= FILES_MAX)) {
-            Disk.FileSize oldest = old.removeFirst();
+        while (!oldFiles.isEmpty() && (oldBytes > sizeBytesMax - fileBytesMax || oldFiles.size() >= FILES_MAX)) {
+            Disk.FileSize oldest = oldFiles.removeFirst();
             oldBytes -= oldest.sizeBytes();
             directory.delete(oldest.name());
         }
@@ -152,7 +152,7 @@ final class RotatingFile {
         if (closed == null) {
             return;
         }
-        old.addLast(new Disk.FileSize(name, fileBytes));
+        oldFiles.addLast(new Disk.FileSize(name, fileBytes));
         oldBytes += fileBytes;
         try {
             closed.close();

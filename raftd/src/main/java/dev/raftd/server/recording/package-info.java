@@ -3,7 +3,8 @@
 ///     raft-loop ── RecordingSink.offer(piece) ──> queue, bounded ──> recorder thread ──> member-1-000007.rec
 ///                                                                                        member-1-000006.rec … oldest deleted
 ///
-/// 1. The raft loop never waits for the disk: if the queue is full, data is dropped up to the next checkpoint and counted.
+/// 1. The raft loop never waits for the disk: if the queue is full, data is dropped until the next checkpoint, and the lost events are
+///    counted.
 /// 2. Each file starts with a header and a checkpoint, so it can be replayed by itself.
 /// 3. The total size of a member's files is limited, except that the last piece may exceed it. There are at most 64 files.
 /// 4. A disk error only affects the recording: writing resumes in a new file at the next checkpoint.

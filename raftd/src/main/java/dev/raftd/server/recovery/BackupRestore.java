@@ -53,11 +53,11 @@ public final class BackupRestore {
         }
     }
 
-    private static List<String> createCluster(KvStore store, long term, TargetDirectory target, String from, long formerCluster)
+    private static List<String> createCluster(KvStore store, long term, TargetDirectory target, String source, long formerCluster)
             throws RecoveryException {
         store.startNewCluster(RecoveredStore.onlyMember(store, target.identity().memberId(), target.peerUrl()), target.revisions());
         ClusterSeed withoutReport = new ClusterSeed(target.identity(), store, term, List.of());
-        List<String> report = target.report(from, formerCluster, withoutReport, List.of());
+        List<String> report = target.report(source, formerCluster, withoutReport, List.of());
         NewCluster.make(target.parent(), target.name(), new ClusterSeed(target.identity(), store, term, report));
         return report;
     }

@@ -4,7 +4,7 @@ import dev.raftd.MemberIds;
 import dev.raftd.raftpb.HardState;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.recovery.Findings.EntryFate;
-import dev.raftd.server.recovery.Findings.RangeFound;
+import dev.raftd.server.recovery.Findings.InspectedRange;
 import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
 import dev.raftd.server.storage.StorageException;
 import java.util.ArrayList;
@@ -17,23 +17,23 @@ public final class ClusterRecovery {
     /// The risks that the operator accepts.
     ///
     /// @param committedOnly drop all entries that are not certainly committed
-    /// @param losingWrites  use a directory although another one has a more up-to-date log
-    /// @param twoClusters   create a new cluster although the old one can continue
+    /// @param losingWrites  use a directory even though another one has a more up-to-date log
+    /// @param twoClusters   create a new cluster even though the old one can continue
     public record Consent(boolean committedOnly, boolean losingWrites, boolean twoClusters) {}
 
     private final SurvivorAnalysis analysis;
     private final Survivor from;
-    private final long committed;
-    private final long possible;
-    private final long last;
+    private final long lastCommitted;
+    private final long lastPossiblyCommitted;
+    private final long lastKept;
 
     private ClusterRecovery(SurvivorAnalysis analysis, Survivor from, boolean committedOnly) {
         this.analysis = analysis;
         this.from = from;
         long shared = from.matched(analysis.best());
-        committed = Math.min(analysis.committed(), shared);
-        possible = Math.min(analysis.possible(), shared);
-        last = committedOnly ? committed : from.lastIndex();
+        lastCommitted = Math.min(analysis.committed(), shared);
+        lastPossiblyCommitted = Math.min(analysis.possible(), shared);
+        lastKept = committedOnly ? lastCommitted : from.lastIndex();
     }
 
     /// @param survivors all remaining directories, including `from`
@@ -63,19 +63,19 @@ public final class ClusterRecovery {
                             + ", but that of " + analysis.best().directory() + " ends at index " + analysis.best().lastIndex()
                             + " of term "
                             + analysis.best().lastTerm()
-                            + "; use that one, or accept the loss of acknowledged writes with --i-accept-losing-writes");
+                            + "; use that directory, or accept the loss of acknowledged writes with --i-accept-losing-writes");
         }
     }
 
     private List<String> make(TargetDirectory target) throws RecoveryException {
-        if (last == 0) {
+        if (lastKept == 0) {
             throw new RecoveryException(RecoveryFault.UNUSABLE, "--from: nothing is stored in " + from.directory()
                     + (from.lastIndex() == 0 ? "" : " that is certainly committed") + "; use another directory, or restore a backup");
         }
-        KvStore store = RecoveredStore.of(from, last);
+        KvStore store = RecoveredStore.of(from, lastKept);
         store.startNewCluster(RecoveredStore.onlyMember(store, target.identity().memberId(), target.peerUrl()), target.revisions());
         HardState state = from.member().hardState();
-        ClusterSeed withoutReport = new ClusterSeed(target.identity(), store, from.member().term(last), List.of());
+        ClusterSeed withoutReport = new ClusterSeed(target.identity(), store, from.member().term(lastKept), List.of());
         String what = MemberIds.member(from.id()) + "'s directory " + from.directory() + " (term " + state.term()
                 + ", commit " + state.commit() + ", snapshot " + from.member().snapshot().index() + ", log up to index " + from.lastIndex()
                 + " of term " + from.lastTerm() + ")";
@@ -86,11 +86,12 @@ public final class ClusterRecovery {
 
     private List<String> describeFates() {
         List<String> lines = new ArrayList<>();
-        add(lines, "certainly committed, kept", kept(EntryFate.COMMITTED, 1, committed), false);
-        add(lines, "possibly committed, now treated as committed", kept(EntryFate.POSSIBLE, committed + 1, possible), true);
-        add(lines, "not committed by any quorum, now treated as committed", kept(EntryFate.NOT_COMMITTED, possible + 1, from.lastIndex()),
+        add(lines, "certainly committed, kept", kept(EntryFate.COMMITTED, 1, lastCommitted), false);
+        add(lines, "possibly committed, now treated as committed", kept(EntryFate.POSSIBLE, lastCommitted + 1, lastPossiblyCommitted),
                 true);
-        dropped(lines);
+        add(lines, "not committed by any quorum, now treated as committed",
+                kept(EntryFate.NOT_COMMITTED, lastPossiblyCommitted + 1, from.lastIndex()), true);
+        addDropped(lines);
         if (analysis.missingMayHoldMore()) {
             lines.add("unknown: entries that the missing members " + analysis.missing()
                     + " may have acknowledged after the end of this log are lost; "
@@ -99,23 +100,23 @@ public final class ClusterRecovery {
         return lines;
     }
 
-    private List<RangeFound> kept(EntryFate fate, long first, long end) {
-        List<RangeFound> ranges = new ArrayList<>();
-        SurvivorInspection.add(ranges, fate, from, first, Math.min(end, last), fate == EntryFate.COMMITTED ? 0 : LISTED_MAX);
+    private List<InspectedRange> kept(EntryFate fate, long first, long end) {
+        List<InspectedRange> ranges = new ArrayList<>();
+        SurvivorInspection.add(ranges, fate, from, first, Math.min(end, lastKept), fate == EntryFate.COMMITTED ? 0 : LISTED_MAX);
         return ranges;
     }
 
-    /// Lists the dropped entries: those of this log after the last one kept, and those that only other logs contain.
-    private void dropped(List<String> lines) {
-        dropped(lines, from, last + 1);
+    /// Lists the dropped entries: the rest of this log after the last kept entry, and entries that only other logs contain.
+    private void addDropped(List<String> lines) {
+        addDropped(lines, from, lastKept + 1);
         for (Survivor other : analysis.usable()) {
             if (other != from) {
-                dropped(lines, other, other.matched(from) + 1);
+                addDropped(lines, other, other.matched(from) + 1);
             }
         }
     }
 
-    private void dropped(List<String> lines, Survivor survivor, long first) {
+    private void addDropped(List<String> lines, Survivor survivor, long first) {
         long shared = survivor.matched(analysis.best());
         long certainEnd = Math.min(analysis.committed(), shared);
         long possibleEnd = Math.min(analysis.possible(), shared);
@@ -127,16 +128,16 @@ public final class ClusterRecovery {
                 ranges(EntryFate.DROPPED, survivor, Math.max(first, possibleEnd + 1), survivor.lastIndex()), true);
     }
 
-    private static List<RangeFound> ranges(EntryFate fate, Survivor survivor, long first, long end) {
-        List<RangeFound> ranges = new ArrayList<>();
+    private static List<InspectedRange> ranges(EntryFate fate, Survivor survivor, long first, long end) {
+        List<InspectedRange> ranges = new ArrayList<>();
         SurvivorInspection.add(ranges, fate, survivor, first, end, LISTED_MAX);
         return ranges;
     }
 
-    private static void add(List<String> lines, String heading, List<RangeFound> ranges, boolean listed) {
-        for (RangeFound range : ranges) {
+    private static void add(List<String> lines, String heading, List<InspectedRange> ranges, boolean listEntries) {
+        for (InspectedRange range : ranges) {
             lines.add(heading + ": indexes " + range.first() + " to " + range.last());
-            if (listed) {
+            if (listEntries) {
                 EntryEffects.lines(range).forEach(line -> lines.add("  " + line));
             }
         }

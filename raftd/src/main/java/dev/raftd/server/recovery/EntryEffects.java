@@ -16,7 +16,7 @@ import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.recovery.Findings.EntryEffect;
 import dev.raftd.server.recovery.Findings.EntryFate;
-import dev.raftd.server.recovery.Findings.RangeFound;
+import dev.raftd.server.recovery.Findings.InspectedRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,7 @@ final class EntryEffects {
     private EntryEffects() {}
 
     /// @param listedMax maximum number of listed entries: the last ones if they are committed, otherwise the first ones
-    static RangeFound range(EntryFate fate, Survivor survivor, long first, long last, int listedMax) {
+    static InspectedRange range(EntryFate fate, Survivor survivor, long first, long last, int listedMax) {
         long start = Math.max(first, survivor.member().firstIndex());
         boolean listsLast = fate == EntryFate.COMMITTED;
         ArrayDeque<EntryEffect> listed = new ArrayDeque<>();
@@ -35,7 +35,7 @@ final class EntryEffects {
         long to = listsLast ? last : Math.min(last, start + listedMax - 1);
         survivor.member().entries(from, to, e -> listed.add(effect(e)));
         long compacted = Math.max(0, Math.min(start - 1, last) - first + 1);
-        return new RangeFound(fate, survivor.id(), first, last, compacted, new ArrayList<>(listed),
+        return new InspectedRange(fate, survivor.id(), first, last, compacted, new ArrayList<>(listed),
                 Math.max(0, last - start + 1) - listed.size());
     }
 
@@ -106,7 +106,7 @@ final class EntryEffects {
         return t.index() + "  term " + t.term() + "  " + (includesOp ? t.change() : t.op() + what);
     }
 
-    static List<String> lines(RangeFound range) {
+    static List<String> lines(InspectedRange range) {
         List<String> lines = new ArrayList<>();
         range.entries().forEach(t -> lines.add(line(t)));
         if (range.entriesMore() > 0 && range.fate() == EntryFate.COMMITTED) {

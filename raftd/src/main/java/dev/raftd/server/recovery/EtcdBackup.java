@@ -16,7 +16,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
-/// Reads a backup of etcd: a file written by `etcdctl snapshot save`, or `member/snap/db` of a stopped member.
+/// Reads an etcd backup: a file written by `etcdctl snapshot save`, or `member/snap/db` of a stopped member.
 final class EtcdBackup {
     private static final int BLOCK_BYTES = 512;
     private static final int HASH_BYTES = 32;
@@ -27,13 +27,13 @@ final class EtcdBackup {
 
     /// Reads keys with their history, and leases.
     ///
-    /// @throws BoltException if the file is not a database of etcd, or is damaged
+    /// @throws BoltException if the file is not an etcd database, or is damaged
     static KvStore read(DiskFile file) throws IOException {
         BoltReader database = new BoltReader(file::read, file.size());
-        requireHash(file);
+        verifyHash(file);
         StoreImport store = new StoreImport();
-        database.visit("key", (revision, encoded) -> version(revision, encoded, store));
-        database.visit("lease", (id, encoded) -> lease(encoded, store));
+        database.visit("key", (revision, encoded) -> importVersion(revision, encoded, store));
+        database.visit("lease", (id, encoded) -> importLease(encoded, store));
         long[] compacted = new long[1];
         database.visit("meta", (name, value) -> {
             if (new String(name, StandardCharsets.US_ASCII).equals("finishedCompactRev")) {
@@ -51,7 +51,7 @@ final class EtcdBackup {
     }
 
     /// Verifies the SHA-256 that `etcdctl` appends to the file. A file that was copied from a member has none.
-    private static void requireHash(DiskFile file) throws IOException {
+    private static void verifyHash(DiskFile file) throws IOException {
         long size = file.size() - HASH_BYTES;
         if (size % BLOCK_BYTES != 0) {
             return;
@@ -74,14 +74,14 @@ final class EtcdBackup {
         ByteBuffer buffer = ByteBuffer.allocate(bytes);
         while (buffer.hasRemaining()) {
             if (file.read(buffer, offset + buffer.position()) < 0) {
-                throw new BoltException("the file ends early");
+                throw new BoltException("the file is truncated");
             }
         }
         return buffer.array();
     }
 
     /// Imports one version. Its bbolt key is the revision: main(8) `_` sub(8), followed by `t` for a tombstone.
-    private static void version(byte[] revision, byte[] encoded, StoreImport store) throws IOException {
+    private static void importVersion(byte[] revision, byte[] encoded, StoreImport store) throws IOException {
         if (revision.length < REVISION_BYTES) {
             throw new BoltException("a revision has " + revision.length + " bytes");
         }
@@ -115,7 +115,7 @@ final class EtcdBackup {
         return new KeyValue(key, value, numbers[2], numbers[3], numbers[4], numbers[6]);
     }
 
-    private static void lease(byte[] encoded, StoreImport store) throws IOException {
+    private static void importLease(byte[] encoded, StoreImport store) throws IOException {
         CodedInputStream in = CodedInputStream.newInstance(encoded);
         long id = 0;
         long ttlSeconds = 0;

@@ -12,25 +12,25 @@ import org.jspecify.annotations.Nullable;
 /// @param best               the member with the most up-to-date log, 0 if no directory is usable
 /// @param quorumPresent      whether the available members form a quorum
 /// @param missing            voters whose logs are missing or unreadable
-/// @param missingMayHoldMore whether they may have acknowledged entries that are not in the best log
+/// @param missingMayHoldMore whether the missing voters may have acknowledged entries that are not in the best log
 /// @param next               the next safe step, as a sentence
-public record Findings(String clusterId, List<MemberFound> members, long best, boolean quorumPresent, List<Long> missing,
-        boolean missingMayHoldMore, List<RangeFound> ranges, String next) {
+public record Findings(String clusterId, List<InspectedMember> members, long best, boolean quorumPresent, List<Long> missing,
+        boolean missingMayHoldMore, List<InspectedRange> ranges, String next) {
 
     /// An inspected directory.
     ///
-    /// @param config  the newest configuration that is committed in it
-    /// @param pending changes in its log that it does not know to be committed
+    /// @param config  the newest committed configuration in the directory
+    /// @param pending configuration changes in the log that the member does not know to be committed
     /// @param damage  why the directory is unusable, in which case all numbers are 0; null if it is usable
-    /// @param notes   what a start would repair or ignore
-    public record MemberFound(String directory, long id, long term, long vote, @JsonUnwrapped LogFound log, ConfigStatus config,
+    /// @param notes   what the member would repair or ignore at startup
+    public record InspectedMember(String directory, long id, long term, long vote, @JsonUnwrapped InspectedLog log, ConfigStatus config,
             List<PendingConfig> pending, @Nullable String damage, List<String> notes) {}
 
     /// The log in a directory.
     ///
-    /// @param commit the highest index that it knows to be committed
-    public record LogFound(long commit, long snapshotIndex, long firstIndex, long lastIndex, long lastTerm) {
-        static final LogFound NONE = new LogFound(0, 0, 0, 0, 0);
+    /// @param commit the highest index that the member knows to be committed
+    public record InspectedLog(long commit, long snapshotIndex, long firstIndex, long lastIndex, long lastTerm) {
+        static final InspectedLog NONE = new InspectedLog(0, 0, 0, 0, 0);
     }
 
     /// The configuration after an uncommitted change.
@@ -42,7 +42,7 @@ public record Findings(String clusterId, List<MemberFound> members, long best, b
         COMMITTED,
         /// In the best log, and possibly committed with the help of the missing members.
         POSSIBLE,
-        /// In the best log, but no quorum can have had it.
+        /// In the best log, but cannot have reached a quorum.
         NOT_COMMITTED,
         /// Only in another log, and never committed.
         DROPPED
@@ -54,7 +54,7 @@ public record Findings(String clusterId, List<MemberFound> members, long best, b
     /// @param compacted   number of entries from `first` on that only the snapshot contains
     /// @param entries     a sample of the entries: the last ones for COMMITTED, otherwise the first ones
     /// @param entriesMore number of entries that are not listed
-    public record RangeFound(EntryFate fate, long member, long first, long last, long compacted, List<EntryEffect> entries,
+    public record InspectedRange(EntryFate fate, long member, long first, long last, long compacted, List<EntryEffect> entries,
             long entriesMore) {}
 
     /// The effect of an entry.

@@ -2,39 +2,39 @@ package dev.raftd.server.recovery;
 
 import dev.raftd.MemberIds;
 import dev.raftd.api.StatusResponse.ConfigStatus;
-import dev.raftd.server.recovery.Findings.MemberFound;
+import dev.raftd.server.recovery.Findings.InspectedMember;
 import dev.raftd.server.recovery.Findings.PendingConfig;
-import dev.raftd.server.recovery.Findings.RangeFound;
+import dev.raftd.server.recovery.Findings.InspectedRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
 /// Formats findings for display.
 public final class FindingsText {
-    private final Findings found;
+    private final Findings findings;
     private final List<String> lines = new ArrayList<>();
 
-    private FindingsText(Findings found) {
-        this.found = found;
+    private FindingsText(Findings findings) {
+        this.findings = findings;
     }
 
-    public static List<String> lines(Findings found) {
-        FindingsText text = new FindingsText(found);
+    public static List<String> lines(Findings findings) {
+        FindingsText text = new FindingsText(findings);
         text.members();
-        if (found.best() != 0) {
+        if (findings.best() != 0) {
             text.quorum();
-            found.ranges().forEach(text::range);
+            findings.ranges().forEach(text::range);
             text.possibleLoss();
         }
-        text.lines.add("next: " + found.next());
+        text.lines.add("next: " + findings.next());
         return text.lines;
     }
 
     private void members() {
-        lines.add("cluster " + found.clusterId());
-        for (MemberFound m : found.members()) {
+        lines.add("cluster " + findings.clusterId());
+        for (InspectedMember m : findings.members()) {
             lines.add(MemberIds.member(m.id()) + "  " + m.directory()
-                    + (m.id() == found.best() ? "  (the most up-to-date log)" : ""));
+                    + (m.id() == findings.best() ? "  (the most up-to-date log)" : ""));
             if (m.damage() != null) {
                 lines.add("  damaged and ignored: " + m.damage());
                 continue;
@@ -61,12 +61,13 @@ public final class FindingsText {
     }
 
     private void quorum() {
-        lines.add(found.quorumPresent()
+        lines.add(findings.quorumPresent()
                 ? "quorum: available"
-                : "quorum: lost" + (found.missing().isEmpty() ? "" : "; the logs of these voters are missing: " + ids(found.missing())));
+                : "quorum: lost"
+                        + (findings.missing().isEmpty() ? "" : "; the logs of these voters are missing: " + ids(findings.missing())));
     }
 
-    private void range(RangeFound r) {
+    private void range(InspectedRange r) {
         lines.add(heading(r));
         if (r.compacted() > 0 && r.fate() == Findings.EntryFate.COMMITTED) {
             lines.add("  " + r.compacted() + " of them are only in the snapshot");
@@ -74,13 +75,15 @@ public final class FindingsText {
         EntryEffects.lines(r).forEach(line -> lines.add("  " + line));
     }
 
-    private String heading(RangeFound r) {
+    private String heading(InspectedRange r) {
         String indexes = r.first() == r.last() ? "index " + r.first() : "indexes " + r.first() + " to " + r.last();
         return switch (r.fate()) {
             case COMMITTED -> "certainly committed: " + indexes;
             case POSSIBLE -> "possibly committed: " + indexes
-                    + (found.missing().isEmpty() ? ", but no log proves it" : ", because the missing members may have completed a quorum");
-            case NOT_COMMITTED -> "not committed: " + indexes + ", because no quorum can have had them";
+                    + (findings.missing().isEmpty()
+                            ? ", but no log proves it"
+                            : ", because the missing members may have completed a quorum");
+            case NOT_COMMITTED -> "not committed: " + indexes + ", because they cannot have reached a quorum";
             case DROPPED ->
                 "never committed: " + indexes + " of " + MemberIds.member(r.member())
                         + ", which are missing from the most up-to-date log";
@@ -88,8 +91,8 @@ public final class FindingsText {
     }
 
     private void possibleLoss() {
-        if (!found.quorumPresent()) {
-            lines.add(found.missingMayHoldMore()
+        if (!findings.quorumPresent()) {
+            lines.add(findings.missingMayHoldMore()
                     ? "lost: unknown; the missing members may have acknowledged entries after the end of the most up-to-date log"
                     : "lost: nothing; the missing members do not form a quorum");
         }

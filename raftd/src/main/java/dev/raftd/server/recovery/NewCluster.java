@@ -38,7 +38,7 @@ final class NewCluster {
         String temporary = incomplete(name);
         try {
             Disk dir = parent.directory(temporary);
-            // keep the lock until the directory has its name, so that a concurrent attempt fails
+            // keep the lock until the directory has its final name, so that a concurrent attempt fails
             try (DataDir data = DataDir.recreate(dir, seed.identity())) {
                 fill(data, seed);
                 ReportFile.write(dir, REPORT, seed.report());

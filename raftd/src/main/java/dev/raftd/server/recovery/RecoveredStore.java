@@ -53,11 +53,11 @@ final class RecoveredStore {
             try {
                 store.applyConfChange(e, Codec.decodeConfChange(e));
             } catch (CodecException malformed) {
-                throw unreadable("the configuration change of index " + e.index(), malformed);
+                throw unreadable("the configuration change at index " + e.index(), malformed);
             }
         } else if (store.apply(e) instanceof ApplyResult.NewerFormat newer) {
             throw new RecoveryException(RecoveryFault.NEWER_FORMAT,
-                    "entry " + e.index() + " is a command of format " + newer.format() + "; use the newer raftd that wrote it");
+                    "entry " + e.index() + " is a command in format " + newer.format() + "; use the newer raftd that wrote it");
         }
     }
 
@@ -86,7 +86,8 @@ final class RecoveredStore {
 
     /// The only member of the new cluster.
     ///
-    /// @param peerUrl the URL for its future peers; null to keep the previous one or, if there is none, to use raftd's default
+    /// @param peerUrl the URL at which future peers reach the member; null to keep the previous one or, if there is none, to use raftd's
+    ///                default
     static MemberInfo onlyMember(KvStore store, long id, @Nullable String peerUrl) throws RecoveryException {
         StoreState state = store.publish();
         if (state.wasRemoved(id)) {

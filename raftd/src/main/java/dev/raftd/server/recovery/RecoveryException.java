@@ -1,12 +1,12 @@
 package dev.raftd.server.recovery;
 
-/// A recovery or restore was rejected, and nothing was changed. The message is one sentence with the next step.
+/// A recovery or restore was rejected, and nothing was changed. The message is one sentence that includes the next step.
 public final class RecoveryException extends Exception {
     private static final long serialVersionUID = 1L;
 
     /// What is wrong.
     public enum RecoveryFault {
-        /// The request would lose data or create a second cluster, although that can be avoided.
+        /// The request would needlessly lose data or create a second cluster.
         REFUSED,
         /// Two directories of the same member, or directories of different clusters.
         MIXED,

@@ -9,13 +9,13 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Turns a member's data directory into that of a new cluster in which it is the only member, for `raftd etcd --force-new-cluster`.
+/// Converts a member's data directory so that the member forms a new single-member cluster, for `raftd etcd --force-new-cluster`.
 ///
 ///     NAME ── new cluster created in NAME.force-new-cluster ──> NAME renamed to NAME.CLUSTER
 ///          ──> NAME.force-new-cluster renamed to NAME
 ///
-/// The former directory is kept. The next start calls [#finish] if the process stopped between the two renames, and [#discard] if it
-/// stopped before them.
+/// The former directory is kept. At the next startup, raftd calls [#finish] if the process stopped between the two renames, and [#discard]
+/// if it stopped before them.
 public final class SingleMemberCluster {
     private static final String UNFINISHED_SUFFIX = ".force-new-cluster";
 
@@ -25,7 +25,7 @@ public final class SingleMemberCluster {
     /// @param name      the data directory
     /// @param clusterId id of the new cluster
     /// @param time      the current time, for display
-    /// @return the path of the former directory; null if nothing had to be done, because this is the only member already
+    /// @return the path of the former directory; null if nothing had to be done, because this is already the only member
     /// @throws StorageException  NO_SPACE, NOT_WRITABLE, LOCKED, IO
     /// @throws RecoveryException UNUSABLE, NEWER_FORMAT, CORRUPT
     public static @Nullable String make(Disk parent, Disk directory, String name, long clusterId, String time) throws RecoveryException {
@@ -51,8 +51,8 @@ public final class SingleMemberCluster {
         return parent.path(kept);
     }
 
-    /// Deletes the data of the new directory. Call it if the former directory was not renamed yet: the member may keep running in that
-    /// one, which makes the new directory outdated.
+    /// Deletes the data of the new directory. Call it if the former directory was not renamed yet: the member may keep using the former
+    /// directory, which makes the new one outdated.
     public static void discard(Disk parent, String name) {
         String unfinished = unfinished(name);
         String discarded = NewCluster.incomplete(unfinished);

@@ -14,13 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A remaining data directory: the member's log and configurations, or the damage that makes it unusable.
+/// The data directory of a surviving member: the member's log and configurations, or the damage that makes it unusable.
 public final class Survivor implements AutoCloseable {
     private final String directory;
     private final Identity identity;
     private final @Nullable StoppedMember member;
     private final String damage;
-    private final List<ConfigurationAt> configurations = new ArrayList<>();
+    private final List<IndexedConfiguration> configurations = new ArrayList<>();
 
     private Survivor(String directory, Identity identity, @Nullable StoppedMember member, String damage) {
         this.directory = directory;
@@ -31,7 +31,7 @@ public final class Survivor implements AutoCloseable {
 
     /// Opens a directory. A damaged one is returned as an unusable survivor.
     ///
-    /// @param directory its name, for messages
+    /// @param directory the directory's name, for messages
     /// @throws StorageException LOCKED, MISSING, NOT_WRITABLE
     /// @throws RecoveryException CORRUPT: the owner cannot be determined, or the log is inconsistent
     public static Survivor open(String directory, Disk root) throws RecoveryException {
@@ -68,7 +68,7 @@ public final class Survivor implements AutoCloseable {
     }
 
     private void readConfigurations(StoppedMember from) throws RecoveryException {
-        configurations.add(new ConfigurationAt(from.snapshot().index(), from.snapshot().confState()));
+        configurations.add(new IndexedConfiguration(from.snapshot().index(), from.snapshot().confState()));
         List<Entry> changes = new ArrayList<>();
         from.entries(from.snapshot().index() + 1, from.lastIndex(), e -> {
             if (e.type() != EntryType.NORMAL) {
@@ -113,8 +113,8 @@ public final class Survivor implements AutoCloseable {
         return member;
     }
 
-    /// The configuration of the snapshot, and those after each change in the log, by index.
-    List<ConfigurationAt> configurations() {
+    /// The snapshot's configuration, followed by the configuration after each change in the log, in index order.
+    List<IndexedConfiguration> configurations() {
         return configurations;
     }
 

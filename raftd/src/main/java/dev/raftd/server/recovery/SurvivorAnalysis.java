@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// The best log is the most up-to-date one, as Raft compares them. By leader completeness, it contains every committed entry that any
 /// survivor has; entries that only other logs contain were never committed.
 ///
-/// A leader counts acknowledgements by the configuration it has applied, and the logs do not show which one that was. An entry is
+/// A leader counts acknowledgements against its applied configuration, and the logs do not show which configuration that was. An entry is
 /// therefore certainly committed only if it has a quorum in every configuration that may have been in force, and possibly committed if it
-/// may have had a quorum in any of them.
+/// may have reached a quorum in any of them.
 final class SurvivorAnalysis {
     private final List<Survivor> usable;
     private final Survivor best;
@@ -34,8 +34,8 @@ final class SurvivorAnalysis {
         usable = survivors.stream().filter(Survivor::isUsable).toList();
         best = mostUpToDate(usable);
         requireConsistent();
-        long known = usable.stream().mapToLong(Survivor::commit).max().orElse(0);
-        committed = Math.max(known, provenByPresentLogs(known));
+        long knownCommit = usable.stream().mapToLong(Survivor::commit).max().orElse(0);
+        committed = Math.max(knownCommit, provenByPresentLogs(knownCommit));
         long highestPossible = highestPossiblyCommitted();
         possible = Math.max(committed, Math.min(best.lastIndex(), highestPossible));
         missingMayHoldMore = highestPossible == Long.MAX_VALUE;
@@ -53,7 +53,7 @@ final class SurvivorAnalysis {
             }
             if (!ids.add(survivor.id())) {
                 throw new RecoveryException(RecoveryException.RecoveryFault.MIXED,
-                        "two of the directories belong to " + MemberIds.member(survivor.id()) + "; use the one that it ran on last");
+                        "two of the directories belong to " + MemberIds.member(survivor.id()) + "; use the one that the member used last");
             }
         }
     }
@@ -80,13 +80,13 @@ final class SurvivorAnalysis {
 
     /// An entry of the last term is committed if a quorum of voters has it and none of them has moved to a later term: every later leader
     /// then has the entry, too.
-    private long provenByPresentLogs(long known) {
+    private long provenByPresentLogs(long knownCommit) {
         long term = best.lastTerm();
         long proven = Long.MAX_VALUE;
-        for (ConfigurationAt configuration : maybeInForce(known)) {
+        for (IndexedConfiguration configuration : candidateConfigurations(knownCommit)) {
             proven = Math.min(proven, configuration.voters().committedIndex(id -> ackedIn(term, id)));
         }
-        return proven > known && proven <= best.lastIndex() && best.member().term(proven) == term ? proven : known;
+        return proven > knownCommit && proven <= best.lastIndex() && best.member().term(proven) == term ? proven : knownCommit;
     }
 
     private long ackedIn(long term, long id) {
@@ -94,12 +94,12 @@ final class SurvivorAnalysis {
         return voter == null || voter.member().hardState().term() != term ? AckedIndexer.UNKNOWN : voter.matched(best);
     }
 
-    /// The highest index that a quorum may have had, assuming that the missing members had all entries; `Long.MAX_VALUE` if they
-    /// form a quorum by themselves.
+    /// The highest index that may have reached a quorum, assuming that the missing members had all entries; `Long.MAX_VALUE` if the missing
+    /// members form a quorum by themselves.
     private long highestPossiblyCommitted() {
-        List<ConfigurationAt> inForce = maybeInForce(committed);
+        List<IndexedConfiguration> inForce = candidateConfigurations(committed);
         long highest = inForce.isEmpty() ? Long.MAX_VALUE : 0;
-        for (ConfigurationAt configuration : inForce) {
+        for (IndexedConfiguration configuration : inForce) {
             long index = configuration.voters().committedIndex(this::highestPossibleAck);
             highest = index > configuration.index() ? Math.max(highest, index) : highest;
         }
@@ -111,16 +111,16 @@ final class SurvivorAnalysis {
         return voter == null ? Long.MAX_VALUE : voter.matched(best);
     }
 
-    /// The configurations by which a leader may have counted acknowledgements: the committed one, the one before it, which a leader may
-    /// have used until it applied the change, and those after uncommitted changes in the log.
-    private List<ConfigurationAt> maybeInForce(long upTo) {
-        List<ConfigurationAt> all = best.configurations();
+    /// The configurations that a leader may have used to count acknowledgements: the committed one, its predecessor (in force until the
+    /// leader applied the change), and those that result from uncommitted changes in the log.
+    private List<IndexedConfiguration> candidateConfigurations(long upTo) {
+        List<IndexedConfiguration> all = best.configurations();
         int at = configurationPosition(upTo);
-        return all.subList(Math.max(0, at - 1), all.size()).stream().filter(ConfigurationAt::hasVoters).toList();
+        return all.subList(Math.max(0, at - 1), all.size()).stream().filter(IndexedConfiguration::hasVoters).toList();
     }
 
     private int configurationPosition(long index) {
-        List<ConfigurationAt> all = best.configurations();
+        List<IndexedConfiguration> all = best.configurations();
         int at = 0;
         while (at + 1 < all.size() && all.get(at + 1).index() <= index) {
             at++;
@@ -156,23 +156,23 @@ final class SurvivorAnalysis {
     }
 
     /// The committed configuration.
-    ConfigurationAt configuration() {
+    IndexedConfiguration configuration() {
         return best.configurations().get(configurationPosition(committed));
     }
 
     /// The configurations after changes in the best log that are not certainly committed.
-    List<ConfigurationAt> pending() {
+    List<IndexedConfiguration> pending() {
         return best.configurations().stream().filter(c -> c.index() > committed).toList();
     }
 
     /// Whether the present members form a quorum, now and after the changes in the log.
     boolean isQuorumPresent() {
-        List<ConfigurationAt> all = new ArrayList<>(pending());
+        List<IndexedConfiguration> all = new ArrayList<>(pending());
         all.add(configuration());
         return all.stream().allMatch(c -> c.hasVoters() && c.isQuorum(id -> find(id) != null));
     }
 
-    /// The voters of the committed and all later configurations whose logs are missing.
+    /// The voters whose logs are missing, from the committed configuration and all later ones.
     List<Long> missing() {
         TreeSet<Long> missing = new TreeSet<>(Long::compareUnsigned);
         JointConfig voters = configuration().voters();

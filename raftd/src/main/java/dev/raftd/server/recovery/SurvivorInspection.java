@@ -3,10 +3,10 @@ package dev.raftd.server.recovery;
 import dev.raftd.api.StatusResponse.ConfigStatus;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.server.recovery.Findings.EntryFate;
-import dev.raftd.server.recovery.Findings.LogFound;
-import dev.raftd.server.recovery.Findings.MemberFound;
+import dev.raftd.server.recovery.Findings.InspectedLog;
+import dev.raftd.server.recovery.Findings.InspectedMember;
 import dev.raftd.server.recovery.Findings.PendingConfig;
-import dev.raftd.server.recovery.Findings.RangeFound;
+import dev.raftd.server.recovery.Findings.InspectedRange;
 import dev.raftd.server.storage.Identity;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ public final class SurvivorInspection {
     /// @throws RecoveryException MIXED, CONTRADICTION
     public static Findings of(List<Survivor> survivors, int listedMax) throws RecoveryException {
         String cluster = Identity.hex(survivors.getFirst().identity().clusterId());
-        List<MemberFound> members = survivors.stream().map(s -> s.isUsable() ? usable(s) : damaged(s)).toList();
+        List<InspectedMember> members = survivors.stream().map(s -> s.isUsable() ? usable(s) : damaged(s)).toList();
         if (survivors.stream().noneMatch(Survivor::isUsable)) {
             return new Findings(cluster, members, 0, false, List.of(), true, List.of(),
                     "every directory is damaged: restore a backup with 'raftd restore', or try to recover the disks");
@@ -31,22 +31,23 @@ public final class SurvivorInspection {
                 analysis.missingMayHoldMore(), ranges(analysis, listedMax), next(analysis));
     }
 
-    private static MemberFound damaged(Survivor s) {
-        return new MemberFound(s.directory(), s.id(), 0, 0, LogFound.NONE, config(ConfState.EMPTY), List.of(), s.damage(), List.of());
+    private static InspectedMember damaged(Survivor s) {
+        return new InspectedMember(s.directory(), s.id(), 0, 0, InspectedLog.NONE, config(ConfState.EMPTY), List.of(), s.damage(),
+                List.of());
     }
 
-    private static MemberFound usable(Survivor s) {
-        ConfigurationAt committed = s.configurations().getFirst();
+    private static InspectedMember usable(Survivor s) {
+        IndexedConfiguration committed = s.configurations().getFirst();
         List<PendingConfig> pending = new ArrayList<>();
-        for (ConfigurationAt c : s.configurations()) {
+        for (IndexedConfiguration c : s.configurations()) {
             if (c.index() <= s.commit()) {
                 committed = c;
             } else {
                 pending.add(new PendingConfig(c.index(), config(c.state())));
             }
         }
-        return new MemberFound(s.directory(), s.id(), s.member().hardState().term(), s.member().hardState().vote(),
-                new LogFound(s.commit(), s.member().snapshot().index(), s.member().firstIndex(), s.lastIndex(), s.lastTerm()),
+        return new InspectedMember(s.directory(), s.id(), s.member().hardState().term(), s.member().hardState().vote(),
+                new InspectedLog(s.commit(), s.member().snapshot().index(), s.member().firstIndex(), s.lastIndex(), s.lastTerm()),
                 config(committed.state()), pending, null, s.member().notes());
     }
 
@@ -54,8 +55,8 @@ public final class SurvivorInspection {
         return new ConfigStatus(c.voters(), c.votersOutgoing(), c.learners(), c.learnersNext(), c.autoLeave());
     }
 
-    private static List<RangeFound> ranges(SurvivorAnalysis analysis, int listedMax) {
-        List<RangeFound> ranges = new ArrayList<>();
+    private static List<InspectedRange> ranges(SurvivorAnalysis analysis, int listedMax) {
+        List<InspectedRange> ranges = new ArrayList<>();
         add(ranges, EntryFate.COMMITTED, analysis.best(), 1, analysis.committed(), listedMax);
         add(ranges, EntryFate.POSSIBLE, analysis.best(), analysis.committed() + 1, analysis.possible(), listedMax);
         add(ranges, EntryFate.NOT_COMMITTED, analysis.best(), analysis.possible() + 1, analysis.best().lastIndex(), listedMax);
@@ -64,15 +65,15 @@ public final class SurvivorInspection {
     }
 
     /// Entries that only other survivors have.
-    static List<RangeFound> dropped(SurvivorAnalysis analysis, int listedMax) {
-        List<RangeFound> ranges = new ArrayList<>();
+    static List<InspectedRange> dropped(SurvivorAnalysis analysis, int listedMax) {
+        List<InspectedRange> ranges = new ArrayList<>();
         for (Survivor s : analysis.usable()) {
             add(ranges, EntryFate.DROPPED, s, s.matched(analysis.best()) + 1, s.lastIndex(), listedMax);
         }
         return ranges;
     }
 
-    static void add(List<RangeFound> ranges, EntryFate fate, Survivor survivor, long first, long last, int listedMax) {
+    static void add(List<InspectedRange> ranges, EntryFate fate, Survivor survivor, long first, long last, int listedMax) {
         if (first <= last) {
             ranges.add(EntryEffects.range(fate, survivor, first, last, listedMax));
         }
@@ -84,7 +85,7 @@ public final class SurvivorInspection {
                     + "lost";
         }
         if (analysis.best().lastIndex() == 0) {
-            return "these directories contain no entries: find those of the other members, or restore a backup with 'raftd restore'";
+            return "these directories contain no entries: find the other members' directories, or restore a backup with 'raftd restore'";
         }
         String missing = analysis.missing().stream().map(Long::toUnsignedString).collect(Collectors.joining(", "));
         return "find the data " + (analysis.missing().size() == 1 ? "directory of member " : "directories of members ") + missing

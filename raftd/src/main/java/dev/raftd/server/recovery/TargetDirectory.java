@@ -15,19 +15,19 @@ import org.jspecify.annotations.Nullable;
 /// @param revisions how far to advance the store's revision
 /// @param time      the current time, for display
 public record TargetDirectory(Disk parent, String name, Identity identity, @Nullable String peerUrl, long revisions, String time) {
-    /// The complete report, with `middle` between the common first and last lines.
-    List<String> report(String from, long formerCluster, ClusterSeed seed, List<String> middle) {
+    /// The complete report, with `details` between the common header and footer.
+    List<String> report(String source, long formerCluster, ClusterSeed seed, List<String> details) {
         String id = Long.toUnsignedString(identity.memberId());
         String url = seed.state().members().firstEntry().getValue().peerUrl();
         List<String> lines = new ArrayList<>();
         lines.add("raftd recovery report, " + time);
-        lines.add("created from " + from);
+        lines.add("created from " + source);
         String former = formerCluster == 0 ? "" : "old cluster " + Identity.hex(formerCluster) + ", ";
         lines.add(former + "new cluster " + Identity.hex(identity.clusterId()) + "; members of the old cluster cannot join the new one");
         lines.add("store: index " + seed.state().appliedIndex() + ", term " + seed.term() + ", revision "
                 + seed.state().revision() + (revisions == 0 ? "" : " (advanced by " + revisions + ")") + ", "
                 + seed.state().usage().keys() + " keys");
-        lines.addAll(middle);
+        lines.addAll(details);
         if (!seed.state().membership().removed().keySet().isEmpty()) {
             lines.add("removed member ids, which must not be reused: " + seed.state().membership().removed().keySet());
         }

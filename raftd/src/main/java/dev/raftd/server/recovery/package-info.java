@@ -9,7 +9,7 @@
 ///    missing members could have completed a quorum. An entry that is not in the most up-to-date log was never committed (leader
 ///    completeness).
 /// 3. A new cluster has a new id and a single voter, and keeps everything else in the store. It never reuses the ids of former members.
-/// 4. A new directory gets its name when it is complete and durable, so a crash never leaves an incomplete one.
+/// 4. A new directory gets its final name only when it is complete and durable, so a crash never leaves an incomplete one.
 ///
 /// This package never decides that a cluster is lost; the operator does, based on the findings.
 ///

@@ -145,8 +145,8 @@ final class Applier implements StoreObserver {
         return applied;
     }
 
-    /// An invalid change is skipped on every member. No correct leader appends one, and a member must not halt because of what another one
-    /// sent.
+    /// An invalid change is skipped on every member. No correct leader appends one, and a member must not halt because of what another
+    /// member sent.
     private ApplyResult applyConfChange(Entry e) {
         ConfChangeI change = decodeIfApplicable(e);
         if (change == null) {
@@ -170,7 +170,7 @@ final class Applier implements StoreObserver {
         }
     }
 
-    /// Replaces the store by a received snapshot.
+    /// Replaces the store with a received snapshot.
     void install(KvStore installed, SnapshotMetadata metadata) {
         store = installed;
         store.observe(this);

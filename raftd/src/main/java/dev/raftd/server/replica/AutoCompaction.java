@@ -6,11 +6,11 @@ import java.util.ArrayDeque;
 /// Decides when the leader compacts the store, and at which revision. Confined to the raft loop.
 ///
 /// Old versions are kept for a configured time or number of revisions. If they exceed their size limit or a quarter of the quota, the older
-/// half of the revisions is compacted earlier. If the store is full, all old versions are compacted. With [ReplicaConfig.FullStore#ALARM],
-/// the quota causes no compaction.
+/// half of the revisions is compacted early. If the store is full, all old versions are compacted. With [ReplicaConfig.FullStore#ALARM],
+/// the quota never triggers a compaction.
 final class AutoCompaction {
     private static final int SAMPLES = 10;
-    /// Old versions may take 1/4 of the quota.
+    /// Old versions may take up to 1/4 of the quota.
     private static final int OLD_MAX_DIVISOR = 4;
     /// A full store is compacted only if old versions take more than 1/64 of the quota.
     private static final int OLD_MIN_DIVISOR = 64;
@@ -26,7 +26,7 @@ final class AutoCompaction {
         sampleTicks = Math.max(1, limits.millis() / tickMillis / SAMPLES);
     }
 
-    /// Records the current revision. Every member does this, because any may become the leader.
+    /// Records the current revision. Every member does this, because any member may become the leader.
     void ticked(long tick, long revision) {
         if (limits.millis() > 0 && (samples.isEmpty() || tick - samples.getLast().tick >= sampleTicks)) {
             samples.add(new Sample(tick, revision));
@@ -41,11 +41,11 @@ final class AutoCompaction {
         long revision = store.revision();
         long compacted = store.position().compacted();
         long quota = limits.fullStore() == ReplicaConfig.FullStore.COMPACT ? store.quotaBytes() : 0;
-        long old = store.usage().oldBytes();
-        if (quota > 0 && store.isFull() && old > quota / OLD_MIN_DIVISOR) {
+        long oldBytes = store.usage().oldBytes();
+        if (quota > 0 && store.isFull() && oldBytes > quota / OLD_MIN_DIVISOR) {
             return revision > compacted ? revision : 0;
         }
-        boolean tooLarge = quota > 0 && old > quota / OLD_MAX_DIVISOR || limits.oldBytesMax() > 0 && old > limits.oldBytesMax();
+        boolean tooLarge = quota > 0 && oldBytes > quota / OLD_MAX_DIVISOR || limits.oldBytesMax() > 0 && oldBytes > limits.oldBytesMax();
         long target = tooLarge ? compacted + (revision - compacted + 1) / 2 : 0;
         if (limits.revisions() > 0 && revision - compacted > limits.revisions() + limits.revisions() / SAMPLES) {
             target = Math.max(target, revision - limits.revisions());

@@ -45,11 +45,11 @@ final class Backups {
     }
 
     void ticked(MemberView view, long term, long tick) {
-        fail(w -> w.deadlineTick <= tick, ErrorCode.TIMEOUT, "the snapshot was not complete in time");
+        fail(w -> w.deadlineTick <= tick, ErrorCode.TIMEOUT, "the snapshot did not complete in time");
         serve(view, term);
     }
 
-    /// Answers the requests for which there is a snapshot. For the others, a new one is taken as soon as possible.
+    /// Answers the requests that an existing snapshot satisfies. If any requests remain, takes a new snapshot as soon as possible.
     private void serve(MemberView view, long term) {
         if (waiting.isEmpty()) {
             return;

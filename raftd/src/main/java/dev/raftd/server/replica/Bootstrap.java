@@ -9,11 +9,11 @@ import java.util.SortedMap;
 
 /// How a replica joins or founds a cluster, until its own log contains the members.
 ///
-/// @param bootstrap the founding members with their peer URLs as context, in the same order on all of them; empty for a joining member
-/// @param peerUrls  URLs of the members until this one has applied its own addition
-public record Bootstrap(List<Peer> bootstrap, Map<Long, String> peerUrls) {
+/// @param founders the founding members with their peer URLs as context, in the same order on every founder; empty for a joining member
+/// @param peerUrls the peer URLs to use until this member has applied the entry that adds it
+public record Bootstrap(List<Peer> founders, Map<Long, String> peerUrls) {
     public Bootstrap {
-        bootstrap = List.copyOf(bootstrap);
+        founders = List.copyOf(founders);
         peerUrls = Map.copyOf(peerUrls);
     }
 

@@ -4,5 +4,5 @@ import dev.raftd.server.kv.WriteResult;
 
 /// An applied command and its position in the log.
 ///
-/// @param index index of its entry; an earlier one if the command was repeated
+/// @param index index of the command's entry; for a repeated command, the index of the earlier entry
 public record CommandResult(long index, long term, WriteResult result) {}

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 /// Takes snapshots so that the log can be truncated.
 ///
-/// A snapshot is due when the log since the last one exceeds both that snapshot's size and a minimum in bytes or entries. The cost per
+/// A snapshot is due when the log has grown by both the last snapshot's size and a minimum number of bytes or entries. The cost per
 /// write is therefore independent of the store's size, and replaying the log takes no longer than loading the snapshot. Backups, lagging
 /// members and a full disk also trigger snapshots.
 ///
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 /// is no disk space for a snapshot, it is retried after one second, then two, up to once a minute. Confined to the raft loop, except for
 /// writing and deleting files.
 final class Compactor {
-    private static final int KEPT = 2;
+    private static final int SNAPSHOTS_KEPT = 2;
     private static final long RETRY_MILLIS = 1_000;
     private static final long RETRY_MILLIS_MAX = 60_000;
 
@@ -42,10 +42,10 @@ final class Compactor {
     private long logBytes;
     private long coveredBytes;
     private boolean running;
-    /// If a snapshot failed for lack of space: the number of snapshots to keep when it is retried. Otherwise 0.
-    private int retryKept;
+    /// If a snapshot failed for lack of space: the number of snapshots that the retry keeps. Otherwise 0.
+    private int keepOnRetry;
     private long retryMillis = RETRY_MILLIS;
-    private long millisToRetry;
+    private long millisUntilRetry;
 
     /// @param onLoop runs a task on the raft loop later
     /// @param onFailure called if a snapshot fails for any reason other than a full disk
@@ -62,7 +62,7 @@ final class Compactor {
         lastSizeBytes = files.sizeBytes(lastIndex);
     }
 
-    /// Entries were applied, usually those of one write to the log.
+    /// Called with the applied entries, which usually come from one log write.
     void applied(List<Entry> entries) {
         logBytes += SegmentedLog.sizeOf(entries);
     }
@@ -78,21 +78,21 @@ final class Compactor {
     ///
     /// @param term term of the entry at the store's applied index
     void ticked(long tickMillis, MemberView view, long term) {
-        millisToRetry -= tickMillis;
-        if (retryKept > 0 && millisToRetry <= 0) {
-            snapshot(view, term, retryKept);
+        millisUntilRetry -= tickMillis;
+        if (keepOnRetry > 0 && millisUntilRetry <= 0) {
+            snapshot(view, term, keepOnRetry);
         }
     }
 
-    /// Takes a snapshot if one is due, unless it is waiting for space.
+    /// Takes a snapshot if one is due, unless a failed snapshot is waiting for disk space.
     ///
     /// @param term   term of the entry at the store's applied index
-    /// @param wanted whether a member needs a newer snapshot
-    void maybeSnapshot(MemberView view, long term, boolean wanted) {
-        boolean many = limits.entries() > 0 && view.store().appliedIndex() - lastIndex >= limits.entries();
-        boolean due = wanted || logBytes >= lastSizeBytes && (many || logBytes >= limits.logBytes());
-        if (due && retryKept == 0) {
-            snapshot(view, term, KEPT);
+    /// @param needed whether a member needs a newer snapshot
+    void maybeSnapshot(MemberView view, long term, boolean needed) {
+        boolean tooManyEntries = limits.entries() > 0 && view.store().appliedIndex() - lastIndex >= limits.entries();
+        boolean due = needed || logBytes >= lastSizeBytes && (tooManyEntries || logBytes >= limits.logBytes());
+        if (due && keepOnRetry == 0) {
+            snapshot(view, term, SNAPSHOTS_KEPT);
         }
     }
 
@@ -106,7 +106,7 @@ final class Compactor {
     /// @param noSpace called on the loop if there is no disk space
     void take(MemberView view, long term, Runnable noSpace) {
         if (!running) {
-            begin(view, term, KEPT, noSpace);
+            begin(view, term, SNAPSHOTS_KEPT, noSpace);
         }
     }
 
@@ -154,21 +154,21 @@ final class Compactor {
         try {
             files.store().retain(kept, metadata.index());
             counters.snapshotsTaken.increment();
-            onLoop.accept(() -> done(metadata.index()));
+            onLoop.accept(() -> finish(metadata.index()));
         } catch (RuntimeException | Error e) {
             onFailure.accept(e);
         }
     }
 
-    private void done(long index) {
+    private void finish(long index) {
         running = false;
         logBytes -= coveredBytes;
         snapshotCompleted(index);
     }
 
     private void scheduleRetry(int kept) {
-        retryKept = kept;
-        millisToRetry = retryMillis;
+        keepOnRetry = kept;
+        millisUntilRetry = retryMillis;
         retryMillis = Math.min(2 * retryMillis, RETRY_MILLIS_MAX);
     }
 
@@ -177,7 +177,7 @@ final class Compactor {
             lastIndex = index;
             lastSizeBytes = files.sizeBytes(index);
         }
-        retryKept = 0;
+        keepOnRetry = 0;
         retryMillis = RETRY_MILLIS;
     }
 }

@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Pending requests in the order of their deadlines. All have the same timeout, so this is the order of their arrival.
+/// Pending requests in deadline order. They all have the same timeout, so this is also their arrival order.
 final class DeadlineQueue<T extends DeadlineQueue.Item> {
     /// A pending request.
     abstract static class Item {
@@ -21,8 +21,8 @@ final class DeadlineQueue<T extends DeadlineQueue.Item> {
             return answered;
         }
 
-        /// Returns true for the first caller only, which may then answer the request. Removes the request from the queue, so that it
-        /// can be garbage-collected while earlier requests are still pending.
+        /// Returns true for the first caller only, which may then answer the request. Removes the request from the queue, so that the
+        /// request can be garbage-collected while earlier requests are still pending.
         boolean claim() {
             boolean first = !answered;
             answered = true;

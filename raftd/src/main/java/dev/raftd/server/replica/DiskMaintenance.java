@@ -10,7 +10,7 @@ import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Runs background tasks on the disk every second: measures the free space and continues the scrub. Unreadable or damaged data is fatal.
+/// Runs background disk tasks every second: measures the free space and continues the scrub. Unreadable or damaged data is fatal.
 ///
 /// [#ticked] runs on the raft loop, [#status] on any thread.
 final class DiskMaintenance {
@@ -69,8 +69,8 @@ final class DiskMaintenance {
 
     DiskStatus status(boolean full) {
         Scrub.ScrubProgress p = scrub.progress();
-        ScrubStatus checked = new ScrubStatus(p.bytesPerSecond(), new ScrubPass(p.passBytes(), p.totalBytes()), p.readBytes(), p.passes(),
-                lastPassMillis);
-        return new DiskStatus(full, freeBytes, log.stats().reserveBytes(), checked);
+        ScrubStatus scrubStatus = new ScrubStatus(p.bytesPerSecond(), new ScrubPass(p.passBytes(), p.totalBytes()), p.readBytes(),
+                p.passes(), lastPassMillis);
+        return new DiskStatus(full, freeBytes, log.stats().reserveBytes(), scrubStatus);
     }
 }

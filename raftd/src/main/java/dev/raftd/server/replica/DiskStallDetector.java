@@ -12,7 +12,7 @@ final class DiskStallDetector {
 
     /// Call it once per tick. Returns the duration of the current write in ticks, 0 if there is none.
     long ticked() {
-        long currentWrite = writer.writesBegun();
+        long currentWrite = writer.writesStarted();
         long duration = writer.busy() && currentWrite == previousWrite ? ticks + 1 : 0;
         ticks = duration;
         previousWrite = currentWrite;

@@ -1,6 +1,6 @@
 package dev.raftd.server.replica;
 
-/// A write to the disk does not finish.
+/// A disk write has been blocked for too long.
 public final class DiskStalledException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

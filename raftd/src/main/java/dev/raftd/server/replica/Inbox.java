@@ -1,6 +1,6 @@
 package dev.raftd.server.replica;
 
-import dev.raftd.api.Evidence.Heard;
+import dev.raftd.api.Evidence.LastHeard;
 import dev.raftd.node.Event;
 import dev.raftd.node.Node;
 import dev.raftd.raftpb.Entry;
@@ -15,14 +15,14 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 
-/// Filters messages from members before they reach the core, and records when each member last sent one. Thread-safe.
+/// Filters peer messages before they reach the core, and records when each peer was last heard from. Thread-safe.
 final class Inbox {
     private final long self;
     private final int electionTicks;
     private final Counters counters;
     private final PeerAlarms alarms;
     private final JourneyRecorder journeys;
-    private final ConcurrentHashMap<Long, Long> heardTicks = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Long, Long> lastHeardTicks = new ConcurrentHashMap<>();
 
     Inbox(long self, int electionTicks, Counters counters, PeerAlarms alarms, JourneyRecorder journeys) {
         this.self = self;
@@ -41,7 +41,7 @@ final class Inbox {
             return true;
         }
         if (!isRelayed(message.type())) {
-            heardTicks.put(message.from(), tick);
+            lastHeardTicks.put(message.from(), tick);
         }
         if (message.type() == MessageType.MSG_PROP && !isReadable(message.entries())) {
             counters.unreadableProposals.increment();
@@ -73,13 +73,14 @@ final class Inbox {
     }
 
     /// When each member was last heard from.
-    List<Heard> heard(long tick, long tickMillis) {
-        return new TreeMap<>(heardTicks).entrySet().stream().map(e -> new Heard(e.getKey(), (tick - e.getValue()) * tickMillis)).toList();
+    List<LastHeard> heard(long tick, long tickMillis) {
+        return new TreeMap<>(lastHeardTicks).entrySet().stream().map(e -> new LastHeard(e.getKey(), (tick - e.getValue()) * tickMillis))
+                .toList();
     }
 
     /// Whether a member was heard from within the last election timeout; always true for this member.
     boolean isActive(long id, long tick) {
-        Long heard = heardTicks.get(id);
+        Long heard = lastHeardTicks.get(id);
         return id == self || heard != null && tick - heard <= electionTicks;
     }
 }

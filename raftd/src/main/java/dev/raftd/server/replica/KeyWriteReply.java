@@ -45,7 +45,7 @@ public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<Command
         };
     }
 
-    /// Converts a rejection of the store to an API error.
+    /// Converts a rejection by the store to an API error.
     public static Failure failure(WriteResult.WriteRefused refused) {
         return switch (refused.refusal()) {
             case KEY_NOT_FOUND ->
@@ -59,13 +59,13 @@ public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<Command
             case SPACE_ALARM -> Failure.notApplied(ErrorCode.STORE_FULL,
                     "the NOSPACE alarm is active; once there is space, clear it: etcdctl alarm disarm");
             case REQUEST_ID_REUSED ->
-                Failure.notApplied(ErrorCode.INVALID_ARGUMENT, "the Idempotency-Key was used before for another write");
+                Failure.notApplied(ErrorCode.INVALID_ARGUMENT, "the Idempotency-Key was already used for a different write");
             case SESSION_EXPIRED -> Failure.notApplied(ErrorCode.SESSION_EXPIRED, "the session does not exist or has expired");
             case TOO_MANY_COMPARED -> Failure.notApplied(ErrorCode.INVALID_ARGUMENT,
-                    "the compares of the transaction select more than 100000 keys; compare fewer");
-            case CORRUPT -> Failure.notApplied(ErrorCode.CORRUPT_ALARM, "a client has raised the alarm CORRUPT");
+                    "the transaction's comparisons cover more than 100000 keys; compare fewer keys");
+            case CORRUPT -> Failure.notApplied(ErrorCode.CORRUPT_ALARM, "a client has raised the CORRUPT alarm");
             case SEQUENCE_TOO_OLD ->
-                Failure.unknown(ErrorCode.SESSION_EXPIRED, "the session no longer knows whether it applied a write with this number");
+                Failure.unknown(ErrorCode.SESSION_EXPIRED, "the session no longer knows whether this sequence number was applied");
         };
     }
 }

@@ -31,12 +31,12 @@ import org.jspecify.annotations.Nullable;
 ///     MsgStorageAppend ─┐                                        ┌─> responses to this node ─> listener.durable ─> mailbox
 ///     mark a snapshot  ─┴─> queue ─> runOnce: append…, one sync ─┴─> responses to others ────> listener.send ────> transport
 ///
-/// If only the commit index advanced, the sync is delayed until the next write or until the log is idle: no response depends on it, so it
-/// may be lost in a crash. Such a message does not even wake the log writer before the next tick.
+/// If only the commit index advanced, the sync is delayed until the next write or until the log is idle: no response depends on the
+/// commit index, so losing it in a crash is safe. Such a message does not even wake the log writer before the next tick.
 ///
 /// On a full disk, entries and everything queued after them wait for space, while votes and snapshot records are written ahead of them.
 ///
-/// Other threads queue work; everything else runs on one thread, the `log-writer` or a simulation's.
+/// Other threads queue work; everything else runs on one thread: the `log-writer` thread, or the simulation's thread.
 final class LogWriter {
     /// Receives the results, on the log writer's thread.
     interface LogWriterListener {
@@ -54,7 +54,7 @@ final class LogWriter {
         void full(boolean full);
     }
 
-    /// The result of a turn, that is, of one call of [#runOnce].
+    /// The result of a turn (one call to [#runOnce]).
     enum TurnResult {
         WORKED,
         IDLE,
@@ -90,10 +90,10 @@ final class LogWriter {
     private final List<Message> awaitingSync = new ArrayList<>();
     private final List<StorageWork.CompactionMark> marks = new ArrayList<>();
     private @Nullable Installed installed;
-    /// Appended entries that were not reported as stored yet. `begunNanos` is when the first one was appended; `syncedNanos` is 0 until
+    /// Appended entries not yet reported as stored. `firstAppendNanos` is when the first one was appended; `syncedNanos` is 0 until
     /// they are synced.
     private List<List<Entry>> written = new ArrayList<>();
-    private long begunNanos;
+    private long firstAppendNanos;
     private long syncedNanos;
     /// Term and vote of the last appended hard state.
     private long term;
@@ -102,11 +102,11 @@ final class LogWriter {
     /// Whether a response may depend on data appended since the last sync.
     private boolean mustSync;
     private final AtomicBoolean preparing = new AtomicBoolean();
-    /// A failure in the background. The next turn throws it on the log writer's thread, which halts the member.
+    /// A failure during background preallocation. The next turn throws it on the log writer's thread, which halts the member.
     private volatile @Nullable Throwable preparationFailure;
     private boolean full;
     private boolean batchCounted;
-    private volatile long writesBegun;
+    private volatile long writesStarted;
     private volatile boolean busy;
 
     LogWriter(long self, SegmentedLog log, SnapshotFiles snapshots, LogWriterListener listener, Executor background, LongSupplier nanoTime,
@@ -166,7 +166,7 @@ final class LogWriter {
         return durableTerm;
     }
 
-    /// Queues the record of a snapshot taken by this member.
+    /// Queues the log record that marks a snapshot taken by this member.
     ///
     /// @param compactTo release the log up to this index, 0 for none
     /// @param done      called when the record is durable
@@ -179,14 +179,14 @@ final class LogWriter {
         enqueueAndWake(new StorageWork.Wake());
     }
 
-    /// Whether a write is in progress; see [#writesBegun].
+    /// Whether a write is in progress; see [#writesStarted].
     boolean busy() {
         return busy;
     }
 
     /// Counts the started writes. If the count stays the same while the writer is busy, one write is taking a long time.
-    long writesBegun() {
-        return writesBegun;
+    long writesStarted() {
+        return writesStarted;
     }
 
     /// Number of queued operations. Any thread.
@@ -233,7 +233,7 @@ final class LogWriter {
     }
 
     private void setBusy(boolean now) {
-        writesBegun += now ? 1 : 0;
+        writesStarted += now ? 1 : 0;
         busy = now;
     }
 
@@ -262,7 +262,7 @@ final class LogWriter {
         SnapshotMetadata newest = marks.stream().map(StorageWork.CompactionMark::metadata)
                 .max(Comparator.comparingLong(SnapshotMetadata::index))
                 .orElse(SnapshotMetadata.EMPTY);
-        if ((newest.index() > 0 || Stream.concat(awaitingSync.stream(), queuedAppends()).anyMatch(LogWriter::isUrgent))
+        if ((newest.index() > 0 || Stream.concat(awaitingSync.stream(), queuedAppends()).anyMatch(LogWriter::hasUrgentResponses))
                 && trySyncAhead(newest)) {
             answerUrgent();
             compact();
@@ -300,20 +300,19 @@ final class LogWriter {
 
     /// Returns the message without the responses that do not depend on entries, and adds those to `urgent`.
     private static Message withoutUrgent(Message m, List<Message> urgent) {
-        if (!isUrgent(m)) {
+        if (!hasUrgentResponses(m)) {
             return m;
         }
-        m.responses().stream().filter(LogWriter::needsNoEntry).forEach(urgent::add);
-        return m.toBuilder().responses(m.responses().stream().filter(response -> !needsNoEntry(response)).toList()).build();
+        m.responses().stream().filter(LogWriter::dependsOnlyOnTermAndVote).forEach(urgent::add);
+        return m.toBuilder().responses(m.responses().stream().filter(response -> !dependsOnlyOnTermAndVote(response)).toList()).build();
     }
 
     /// Whether the message has responses that can be sent on a full disk.
-    private static boolean isUrgent(Message m) {
-        return m.responses().stream().anyMatch(LogWriter::needsNoEntry);
+    private static boolean hasUrgentResponses(Message m) {
+        return m.responses().stream().anyMatch(LogWriter::dependsOnlyOnTermAndVote);
     }
 
-    /// Whether the response depends only on term and vote.
-    private static boolean needsNoEntry(Message response) {
+    private static boolean dependsOnlyOnTermAndVote(Message response) {
         return switch (response.type()) {
             case MSG_VOTE_RESP, MSG_PRE_VOTE_RESP, MSG_HEARTBEAT_RESP -> true;
             default -> false;
@@ -355,8 +354,8 @@ final class LogWriter {
     }
 
     private void recordWritten(List<Entry> entries) {
-        if (!entries.isEmpty() && journeys.isOn()) {
-            begunNanos = written.isEmpty() ? journeys.now() : begunNanos;
+        if (!entries.isEmpty() && journeys.isEnabled()) {
+            firstAppendNanos = written.isEmpty() ? journeys.now() : firstAppendNanos;
             written.add(entries);
         }
     }
@@ -430,10 +429,10 @@ final class LogWriter {
     }
 
     private void timed(Runnable sync) {
-        long begun = nanoTime.getAsLong();
+        long startNanos = nanoTime.getAsLong();
         sync.run();
-        long ended = nanoTime.getAsLong();
-        counters.syncs.add(ended - begun, ended);
+        long endNanos = nanoTime.getAsLong();
+        counters.syncs.add(endNanos - startNanos, endNanos);
     }
 
     private void setFull(boolean now) {
@@ -461,30 +460,30 @@ final class LogWriter {
     }
 
     private void send(List<Message> responses) {
-        List<Message> own = new ArrayList<>();
+        List<Message> toSelf = new ArrayList<>();
         Message ack = null;
         // Read the clock before sending: this thread may be suspended afterwards, and the leader must not receive an acknowledgement before
         // its recorded sending time.
         long sentNanos = journeys.now();
         for (Message response : responses) {
             if (response.to() == self) {
-                own.add(response);
+                toSelf.add(response);
             } else {
                 listener.send(response);
                 ack = response.type() == MessageType.MSG_APP_RESP && !response.reject() ? response : ack;
             }
         }
         reportStored(ack, sentNanos);
-        if (!own.isEmpty()) {
-            listener.durable(own);
+        if (!toSelf.isEmpty()) {
+            listener.durable(toSelf);
         }
     }
 
     /// On a full disk, responses that do not depend on entries are sent before the entries are synced.
     private void reportStored(@Nullable Message ack, long sentNanos) {
         if (!written.isEmpty() && syncedNanos != 0) {
-            listener.stored(new DurableBatch(written, begunNanos, syncedNanos, ack == null ? 0 : ack.to(), ack == null ? 0 : ack.index(),
-                    ack == null ? 0 : sentNanos));
+            listener.stored(new DurableBatch(written, firstAppendNanos, syncedNanos, ack == null ? 0 : ack.to(),
+                    ack == null ? 0 : ack.index(), ack == null ? 0 : sentNanos));
             written = new ArrayList<>();
         }
         syncedNanos = 0;
@@ -513,13 +512,13 @@ final class LogWriter {
         }
     }
 
-    /// Creates the reserve before spare segments, because entries could not use its space anyway.
+    /// Creates the space reserve first, then the spare segments; entries could not use the reserved space anyway.
     private void preallocate() {
-        boolean reserve = log.needsReserve();
-        if ((reserve || log.needsSpare()) && preparing.compareAndSet(false, true)) {
+        boolean needsReserve = log.needsReserve();
+        if ((needsReserve || log.needsSpare()) && preparing.compareAndSet(false, true)) {
             background.execute(() -> {
                 try {
-                    if (!reserve || log.prepareReserve()) {
+                    if (!needsReserve || log.prepareReserve()) {
                         log.prepareSpare();
                     }
                 } catch (RuntimeException | Error e) {

@@ -1,6 +1,6 @@
 package dev.raftd.server.replica;
 
-/// The log contains a command of a newer raftd, which this version cannot apply.
+/// The log contains a command written by a newer raftd, which this version cannot apply.
 public final class NewerFormatException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

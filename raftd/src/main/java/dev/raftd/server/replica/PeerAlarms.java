@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
-/// Raises alarms for messages that reveal a fault of another member or of this one. Such messages are rejected, but never halt this member.
+/// Raises alarms for messages that reveal a fault in a peer or in this member. Such messages are rejected, but never halt this member.
 /// Otherwise, an attacker who controls one member could stop all others.
 ///
-/// An alarm is cleared when all members it concerns were removed. An alarm about another member is also cleared if that member is active
+/// An alarm is cleared once all the affected members have been removed. An alarm about a peer is also cleared if that peer is active
 /// and has sent no such message for ten minutes. An alarm about data that this member lost persists. Thread-safe.
 final class PeerAlarms {
     /// Even with one election per millisecond, it takes 34 years to get this many terms ahead.
@@ -24,13 +24,13 @@ final class PeerAlarms {
     private static final String ENTRIES_MISSING = "entries_missing";
     private static final String INVALID_MESSAGE = "invalid_message";
 
-    /// @param tick when it last occurred
+    /// @param tick when the alarm was last raised
     private record PeerAlarm(Alarm alarm, long tick) {}
 
     private final long self;
     private final long quietTicks;
     private final Alarms alarms;
-    /// The open alarms, by code and then by the member concerned.
+    /// The open alarms, by code and then by affected member.
     private final Map<String, TreeMap<Long, PeerAlarm>> openAlarms = new TreeMap<>();
 
     PeerAlarms(long self, long tickMillis, Alarms alarms) {

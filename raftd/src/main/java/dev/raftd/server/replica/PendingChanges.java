@@ -56,7 +56,7 @@ final class PendingChanges {
         return lastChangeIndex > appliedIndex ? "the previous change (entry " + lastChangeIndex + ") is not applied yet" : null;
     }
 
-    /// Forgets the last proposed change, which may be lost. The core still rejects a change while another one is pending.
+    /// Forgets the last proposed change, which may have been lost. The core still rejects a change while another one is pending.
     void leaderChanged() {
         lastChangeIndex = 0;
     }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each id is used only once, so a ReadState always belongs to a request sent after its reads arrived. Confined to the raft loop.
 final class PendingReads {
-    /// Maximum number of open ReadIndex requests; further reads wait for the next one.
+    /// Maximum number of in-flight ReadIndex requests; further reads wait for the next one.
     private static final int ROUNDS_MAX = 4;
     private static final int CONTEXT_BYTES = 3 * Long.BYTES;
     private static final int ID_OFFSET = 2 * Long.BYTES;

@@ -25,7 +25,7 @@ final class PendingTransfers {
         waiting.add(new PendingTransfer(to, reply, deadlineTick));
     }
 
-    /// @param leader the new leader; as long as it is 0, the transfer may still succeed
+    /// @param leader the new leader; while there is none (0), the transfer may still succeed
     void leaderChanged(long leader, long term) {
         if (leader != 0) {
             waiting.drain(t -> {

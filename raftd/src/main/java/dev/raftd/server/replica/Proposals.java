@@ -31,9 +31,9 @@ import java.util.function.Function;
 ///          not applied
 ///
 /// The index of a forwarded write is unknown; it is recognised by its [ProposalOrigin] when it is applied. A leader that steps down or
-/// transfers leadership may drop it without notice. Therefore it is proposed again to the next leader with the same sequence number. If
+/// transfers leadership may silently drop the write, so it is proposed again to the next leader with the same sequence number. If
 /// both copies are committed, the store skips the second one. If later writes of this member were applied first, the store skips both
-/// copies, and the write is known not to be applied.
+/// copies, and the write has definitely not been applied.
 ///
 /// Confined to the raft loop.
 final class Proposals {
@@ -48,7 +48,7 @@ final class Proposals {
         long proposedNanos;
         long forwardedNanos;
         boolean proposed;
-        // a copy may have been forwarded, whose index is unknown
+        // whether a copy may have been forwarded; that copy's index is unknown
         boolean forwarded;
         long sequence;
         // 0 unless the write is known to be in this member's log
@@ -144,11 +144,11 @@ final class Proposals {
         }
     }
 
-    /// Proposes forwarded writes again to the new leader, in the order of their numbers and before new ones.
+    /// Proposes forwarded writes again to the new leader, in sequence number order and ahead of new writes.
     void leaderChanged() {
-        TreeMap<Long, PendingWrite> again = new TreeMap<>();
-        bySequence.values().stream().filter(w -> w.index == 0).forEach(w -> again.put(w.sequence, w));
-        List<PendingWrite> all = new ArrayList<>(again.values());
+        TreeMap<Long, PendingWrite> toRetry = new TreeMap<>();
+        bySequence.values().stream().filter(w -> w.index == 0).forEach(w -> toRetry.put(w.sequence, w));
+        List<PendingWrite> all = new ArrayList<>(toRetry.values());
         held.stream().filter(w -> !w.proposed).forEach(all::add);
         held = all;
     }
@@ -162,7 +162,7 @@ final class Proposals {
         return held.size();
     }
 
-    boolean isHolding() {
+    boolean hasHeldWrites() {
         return !held.isEmpty();
     }
 
@@ -196,7 +196,7 @@ final class Proposals {
         bySequence.put(w.sequence, w);
     }
 
-    /// Called for each applied entry. Answers the write that it contains or has overwritten.
+    /// Called for each applied entry. Answers the write that the entry contains or has overwritten.
     void applied(Entry e, ApplyResult applied) {
         switch (applied) {
             case ApplyResult.AppliedWrite a -> answer(e, a.origin(), w -> answer(w, a));
@@ -251,8 +251,8 @@ final class Proposals {
         return Failure.notApplied(ErrorCode.LEADER_CHANGED, "the leader changed before it replicated the write");
     }
 
-    /// Called when a snapshot replaced the store. Writes with sequence numbers up to the store's last one have an unknown result. Of the
-    /// others, those whose index was taken by another entry are lost.
+    /// Called when a snapshot replaced the store. Writes up to the store's last sequence number have an unknown outcome. A later
+    /// write is lost if another entry took its index.
     void storeReplaced(KvStore store) {
         long last = store.lastSequence(self, incarnation);
         List.copyOf(bySequence.values()).forEach(w -> {

@@ -61,7 +61,7 @@ import org.jspecify.annotations.Nullable;
 /// The raft loop's part of a replica: handles Readys, applies entries, handles timeouts, and owns the pending requests.
 ///
 /// Each Ready is handled in this order: pass work to other threads, apply committed entries, publish the new state, then answer requests. A
-/// client that received a response therefore finds its effect on this member.
+/// client that has received a response can therefore read its own write on this member.
 ///
 /// Confined to the raft loop, except for [#view] and [#tick].
 final class ReadyProcessor implements ReadyHandler {
@@ -74,7 +74,7 @@ final class ReadyProcessor implements ReadyHandler {
     /// The components that write to the disk.
     record DiskParts(SnapshotGate log, LogWriter writer, Compactor compactor, Backups backups, DiskMaintenance maintenance) {}
 
-    /// A member with a wrong store waits this many election timeouts before it campaigns, so that another member can win. If only this
+    /// If its store has diverged, a member waits this many election timeouts before campaigning, so that another can win. If only this
     /// member has all committed entries, it wins and leads until another member has caught up.
     private static final int AVOID_LEADING_TIMEOUTS = 8;
     /// Maximum number of old versions that a compaction examines per tick, which takes about 2 ms.
@@ -103,10 +103,10 @@ final class ReadyProcessor implements ReadyHandler {
     private final AutoCompaction compaction;
     private boolean announcing;
     private boolean compacting;
-    private boolean full;
+    private boolean diskFull;
     /// The error with which all requests are rejected; null while this member serves them.
     private @Nullable ErrorCode closed;
-    // members with the majority's store, which should lead instead of this one; empty unless this member's store is wrong
+    // members whose store matches the majority's, one of which should lead; empty unless this member's store has diverged
     private SortedSet<Long> correctMembers = Collections.emptySortedSet();
     private volatile MemberView view;
     private volatile long tick;
@@ -181,7 +181,7 @@ final class ReadyProcessor implements ReadyHandler {
                         r.lowestIndex()));
     }
 
-    /// Ticks since the start.
+    /// Ticks since startup.
     long tick() {
         return tick;
     }
@@ -249,7 +249,7 @@ final class ReadyProcessor implements ReadyHandler {
     /// Called when the disk becomes full or has space again. If it is full, another member should lead, and a snapshot allows old segments
     /// to be deleted.
     void diskFull(boolean now) {
-        full = now;
+        diskFull = now;
         if (now) {
             transferLeadership();
             storage.compactor.makeRoom(view, applier.term());
@@ -289,7 +289,7 @@ final class ReadyProcessor implements ReadyHandler {
         }
     }
 
-    /// A member with a wrong store keeps voting and replicating its log, but leads only if no other member can.
+    /// A member whose store has diverged keeps voting and replicating its log, but leads only if no other member can.
     private void avoidLeading() {
         if (correctMembers.isEmpty()) {
             return;
@@ -310,7 +310,7 @@ final class ReadyProcessor implements ReadyHandler {
         }
     }
 
-    /// Called when another member rejected this one because it has applied its removal.
+    /// Called when a peer that has applied this member's removal rejects this member.
     void removalConfirmedBy(long reportedBy) {
         removalShutdown.confirmedBy(reportedBy);
         removed();
@@ -324,7 +324,7 @@ final class ReadyProcessor implements ReadyHandler {
         tick = now;
         proposals.ticked(now, view.leader());
         reads.ticked(now, view.leader());
-        if (full) {
+        if (diskFull) {
             reads.cannotCatchUp(Failure.notApplied(ErrorCode.NO_SPACE,
                     "the disk of " + MemberIds.member(self) + " is full, so it cannot store the entries that the read depends on"));
         }
@@ -344,14 +344,14 @@ final class ReadyProcessor implements ReadyHandler {
         if (view.removed() && removalShutdown.isDue(view.conf(), view.store().wasRemoved(self), now)) {
             parts.removed.run();
         }
-        if (storage.log.takeWanted()) {
+        if (storage.log.takeSnapshotRequest()) {
             storage.compactor.maybeSnapshot(view, applier.term(), true);
         }
     }
 
     private void checkDisk() {
         long ticks = disk.ticked();
-        boolean due = ticks > 0 ? ticks % config.timing().electionTicks() == 0 : full && tick % config.timing().electionTicks() == 0;
+        boolean due = ticks > 0 ? ticks % config.timing().electionTicks() == 0 : diskFull && tick % config.timing().electionTicks() == 0;
         if (due) {
             transferLeadership();
         }
@@ -374,7 +374,7 @@ final class ReadyProcessor implements ReadyHandler {
             return;
         }
         Promotions.NextSteps due = promotions.nextSteps(view, rules(), tick, successor() != 0);
-        view = view.withWaits(due.waits());
+        view = view.withWaitReasons(due.waitReasons());
         MemberChange change = due.propose();
         if (change != null) {
             config.logger().log(Logger.Level.INFO, change.description());
@@ -445,7 +445,7 @@ final class ReadyProcessor implements ReadyHandler {
                 case Result.Ok<StoreView>(StoreView store) -> {
                     store.close();
                     if (!view.leads() || view.term() != term) {
-                        reply.failed(Failure.notApplied(ErrorCode.LEADER_CHANGED, "the leader changed while it looked up the lease"));
+                        reply.failed(Failure.notApplied(ErrorCode.LEADER_CHANGED, "the leader changed during the lease lookup"));
                     } else if (renew && !leases.renew(id, since)) {
                         reply.ok(null);
                     } else {
@@ -482,11 +482,11 @@ final class ReadyProcessor implements ReadyHandler {
         leaseRequests.forEach(Runnable::run);
         leaseRequests.clear();
         BasicStatus now = raft.basicStatus();
-        // If the core knows a new leader that no Ready has reported yet, wait for that Ready. It retries the writes that the previous
-        // leader may have dropped. They must be proposed first, because the store skips a write that follows a later one.
+        // If the core knows a new leader that no Ready has reported yet, wait for that Ready: handling it requeues the writes that
+        // the previous leader may have dropped. Those must be proposed first, because the store skips writes that arrive out of order.
         if (view.leader() != 0 && now.lead() == view.leader() && now.term() == view.term()) {
-            if (proposals.isHolding() && now.leadTransferee() == 0) {
-                proposals.propose(raft::propose, this::isFull);
+            if (proposals.hasHeldWrites() && now.leadTransferee() == 0) {
+                proposals.propose(raft::propose, this::isUncommittedLimitReached);
             }
             byte[] context = reads.nextContext(tick);
             if (context != null) {
@@ -497,21 +497,21 @@ final class ReadyProcessor implements ReadyHandler {
 
     /// Called after the core rejected a proposal. Returns whether the limit of uncommitted entries was the reason: a leader that is not
     /// transferring its leadership has no other reason to reject one.
-    private boolean isFull() {
+    private boolean isUncommittedLimitReached() {
         BasicStatus status = raft.basicStatus();
         return status.state() == StateType.LEADER && status.leadTransferee() == 0;
     }
 
     @Override
     public void stepped(Event.Receive event, StepResult result) {
-        if (journeys.isOn()) {
+        if (journeys.isEnabled()) {
             journeys.stepped(event.message(), result, event.nanos(), raft.basicStatus());
         }
     }
 
     @Override
     public void storageStepped() {
-        if (journeys.isOn()) {
+        if (journeys.isEnabled()) {
             journeys.diskStepped(raft.basicStatus());
         }
     }
@@ -650,10 +650,10 @@ final class ReadyProcessor implements ReadyHandler {
     void updatePeers() {
         Map<Long, String> urls = peerUrls();
         parts.transport.members(urls);
-        journeys.members(urls.keySet());
+        journeys.retainMembers(urls.keySet());
     }
 
-    /// Replaces the store by a received snapshot. The core is notified afterwards, and only then returns the entries that follow.
+    /// Replaces the store with a received snapshot. The core is notified afterwards, and only then returns the entries that follow.
     void installed(KvStore store, SnapshotMetadata metadata) {
         applier.install(store, metadata);
         publish(true);

@@ -95,11 +95,11 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
 
     /// The environment of a replica.
     ///
-    /// @param transport  creates the transport for this replica; the transport must not call it before it was given the members
+    /// @param transport  creates the transport for this replica; the transport must not call the replica until its members are set
     /// @param background runs long tasks: writing snapshots, preparing segments, reading old entries
     /// @param nanoTime   monotonic, for measuring syncs and uptime
     /// @param probe      checks a new member's URL
-    /// @param removed    called once on the raft loop, when this member was removed and may shut down
+    /// @param removed    called once on the raft loop, when this member has been removed and may shut down
     /// @param recording  configures the recording of the core
     public record ReplicaEnvironment(Function<Replica, Transport> transport, Executor background, FatalHandler fatal,
             LongSupplier nanoTime, PeerProbe probe, Runnable removed, FlightRecording recording) {
@@ -137,12 +137,12 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
     private final StateComparison comparison;
     private final AtomicInteger writesWaiting = new AtomicInteger();
     private final AtomicInteger readsWaiting = new AtomicInteger();
-    private volatile boolean full;
+    private volatile boolean diskFull;
     private volatile boolean closing;
     /// Completed once there are no pending requests.
-    private volatile @Nullable CompletableFuture<Void> answered;
+    private volatile @Nullable CompletableFuture<Void> allAnswered;
     private volatile @Nullable Thread loop;
-    private final long committedAtStart;
+    private final long committedAtStartup;
     private final CompletableFuture<Void> recovered = new CompletableFuture<>();
 
     /// Continues from the stored state. If nothing was ever stored, starts as `bootstrap` specifies.
@@ -164,8 +164,8 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         inbox = new Inbox(self, config.timing().electionTicks(), counters, peerAlarms, journeys);
         comparison = new StateComparison(config.self(), this::view, hashes, instruments.alarms(), this::stateDiffers);
         SnapshotGate gate = new SnapshotGate(log);
-        raft = rawNode(gate, store.appliedIndex(), bootstrap.bootstrap());
-        committedAtStart = raft.basicStatus().commit();
+        raft = rawNode(gate, store.appliedIndex(), bootstrap.founders());
+        committedAtStartup = raft.basicStatus().commit();
         FatalHandler fatal = environment.fatal;
         transport = new CountingTransport(environment.transport.apply(this), instruments.traffic());
         writer = new LogWriter(self, log, files, new LoopNotifier(), background, nanoTime, counters, journeys);
@@ -202,16 +202,16 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         if (!recording.isOn()) {
             return null;
         }
-        RecorderConfig.About about = new RecorderConfig.About(self, config.self().clusterId(), config.self().version());
+        RecorderConfig.Origin origin = new RecorderConfig.Origin(self, config.self().clusterId(), config.self().version());
         return new FlightRecorder(
-                new RecorderConfig(about, recording.memoryBytes(), recording.eventsMax(), config.timing().clock(), nanoTime),
+                new RecorderConfig(origin, recording.memoryBytes(), recording.eventsMax(), config.timing().clock(), nanoTime),
                 recording.sink());
     }
 
     private RawNode rawNode(SnapshotGate gate, long applied, List<Peer> bootstrap) {
         ReplicaConfig.ReplicaLimits limits = config.limits();
         FlightRecorder recorder = instruments.recorder();
-        boolean first = gate.lastIndex() == 0 && gate.initialState().hardState().equals(HardState.EMPTY);
+        boolean isFirstStart = gate.lastIndex() == 0 && gate.initialState().hardState().equals(HardState.EMPTY);
         Storage storage = recorder == null ? gate : recorder.storage(gate);
         ElectionTimeouts timeouts = recorder == null
                 ? config.timing().electionTimeouts()
@@ -222,7 +222,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
                 .maxSizePerMsg(limits.flow().messageBytes()).maxUncommittedEntriesSize(limits.flow().uncommittedBytes())
                 .maxInflightMsgs(limits.flow().inflightMessages()).build();
         RawNode node = new RawNode(core);
-        if (first && !bootstrap.isEmpty()) {
+        if (isFirstStart && !bootstrap.isEmpty()) {
             node.bootstrap(bootstrap);
         }
         if (recorder != null) {
@@ -256,7 +256,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
 
         @Override
         public void full(boolean now) {
-            full = now;
+            diskFull = now;
             if (now) {
                 instruments.alarms()
                         .raise(new Alarm("no_space", "the disk is full, so this member rejects writes and transfers its leadership",
@@ -283,7 +283,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         instruments.loop().turnBegins(nowNanos, node.nextTickNanos());
         boolean more = turn(nowNanos);
         instruments.loop().turnEnds(nanoTime.getAsLong());
-        CompletableFuture<Void> waiter = answered;
+        CompletableFuture<Void> waiter = allAnswered;
         if (waiter != null && writesWaiting.get() == 0 && readsWaiting.get() == 0 && !processor.changes().isWaiting()) {
             waiter.complete(null);
         }
@@ -303,15 +303,15 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
 
     /// Completes [#recovered]. If this member is the only voter, it then campaigns at once.
     ///
-    /// @return whether it campaigns, so that there is more to do
+    /// @return whether this member started a campaign, which leaves more work to do
     private boolean endRecovery() {
         MemberView now = processor.view();
         if (recovered.isDone()) {
             return false;
         }
-        boolean isComplete = now.store().appliedIndex() >= committedAtStart;
+        boolean isComplete = now.store().appliedIndex() >= committedAtStartup;
         if (processor.tick() > 0) {
-            // No campaign during a long replay: before each one, the core searches all unapplied entries for configuration changes.
+            // Do not campaign during a long replay: each campaign makes the core search all unapplied entries for configuration changes.
             ReplicaConfig.ReplicaTiming timing = config.timing();
             raft.setRandomizedElectionTimeout(isComplete ? timing.electionTimeouts().next(timing.electionTicks()) : Integer.MAX_VALUE);
         }
@@ -319,14 +319,14 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
             return false;
         }
         recovered.complete(null);
-        boolean alone = now.isVoter(self) && now.conf().voters().size() == 1 && now.conf().votersOutgoing().isEmpty();
-        if (alone) {
+        boolean isOnlyVoter = now.isVoter(self) && now.conf().voters().size() == 1 && now.conf().votersOutgoing().isEmpty();
+        if (isOnlyVoter) {
             raft.campaign();
         }
-        return alone;
+        return isOnlyVoter;
     }
 
-    /// Completes once all entries committed before the start are applied. Until then, the store and the list of members are older
+    /// Completes once all entries committed before startup are applied. Until then, the store and the list of members are older
     /// than what clients have already seen.
     public CompletableFuture<Void> recovered() {
         return recovered;
@@ -338,13 +338,13 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
             if (recorder != null) {
                 recorder.crashed();
             }
-        } catch (RuntimeException | Error again) {
-            failure.addSuppressed(again);
+        } catch (RuntimeException | Error recordingFailure) {
+            failure.addSuppressed(recordingFailure);
         }
     }
 
     /// Sets the thread that runs the turns, which is woken when there is work.
-    void ownedBy(Thread thread) {
+    void setLoopThread(Thread thread) {
         loop = thread;
     }
 
@@ -372,10 +372,10 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         closing = true;
     }
 
-    /// Completes once there are no pending requests. Call [#refuseRequests] before.
+    /// Completes once there are no pending requests. Call [#refuseRequests] first.
     CompletableFuture<Void> requestsAnswered() {
         CompletableFuture<Void> waiter = new CompletableFuture<>();
-        answered = waiter;
+        allAnswered = waiter;
         runOnLoop(() -> {});
         return waiter;
     }
@@ -420,7 +420,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
     }
 
     /// Whether this member will still know of the removal after a crash. A removed member shuts down as soon as others confirm its removal,
-    /// but they might need its vote again if they forgot it.
+    /// but they might need its vote again if a crash made them forget the removal.
     public boolean isRemovedDurably(long id) {
         long index = processor.view().store().removedAt(id);
         return index > 0 && index <= log.initialState().hardState().commit();
@@ -434,7 +434,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
             return;
         }
         // a follower answers a write once it has applied it, which needs space in its own log
-        if (full) {
+        if (diskFull) {
             reply.failed(Failure.notApplied(ErrorCode.NO_SPACE, "the disk of " + MemberIds.member(self) + " is full"));
             return;
         }
@@ -453,14 +453,14 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
     }
 
     private <T> Reply<T> timed(Reply<T> reply) {
-        long begunNanos = nanoTime.getAsLong();
+        long startNanos = nanoTime.getAsLong();
         return answer -> {
-            counters.writeSeconds.observe((nanoTime.getAsLong() - begunNanos) / 1e9);
+            counters.writeSeconds.observe((nanoTime.getAsLong() - startNanos) / 1e9);
             reply.answer(answer);
         };
     }
 
-    /// Answers a write. Large ranges of its result are read here, in the background, so that they do not delay the raft loop.
+    /// Answers a write. Large ranges in the result are read here, in the background, so that they do not delay the raft loop.
     private void answer(Result<CommandResult> result, @Nullable RequestId requestId, Reply<CommandResult> reply) {
         if (result instanceof Result.Ok<CommandResult>(CommandResult done) && done.result() instanceof WriteResult.DeferredRead deferred) {
             StoreView view = processor.view().reader().get();
@@ -478,7 +478,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         }
     }
 
-    /// Whether a rejection because of the quota repeats that of an earlier request with the same id, and the store has space again.
+    /// Whether a quota rejection is just the replayed result of an earlier request with the same id, and the store has space again.
     private boolean isStaleQuotaRejection(@Nullable RequestId requestId) {
         return requestId != null && !processor.view().store().isFull();
     }
@@ -646,7 +646,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
             if (view.leads()) {
                 action.accept(raft);
             } else if (view.leader() == 0) {
-                reply.failed(Failure.notApplied(ErrorCode.NO_LEADER, "this member knows no leader"));
+                reply.failed(Failure.notApplied(ErrorCode.NO_LEADER, "this member has no known leader"));
             } else {
                 reply.failed(Failure.notApplied(ErrorCode.LEADER_CHANGED,
                         MemberIds.member(view.leader()) + " is the leader, not this member"));
@@ -667,11 +667,11 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
             return;
         }
         background.execute(() -> {
-            Backup kept = files.kept(index, term);
-            if (kept == null) {
+            Backup existing = files.openIfPresent(index, term);
+            if (existing == null) {
                 backup(reply);
             } else {
-                reply.ok(kept);
+                reply.ok(existing);
             }
         });
     }
@@ -708,9 +708,9 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         return instruments;
     }
 
-    // comparison of the stores
+    // store comparison
 
-    /// This replica's part in the comparison of the stores.
+    /// This replica's side of the store comparison.
     public LocalState comparison() {
         return comparison;
     }
@@ -733,7 +733,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         return new Observation(processor.view(), reason == null ? null : reason.code(), comparison.agreedIndex(),
                 new Observation.ClientsView(writesWaiting.get(), readsWaiting.get(), processor.watches()), loop,
                 instruments.stalls().evidence(instruments.loop(), now),
-                new Observation.DiskView(maintenance.status(full), log.stats(), writer.queued(), processor.stalledMillis()),
+                new Observation.DiskView(maintenance.status(diskFull), log.stats(), writer.queued(), processor.stalledMillis()),
                 new Observation.PeersView(inbox.heard(processor.tick(), config.timing().tickMillis()), transport.links()));
     }
 
@@ -747,8 +747,8 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         processor.listen(listener);
     }
 
-    /// Sets the listener for compactions. It receives the state before each compaction, which it must close, and the revision at which the
-    /// store is compacted. Call it before the raft loop runs.
+    /// Sets the listener for compactions. Before each compaction, the listener receives a view of the store, which it must close, and
+    /// the compaction revision. Call this method before the raft loop runs.
     public void beforeCompactions(ObjLongConsumer<StoreView> listener) {
         processor.beforeCompactions(listener);
     }

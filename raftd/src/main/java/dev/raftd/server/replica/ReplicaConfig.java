@@ -53,8 +53,8 @@ public record ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming ti
 
     /// How much history the store keeps, and its maximum size.
     ///
-    /// @param millis      time for which old versions are kept; 0 for no limit by time
-    /// @param revisions   number of revisions that are kept; 0 for no limit by number
+    /// @param millis      how long old versions are kept; 0 for no time limit
+    /// @param revisions   number of revisions to keep; 0 for no limit
     /// @param oldBytesMax size of old versions above which they are compacted earlier; 0 for no limit except the quota
     /// @param quotaBytes  size of the store above which it rejects new data; 0 for no limit
     /// @param fullStore   how the member treats a full store
@@ -104,7 +104,7 @@ public record ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming ti
 
         public Compaction {
             if (logBytes <= 0 || entries < 0 || retainEntries < 0) {
-                throw new IllegalArgumentException("logBytes must be positive, and the numbers of entries not negative: " + logBytes + ", "
+                throw new IllegalArgumentException("logBytes must be positive and entry counts must not be negative: " + logBytes + ", "
                         + retainEntries + ", " + entries);
             }
         }
@@ -112,16 +112,16 @@ public record ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming ti
 
     /// The recent Readys that are kept for inspection.
     ///
-    /// @param bytes approximate limit of their size
+    /// @param bytes approximate limit on their total size
     public record KeptReadys(int count, long bytes) {
         public KeptReadys {
             if (count <= 0 || bytes < 0) {
-                throw new IllegalArgumentException("count must be positive, and bytes not negative: " + count + ", " + bytes);
+                throw new IllegalArgumentException("count must be positive and bytes must not be negative: " + count + ", " + bytes);
             }
         }
     }
 
-    /// Limits of replication.
+    /// Replication limits.
     ///
     /// @param inflightMessages maximum number of unacknowledged MsgApps per member
     /// @param messageBytes     maximum size of the entries in one MsgApp, and in one batch to apply
@@ -135,12 +135,12 @@ public record ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming ti
         }
     }
 
-    /// Limits of a replica.
+    /// Replica limits.
     ///
-    /// @param requestTimeoutTicks timeout of a request
+    /// @param requestTimeoutTicks request timeout
     /// @param waitingMax          maximum number of pending requests of each kind
     /// @param promoteLagMax       maximum number of entries by which a learner may lag and still be promoted
-    /// @param stalledMillis       duration of a single write after which the disk counts as failed
+    /// @param stalledMillis       how long a single write may take before the disk is considered failed
     public record ReplicaLimits(int requestTimeoutTicks, int waitingMax, Compaction compaction, long promoteLagMax, KeptReadys readys,
             FlowControl flow, long stalledMillis) {
         public static final ReplicaLimits DEFAULT = new ReplicaLimits(50, 10_000, Compaction.DEFAULT, 1_000,

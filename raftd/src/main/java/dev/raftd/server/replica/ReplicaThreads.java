@@ -38,7 +38,7 @@ public final class ReplicaThreads implements AutoCloseable {
     }
 
     public void start() {
-        replica.ownedBy(loop);
+        replica.setLoopThread(loop);
         logWriter.start();
         loop.start();
     }
@@ -103,8 +103,8 @@ public final class ReplicaThreads implements AutoCloseable {
         stopping = true;
         LockSupport.unpark(loop);
         try {
-            Duration longest = Duration.ofMillis(replica.config.limits().stalledMillis());
-            boolean ended = loop.join(longest) && logWriter.join(longest);
+            Duration joinTimeout = Duration.ofMillis(replica.config.limits().stalledMillis());
+            boolean ended = loop.join(joinTimeout) && logWriter.join(joinTimeout);
             if (!ended && replica.writer.busy()) {
                 fatal.halt(new DiskStalledException(replica.config.limits().stalledMillis()));
             }

@@ -10,9 +10,9 @@ import dev.raftd.server.kv.StoreView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a replica's two threads as single turns, like [ReplicaThreads] does, and allows inspection between turns.
+/// Runs the work of the two [ReplicaThreads] one turn at a time, and allows inspection between turns.
 ///
-/// A simulation calls it from one thread. Turns may be nested only as the threads could overlap: a loop turn while a writer's turn syncs.
+/// A simulation calls it from one thread. Turns may nest only where the real threads could overlap: a loop turn during a log sync.
 public final class ReplicaTurns {
     /// The result of a turn of the log writer.
     public enum WriterTurn {
@@ -95,7 +95,7 @@ public final class ReplicaTurns {
         return replica.processor.openViews();
     }
 
-    /// The configuration at the index of that store.
+    /// The configuration as of the last published store.
     public ConfState conf() {
         return replica.view().conf();
     }

@@ -27,12 +27,12 @@ public interface Requests {
     /// @param requestId a command repeated with the same id takes effect once; null if the caller does not repeat it
     void write(Command command, @Nullable RequestId requestId, Reply<CommandResult> reply);
 
-    /// Writes a single key. A condition that does not hold is a failure.
+    /// Writes a single key. Fails if the write's condition does not hold.
     default void write(KeyWrite write, @Nullable RequestId requestId, Reply<WriteResponse> reply) {
         write(write.command(), requestId, new KeyWriteReply(reply));
     }
 
-    /// A linearizable view of the store or, if `serializable`, one as of this member's applied index. The receiver must close the view.
+    /// A linearizable view of the store or, if `serializable`, a view as of this member's applied index. The receiver must close it.
     void read(boolean serializable, Reply<StoreView> reply);
 
     /// The remaining time of a lease; null if it does not exist. Only the leader knows it.

@@ -17,9 +17,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and writes stores as snapshot files, and provides the files to the transport. Thread-safe; all methods may block for the disk.
+/// Reads and writes stores as snapshot files, and provides the files to the transport. Thread-safe; all methods may block on disk I/O.
 public final class SnapshotFiles implements Transport.Snapshots {
-    private static final int PIECE_BYTES = 64 << 10;
+    private static final int CHUNK_BYTES = 64 << 10;
 
     private final SnapshotStore files;
 
@@ -33,10 +33,10 @@ public final class SnapshotFiles implements Transport.Snapshots {
     /// @throws UnreadableStoreException if the file is valid, but contains no readable store
     public KvStore load(SnapshotMetadata metadata) {
         SnapshotDecoder decoder = new SnapshotDecoder();
-        byte[] piece = new byte[PIECE_BYTES];
+        byte[] chunk = new byte[CHUNK_BYTES];
         try (SnapshotReader reader = files.open(metadata)) {
-            for (int n = reader.read(piece, 0, piece.length); n >= 0; n = reader.read(piece, 0, piece.length)) {
-                decoder.add(n == piece.length ? piece : Arrays.copyOf(piece, n));
+            for (int n = reader.read(chunk, 0, chunk.length); n >= 0; n = reader.read(chunk, 0, chunk.length)) {
+                decoder.add(n == chunk.length ? chunk : Arrays.copyOf(chunk, n));
             }
             KvStore store = decoder.finish();
             if (store.appliedIndex() != metadata.index()) {
@@ -67,19 +67,19 @@ public final class SnapshotFiles implements Transport.Snapshots {
         return files;
     }
 
-    /// The snapshot with this index and term, null if it does not exist any more.
+    /// Opens the snapshot with this index and term; returns null if it no longer exists.
     @Nullable
-    Backup kept(long index, long term) {
+    Backup openIfPresent(long index, long term) {
         for (SnapshotStore.Info info : files.list()) {
             SnapshotMetadata metadata = info.metadata();
             if (metadata.index() == index && metadata.term() == term) {
-                return opened(metadata);
+                return openBackup(metadata);
             }
         }
         return null;
     }
 
-    private @Nullable Backup opened(SnapshotMetadata metadata) {
+    private @Nullable Backup openBackup(SnapshotMetadata metadata) {
         try {
             SnapshotBytes source = openToSend(metadata);
             return source == null ? null : new Backup(metadata, source);
@@ -103,7 +103,7 @@ public final class SnapshotFiles implements Transport.Snapshots {
     @Override
     public Sink receive(SnapshotMetadata metadata, long sizeBytes) throws IOException {
         try {
-            return new Receiving(files.receive(), metadata);
+            return new SnapshotFileSink(files.receive(), metadata);
         } catch (StorageException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -141,11 +141,11 @@ public final class SnapshotFiles implements Transport.Snapshots {
         }
     }
 
-    private static final class Receiving implements Sink {
+    private static final class SnapshotFileSink implements Sink {
         private final IncomingSnapshot receiver;
         private final SnapshotMetadata expected;
 
-        Receiving(IncomingSnapshot receiver, SnapshotMetadata expected) {
+        SnapshotFileSink(IncomingSnapshot receiver, SnapshotMetadata expected) {
             this.receiver = receiver;
             this.expected = expected;
         }
@@ -161,14 +161,14 @@ public final class SnapshotFiles implements Transport.Snapshots {
 
         @Override
         public void complete() throws IOException {
-            SnapshotMetadata arrived;
+            SnapshotMetadata received;
             try {
-                arrived = receiver.commit();
+                received = receiver.commit();
             } catch (StorageException e) {
                 throw new IOException(e.getMessage(), e);
             }
-            if (!arrived.equals(expected)) {
-                throw new IOException("the file contains the snapshot of index " + arrived.index() + ", expected " + expected.index());
+            if (!received.equals(expected)) {
+                throw new IOException("the file contains the snapshot of index " + received.index() + ", expected " + expected.index());
             }
         }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotGate implements Storage {
     private final Storage log;
     private ConfState conf;
-    private boolean wanted;
+    private boolean snapshotRequested;
     private boolean withheld;
 
     SnapshotGate(Storage log) {
@@ -35,10 +35,10 @@ final class SnapshotGate implements Storage {
     }
 
     /// Whether the core requested a snapshot that is not available; returns true once per request.
-    boolean takeWanted() {
-        boolean wasWanted = wanted;
-        wanted = false;
-        return wasWanted;
+    boolean takeSnapshotRequest() {
+        boolean wasRequested = snapshotRequested;
+        snapshotRequested = false;
+        return wasRequested;
     }
 
     @Override
@@ -49,7 +49,7 @@ final class SnapshotGate implements Storage {
         Snapshot newest = log.snapshot();
         if (newest == null || !containsAll(newest.metadata().confState(), conf.voters())
                 || !containsAll(newest.metadata().confState(), conf.learners())) {
-            wanted = true;
+            snapshotRequested = true;
             return null;
         }
         return newest;

@@ -21,7 +21,7 @@ final class StateComparison implements LocalState {
     private volatile boolean wrong;
     private volatile long agreedIndex;
 
-    /// @param onWrong receives the members with the majority's store if this member's store is wrong; may be called repeatedly
+    /// @param onWrong called with the members of the majority if this member's store has diverged; may be called repeatedly
     StateComparison(StatusResponse.MemberIdentity self, Supplier<MemberView> view, HashRing hashes, Alarms alarms,
             Consumer<SortedSet<Long>> onWrong) {
         this.self = self;

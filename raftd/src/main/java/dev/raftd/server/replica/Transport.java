@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// May drop and delay messages and, across connections, repeat them: Raft tolerates all of this. Never blocks its caller.
 public interface Transport {
-    /// Sets the current members and their URLs. Called at the start and after each applied change. Connections to former members are
+    /// Sets the current members and their URLs. Called at startup and after each applied change. Connections to former members are
     /// closed.
     void members(Map<Long, String> peerUrls);
 

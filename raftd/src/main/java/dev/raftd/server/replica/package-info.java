@@ -7,7 +7,7 @@
 ///                 │    LogWriter <── MsgStorageAppend ─────────────────┤   (own thread: append, one sync per batch, then the responses)
 ///                 └──  KvStore   <── MsgStorageApply ──────────────────┘   (on the loop)
 ///
-/// 1. A message is sent only after the state it depends on is durable: responses of a MsgStorageAppend are sent after its sync.
+/// 1. A message is sent only after the state it depends on is durable: a MsgStorageAppend's responses are sent after its sync.
 /// 2. Every request receives exactly one result, including what is known about its outcome.
 /// 3. Entries are applied once, in order and without gaps. The applied index of the published store never decreases.
 /// 4. The store is published before requests are answered, so a client can read its own writes on the same member.
@@ -15,7 +15,7 @@
 /// 6. A membership change is checked again right before it is proposed. Its remaining steps are stored in the replicated state, so that any
 ///    leader can complete them.
 /// 7. A removed member takes part in Raft until the remaining members can work without it, but serves no requests.
-/// 8. All queues are limited, either by number or by the core's limits, and all requests have a timeout.
+/// 8. All queues are bounded, either by a maximum length or by the core's limits, and all requests have a timeout.
 ///
 /// This package does not parse HTTP, opens no files directly, and makes no decision based on the wall clock.
 ///
@@ -25,7 +25,7 @@
 /// ## Decisions
 ///
 /// - *Snapshots are offered only where they help.* A follower ignores a snapshot whose configuration does not contain it. So the replica
-///   withholds a snapshot that is older than the addition of the member, and takes a new one.
+///   withholds a snapshot taken before the member was added, and takes a new one.
 @NullMarked
 package dev.raftd.server.replica;
 

@@ -1,6 +1,6 @@
 package dev.raftd.server.reply;
 
-/// Receives the result of a request. Called exactly once per request, on any thread, often the raft loop's, so it must not block.
+/// Receives the result of a request. Called exactly once per request, on any thread, often the raft loop, so it must not block.
 @FunctionalInterface
 public interface Reply<T> {
     void answer(Result<T> answer);

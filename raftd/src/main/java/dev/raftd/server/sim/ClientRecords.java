@@ -29,7 +29,7 @@ final class ClientRecords {
         this.world = world;
     }
 
-    /// @return the operation's number
+    /// @return the operation's id
     int begin(long process, OperationRequest request) {
         return recorder.begin(process, request, world.events.nowNanos());
     }
@@ -57,8 +57,9 @@ final class ClientRecords {
 
     void readCompleted(int operation, List<Bytes> keys, StoreView store) {
         end(operation, keys.size() == 1
-                ? new OperationOutcome.Got(store.appliedIndex(), store.revision(), store.get(keys.getFirst()))
-                : new OperationOutcome.Ranged(store.appliedIndex(), store.revision(), store.range(PREFIX, null, Integer.MAX_VALUE), false));
+                ? new OperationOutcome.GetOutcome(store.appliedIndex(), store.revision(), store.get(keys.getFirst()))
+                : new OperationOutcome.RangeOutcome(store.appliedIndex(), store.revision(),
+                        store.range(PREFIX, null, Integer.MAX_VALUE), false));
     }
 
     static OperationRequest read(List<Bytes> keys, boolean serializable) {

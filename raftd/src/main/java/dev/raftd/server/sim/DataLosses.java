@@ -11,13 +11,13 @@ import java.util.List;
 /// minority of the members, and occurs only when all others know the member's incarnation.
 final class DataLosses {
     private final World world;
-    /// Whether the run empties a directory instead of restoring an old copy. Drawn once per run: a run has only one data loss, and an
-    /// immediate emptying would always come before a delayed restore.
-    private final boolean empties;
+    /// Whether the run wipes a directory instead of restoring an old copy. Chosen once per run: a run has only one data loss, and an
+    /// immediate wipe would always come before a delayed restore.
+    private final boolean wipesDirectory;
 
     DataLosses(World world) {
         this.world = world;
-        empties = world.random.fork("data losses").percent(50);
+        wipesDirectory = world.random.fork("data losses").percent(50);
     }
 
     void inject(PlannedFault fault, SeededRandom random) {
@@ -26,29 +26,29 @@ final class DataLosses {
             return;
         }
         SimNode node = random.pick(candidates);
-        if (empties) {
+        if (wipesDirectory) {
             replace(node, new SimDisk(), "emptied");
             return;
         }
         SimDisk copy = node.disk().copy().crash(random.splittable());
-        SeededRandom starts = random.fork("starts", node.runs());
+        SeededRandom startRandom = random.fork("starts", node.runs());
         int run = node.runs();
         node.kill();
         node.startAfter(RunParameters.MILLIS);
         world.faultAfter(fault.durationNanos() + 2 * world.parameters.electionNanos(), () -> {
             if (node.runs() > run && candidates().contains(node)) {
-                int startsAlone = starts.below(4);
-                startAlone(node, copy, startsAlone, starts);
-                replace(node, copy, startsAlone == 0 ? "older" : "older, started alone");
+                int isolatedStarts = startRandom.below(4);
+                startAlone(node, copy, isolatedStarts, startRandom);
+                replace(node, copy, isolatedStarts == 0 ? "older" : "older, started alone");
             }
         });
     }
 
     /// Starts the copy several times without any peers, so that its start counter reaches or exceeds that of the directory it replaces.
-    private static void startAlone(SimNode node, SimDisk copy, int times, SeededRandom starts) {
+    private static void startAlone(SimNode node, SimDisk copy, int times, SeededRandom random) {
         for (int i = 0; i < times; i++) {
             try (DataDir dir = DataDir.open(copy, new Identity(node.id(), SimProcess.CLUSTER))) {
-                dir.start(starts.nextLong(), starts.nextLong());
+                dir.start(random.nextLong(), random.nextLong());
             }
         }
     }

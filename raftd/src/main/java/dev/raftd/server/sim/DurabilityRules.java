@@ -17,7 +17,7 @@ final class DurabilityRules {
         long term;
         long voteTerm;
         long vote;
-        /// The last term in which its disk contained a vote for itself.
+        /// The last term in which the member's vote for itself was on disk.
         long ownVoteTerm;
         /// The last committed entry that was durable before the power failure.
         long durableCommitIndex;
@@ -51,7 +51,7 @@ final class DurabilityRules {
         if (wal == null || promises.cleanSinceOperation == disk.operations()) {
             return null;
         }
-        String dirty = wal.dirty(name -> name.endsWith(".wal"));
+        String dirty = wal.findDirtyFile(name -> name.endsWith(".wal"));
         promises.cleanSinceOperation = dirty == null ? disk.operations() : -1;
         return dirty;
     }

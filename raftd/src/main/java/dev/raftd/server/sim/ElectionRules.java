@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /// Checks that candidates have the votes they need, and that a leader steps down when it loses its quorum.
 final class ElectionRules {
     /// A leader checks its quorum once per election timeout, and each leadership transfer delays the check.
-    private static final int SILENCE_ELECTIONS_MAX = 4;
+    private static final int SILENT_TIMEOUTS_MAX = 4;
 
     /// The observed state of a leader.
     private static final class LeadingProcess {
@@ -22,7 +22,7 @@ final class ElectionRules {
         ConfState conf;
         long commit;
         long transferee;
-        /// Time that the process has run as the leader, by its own clock and without pauses.
+        /// Time that the process has run as the leader, measured by its own clock, excluding pauses.
         long activeNanos;
         long lastCheckNanos;
         long unchangedSinceNanos;
@@ -72,7 +72,7 @@ final class ElectionRules {
 
     private void requirePreVotes(SimProcess process, long term) {
         Set<Long> granted = new HashSet<>(preVotes.getOrDefault(new Candidacy(process.id(), term), Set.of()));
-        // the core cannot distinguish a late response to the pre-vote of the previous term from one to this pre-vote
+        // the core cannot distinguish a late pre-vote response for the previous term from a response for this term
         granted.addAll(preVotes.getOrDefault(new Candidacy(process.id(), term - 1), Set.of()));
         ConfState conf = process.turns().conf();
         world.check(Quorums.isQuorum(conf, id -> id == process.id() || granted.contains(id)), Rule.UNDISTURBED,
@@ -133,7 +133,7 @@ final class ElectionRules {
             leader.conf = conf;
             leader.unchangedSinceNanos = leader.activeNanos;
         }
-        long silence = SILENCE_ELECTIONS_MAX * world.parameters.electionNanos();
+        long silence = SILENT_TIMEOUTS_MAX * world.parameters.electionNanos();
         if (leader.activeNanos - leader.unchangedSinceNanos > silence) {
             boolean hasQuorum = Quorums.isQuorum(conf,
                     id -> id == process.id()

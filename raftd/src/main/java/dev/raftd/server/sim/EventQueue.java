@@ -4,20 +4,20 @@ import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Virtual time: runs events in the order of their times; events with the same time run in the order in which they were added.
+/// Virtual time: runs events in time order; events with the same time run in the order they were added.
 ///
 /// A call that takes time, such as a sync, uses [#sleep]: other events run inside that call until the time has passed. A nested sleep ends
 /// no later than the outer one, as if the disk had been faster.
 final class EventQueue {
-    private record ScheduledAction(long nanos, long number, Runnable action) {
+    private record ScheduledAction(long nanos, long sequence, Runnable action) {
         boolean isBefore(ScheduledAction o) {
-            return nanos < o.nanos || nanos == o.nanos && number < o.number;
+            return nanos < o.nanos || nanos == o.nanos && sequence < o.sequence;
         }
     }
 
     private @Nullable ScheduledAction[] heap = new @Nullable ScheduledAction[1024];
     private int size;
-    private long number;
+    private long nextSequence;
     private long nowNanos;
     private long steps;
     private long hash;
@@ -61,7 +61,7 @@ final class EventQueue {
         if (size == heap.length) {
             heap = Arrays.copyOf(heap, 2 * size);
         }
-        ScheduledAction event = new ScheduledAction(Math.max(nanos, nowNanos), number++, action);
+        ScheduledAction event = new ScheduledAction(Math.max(nanos, nowNanos), nextSequence++, action);
         int i = size++;
         while (i > 0 && event.isBefore(event((i - 1) / 2))) {
             heap[i] = heap[(i - 1) / 2];
@@ -132,7 +132,7 @@ final class EventQueue {
         }
     }
 
-    /// Whether a call is sleeping. A new sleep would end no later than that one.
+    /// Whether a sleep is in progress. A new sleep would be nested in it and could not outlast it.
     boolean isNested() {
         return depth > 0;
     }

@@ -14,12 +14,12 @@ final class EventTrace {
     private static final int WIDTH_MAX = 44;
     private static final int LINE_MAX = 180;
 
-    private record TraceLine(long number, long nanos, long node, String text) {}
+    private record TraceLine(long sequence, long nanos, long node, String text) {}
 
     private final boolean enabled;
     private final EventQueue events;
     private final TreeMap<Long, ArrayDeque<TraceLine>> lines = new TreeMap<>();
-    private long number;
+    private long nextSequence;
 
     EventTrace(boolean enabled, EventQueue events) {
         this.enabled = enabled;
@@ -31,14 +31,14 @@ final class EventTrace {
         if (!enabled) {
             return;
         }
-        ArrayDeque<TraceLine> ownLines = lines.computeIfAbsent(node, id -> new ArrayDeque<>());
-        ownLines.addLast(new TraceLine(number++, events.nowNanos(), node, text));
-        if (ownLines.size() > LINES_PER_MEMBER) {
-            ownLines.removeFirst();
+        ArrayDeque<TraceLine> nodeLines = lines.computeIfAbsent(node, id -> new ArrayDeque<>());
+        nodeLines.addLast(new TraceLine(nextSequence++, events.nowNanos(), node, text));
+        if (nodeLines.size() > LINES_PER_MEMBER) {
+            nodeLines.removeFirst();
         }
     }
 
-    /// The recorded events by time, with one column per member.
+    /// The recorded events in time order, with one column per member.
     List<String> last() {
         List<Long> members = lines.keySet().stream().filter(id -> id != 0).toList();
         int width = Math.max(12, Math.min(WIDTH_MAX, LINE_MAX / Math.max(1, members.size())));
@@ -46,7 +46,7 @@ final class EventTrace {
         StringBuilder head = new StringBuilder(String.format(Locale.ROOT, "%12s", "ms"));
         members.forEach(id -> head.append(" | ").append(cell("member " + id, width)));
         rows.add(head.toString().stripTrailing());
-        lines.values().stream().flatMap(ArrayDeque::stream).sorted(Comparator.comparingLong(TraceLine::number))
+        lines.values().stream().flatMap(ArrayDeque::stream).sorted(Comparator.comparingLong(TraceLine::sequence))
                 .forEach(line -> addRows(rows, line, members, width));
         return rows;
     }

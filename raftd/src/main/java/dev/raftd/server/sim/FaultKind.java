@@ -50,7 +50,7 @@ enum FaultKind {
     SHORT_WRITES,
     /// Durable data is corrupted.
     DAMAGE,
-    /// A member's data directory is emptied or replaced by an older copy.
+    /// A member's data directory is emptied or replaced with an older copy.
     DATA_LOST,
     /// Members are added, promoted and removed.
     MEMBERS,

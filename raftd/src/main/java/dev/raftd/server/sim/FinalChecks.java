@@ -48,17 +48,17 @@ final class FinalChecks {
 
     private void reopen(SimProcess process) {
         SimDisk copy = process.node().disk().copy();
-        Recovery.Recovered found;
+        Recovery.Recovered recovered;
         try {
             DataDir dir = DataDir.open(copy, new Identity(process.id(), SimProcess.CLUSTER));
-            found = Recovery.open(dir, world.parameters.disk().log());
+            recovered = Recovery.open(dir, world.parameters.disk().log());
         } catch (RuntimeException e) {
             world.check(process.node().isDamaged(), Rule.CONVERGENCE, "member %d could not start again: %s", process.id(),
                     ErrorText.withStackTrace(e));
             return;
         }
-        compare(process, found.log());
-        try (StoreView store = replay(found).view()) {
+        compare(process, recovered.log());
+        try (StoreView store = replay(recovered).view()) {
             world.rules.stores.replayed(process, store);
         }
     }
@@ -79,13 +79,13 @@ final class FinalChecks {
         }
     }
 
-    /// The store after the member's next start, with all entries that its log knows to be committed.
-    private static KvStore replay(Recovery.Recovered found) {
-        long from = found.snapshot().index();
-        KvStore store = from == 0 ? new KvStore() : new SnapshotFiles(found.snapshots()).load(found.snapshot());
-        long commit = found.log().initialState().hardState().commit();
+    /// The store as it would be after a restart, with all entries applied up to the log's commit index.
+    private static KvStore replay(Recovery.Recovered recovered) {
+        long from = recovered.snapshot().index();
+        KvStore store = from == 0 ? new KvStore() : new SnapshotFiles(recovered.snapshots()).load(recovered.snapshot());
+        long commit = recovered.log().initialState().hardState().commit();
         while (store.appliedIndex() < commit) {
-            List<Entry> entries = found.log().entries(store.appliedIndex() + 1, commit + 1, Long.MAX_VALUE);
+            List<Entry> entries = recovered.log().entries(store.appliedIndex() + 1, commit + 1, Long.MAX_VALUE);
             if (entries == null) {
                 throw new IllegalStateException("the log lacks entry " + (store.appliedIndex() + 1));
             }

@@ -32,7 +32,7 @@ final class LogRules {
     private final World world;
 
     private final Map<SimProcess, ObservedProcess> processes = new HashMap<>();
-    /// The durable log of each member, as far as it has been acknowledged.
+    /// Each member's durable log, up to the last acknowledged entry.
     private final TreeMap<Long, ObservedLog> durable = new TreeMap<>();
     private final Map<Long, Long> leaders = new HashMap<>();
     /// The hash of the log up to an entry, by index and term.
@@ -134,10 +134,10 @@ final class LogRules {
     }
 
     private void add(SimProcess process, ObservedProcess observed, Entry e) {
-        long before = prefixHashes.get(key(e.index() - 1, observed.log.term(e.index() - 1)), 0);
-        long hash = SeededRandom.mix(SeededRandom.mix(before, e.term() << 2 | e.type().ordinal()), Arrays.hashCode(e.data())) | 1;
+        long previousHash = prefixHashes.get(key(e.index() - 1, observed.log.term(e.index() - 1)), 0);
+        long hash = SeededRandom.mix(SeededRandom.mix(previousHash, e.term() << 2 | e.type().ordinal()), Arrays.hashCode(e.data())) | 1;
         long known = prefixHashes.get(key(e.index(), e.term()), hash);
-        if (before == 0 || known != hash) {
+        if (previousHash == 0 || known != hash) {
             world.violated(Rule.LOG_MATCHING, "member " + process.id() + " has a different entry " + e.term() + "/" + e.index()
                     + " than other members, or a different one before it");
         }
@@ -218,7 +218,7 @@ final class LogRules {
             if (known == null) {
                 elected(process, observed);
             } else if (known != process.id()) {
-                world.violated(Rule.ELECTION_SAFETY, "term " + status.term() + " has the leaders " + known + " and " + process.id());
+                world.violated(Rule.ELECTION_SAFETY, "term " + status.term() + " has two leaders: " + known + " and " + process.id());
             }
             if (observed.changes.size() > 1) {
                 world.violated(Rule.CONFIGURATION, "leader " + process.id() + " has uncommitted changes at " + observed.changes);

@@ -3,7 +3,7 @@ package dev.raftd.server.sim;
 import dev.raftd.raftpb.ConfState;
 import java.util.List;
 
-/// A permanent or recurring fault of one member that must not affect the healthy ones.
+/// A permanent or recurring fault on one member. It must not affect the healthy members.
 final class MemberFault {
     enum MemberFaultKind {
         /// Each sync is slow.
@@ -18,7 +18,7 @@ final class MemberFault {
         FLAPPING_LINK,
         /// All its links fail repeatedly.
         FLAPPING_MEMBER,
-        /// It is killed soon after each start.
+        /// It is killed soon after every restart.
         RESTARTING
     }
 
@@ -41,7 +41,7 @@ final class MemberFault {
         this.random = random;
     }
 
-    /// @param leader the current leader, which is the other end if a single link fails
+    /// @param leader the current leader, which is the other end of a flapping link
     static MemberFault draw(World world, SimNode node, long leader, SeededRandom random) {
         // the leader gets no slow disk or slow links, because it could remain the leader and slow down the healthy members
         MemberFaultKind drawn = random.pick(node.id() == leader ? KINDS.subList(KINDS.indexOf(MemberFaultKind.DEAF), KINDS.size()) : KINDS);
@@ -49,7 +49,7 @@ final class MemberFault {
         return new MemberFault(world, kind, node, leader, random);
     }
 
-    /// Whether the healthy members form a quorum without this one.
+    /// Whether the healthy members form a quorum without `node`.
     static boolean isTolerable(ConfState conf, SimNode node, List<SimNode> healthy) {
         return Quorums.isQuorum(conf, id -> id != node.id() && healthy.stream().anyMatch(other -> other.id() == id));
     }

@@ -10,7 +10,7 @@ import dev.raftd.server.reply.Result;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Requests membership changes from the current leader.
+/// Sends membership change requests to the current leader.
 final class MembershipFaults {
     private static final int NODES_MAX = 12;
     private static final int MEMBERS_MAX = 7;
@@ -56,7 +56,7 @@ final class MembershipFaults {
         VOTER
     }
 
-    /// Only one change runs at a time, so the response to a change must contain the members right after it.
+    /// Only one change runs at a time, so each response must list the members as they were right after that change.
     private void check(String expected, Result<MembersResponse> response, long id, MembershipRole role) {
         boolean ok = response instanceof Result.Ok;
         world.coverage.hit("member " + (ok ? expected : "change rejected or unknown"));
@@ -74,16 +74,16 @@ final class MembershipFaults {
 
     private void add(SimProcess leader, SeededRandom random) {
         long id = world.nodes.lastKey() + 1;
-        MemberChange request = addition(leader, id, random);
+        MemberChange request = randomAddOrReplace(leader, id, random);
         Map<Long, String> urls = urls(leader);
         urls.put(id, SimProcess.url(id));
         SimNode node = new SimNode(world, id, Bootstrap.joining(urls));
         world.nodes.put(id, node);
         leader.requests().change(request, false, response -> {
             check("added", response, id, MembershipRole.MEMBER);
-            boolean mayBeAdded = !(response instanceof Result.Failed<MembersResponse> failed)
+            boolean mayHaveBeenAdded = !(response instanceof Result.Failed<MembersResponse> failed)
                     || failed.failure().outcome() == Outcome.UNKNOWN;
-            if (mayBeAdded) {
+            if (mayHaveBeenAdded) {
                 node.startAfter(random.exponential(world.parameters.electionNanos()));
             }
         });
@@ -91,7 +91,7 @@ final class MembershipFaults {
         node.startAfter(8 * world.parameters.electionNanos());
     }
 
-    private static MemberChange addition(SimProcess leader, long id, SeededRandom random) {
+    private static MemberChange randomAddOrReplace(SimProcess leader, long id, SeededRandom random) {
         return random.percent(30)
                 ? new MemberChange.Replace(random.pick(leader.turns().conf().voters()), id, SimProcess.url(id))
                 : new MemberChange.Add(id, SimProcess.url(id), random.percent(50));

@@ -27,7 +27,7 @@ final class Nemesis {
         plan.forEach(fault -> world.events.at(fault.atNanos(), () -> inject(fault)));
     }
 
-    /// Ends the injection of faults, and stops members that lost their data.
+    /// Stops injecting faults, and halts members that lost their data.
     void endFaults() {
         world.endFaults();
         world.nodes.values().stream().filter(SimNode::hasLostData).forEach(node -> node.halt("its data was lost"));
@@ -134,7 +134,7 @@ final class Nemesis {
         }
     }
 
-    /// Repairs the disks of these members, resumes those that are paused, and starts those that are down.
+    /// Repairs these members' disks, resumes the paused members, and starts the stopped ones.
     void heal(List<SimNode> nodes) {
         for (SimNode node : nodes) {
             node.resume();

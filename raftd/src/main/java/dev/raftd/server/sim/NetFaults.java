@@ -92,15 +92,15 @@ final class NetFaults {
     /// Replays the handshake of an earlier connection to the same process.
     private void replay(long from, long to) {
         SimLink link = link(from, to);
-        SimConnection former = link == null ? null : link.previous();
+        SimConnection previous = link == null ? null : link.previous();
         SimConnection current = link == null ? null : link.connection();
-        if (former == null || current == null || current.isBroken() || former.to() != current.to() || !current.to().isAlive()) {
+        if (previous == null || current == null || current.isBroken() || previous.to() != current.to() || !current.to().isAlive()) {
             return;
         }
         world.coverage.hit("connection replayed");
         SimProcess receiver = current.to();
-        receiver.run(() -> receiver.transport().open(former.hello(), -1, () -> {},
-                opening -> world.check(opening.inbound() == null, Rule.BYTES, "member %d accepts a replayed connection of member %d", to,
+        receiver.run(() -> receiver.transport().open(previous.hello(), -1, () -> {},
+                opening -> world.check(opening.inbound() == null, Rule.BYTES, "member %d accepts a replayed connection from member %d", to,
                         from)));
     }
 }

@@ -2,7 +2,7 @@ package dev.raftd.server.sim;
 
 import java.io.IOException;
 
-/// Injects latency and faults into the operations of a member's disk.
+/// Injects latency and faults into a member's disk operations.
 final class NodeDisk implements SimDisk.Device {
     private final World world;
     private final SimNode node;
@@ -104,11 +104,11 @@ final class NodeDisk implements SimDisk.Device {
 
     private long latencyNanos() {
         long now = world.events.nowNanos();
-        long usual = random.exponential(world.parameters.disk().syncNanos());
-        // after the end of all faults, a sync must not be so slow that a leader transfers its leadership
+        long baseNanos = random.exponential(world.parameters.disk().syncNanos());
+        // after the fault phase, a sync must not be slow enough to trigger a leadership transfer
         long nanos = world.haveFaultsEnded()
-                ? Math.min(usual, 4 * world.parameters.disk().syncNanos())
-                : random.percent(1) ? usual * 20 : usual;
+                ? Math.min(baseNanos, 4 * world.parameters.disk().syncNanos())
+                : random.percent(1) ? baseNanos * 20 : baseNanos;
         return Math.max(now < slowUntilNanos ? nanos * 50 : nanos, stalledUntilNanos - now);
     }
 }

@@ -2,7 +2,7 @@ package dev.raftd.server.sim;
 
 import java.util.Arrays;
 
-/// The last observed terms of a log's entries. Entries up to the base are unknown, but committed.
+/// The term of each log entry, as last observed. Entries up to the base are committed, but are not tracked.
 final class ObservedLog {
     private long[] terms = new long[64];
     private long base;
@@ -26,7 +26,7 @@ final class ObservedLog {
         return index <= base || term(index) == term;
     }
 
-    /// Discards all terms and continues after a snapshot or after compacted entries.
+    /// Discards all terms and restarts at a new base, after a snapshot or a compaction.
     void reset(long newBase, long term) {
         base = newBase;
         last = newBase;

@@ -2,7 +2,7 @@ package dev.raftd.server.sim;
 
 import java.util.Locale;
 
-/// One planned fault with its own random seed, so that omitting another fault does not change it.
+/// One planned fault with its own random seed, so that omitting another fault does not change this one.
 ///
 /// @param number position in the plan
 /// @param seed   seed for all random decisions of this fault

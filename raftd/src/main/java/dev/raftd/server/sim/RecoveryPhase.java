@@ -25,12 +25,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// The last phase of a run. First, a quorum is healed and must serve requests. Then all members are healed and must converge. Finally,
-/// one member gets a fault that must not affect the others.
+/// a fault is injected into one member, and the others must not be affected.
 final class RecoveryPhase {
     private static final int TIMEOUT_ELECTIONS = 60;
     private static final int FAULT_ELECTIONS = 12;
     private static final int COMPACTED_CHANGES = 3;
-    /// The longest time to live of a lease that expires within a run, on the slowest clock.
+    /// The longest TTL among the leases that expire during a run, measured on the slowest clock.
     private static final long LEASE_NANOS_MAX = 4_000_000_000L;
 
     private final World world;
@@ -57,7 +57,7 @@ final class RecoveryPhase {
             return false;
         }
         world.net.heal();
-        world.net.calm();
+        world.net.endNoise();
         List<SimNode> quorum = quorum(nodes, conf);
         for (SimNode node : nodes) {
             if (!quorum.contains(node)) {
@@ -94,7 +94,7 @@ final class RecoveryPhase {
         world.check(unexpired.isEmpty() || world.events.isStopped(), Rule.LEASE, "%s", unexpired);
     }
 
-    /// Writes and compacts in one turn. Watches must still report the changes before the compaction.
+    /// Writes and compacts in one turn. Watches must still report the changes that preceded the compaction.
     private void compactNewChanges() {
         SimProcess leader = world.leader();
         if (leader != null) {
@@ -128,7 +128,7 @@ final class RecoveryPhase {
         return log.unstable().length() == 0 && !process.turns().isWriterDue() && process.turns().openViews() == 0;
     }
 
-    /// A member with hidden damage or lost data may detect it and stop at any time.
+    /// A member with undetected damage or lost data may notice the problem and stop at any time.
     private static boolean isHealthy(SimNode node) {
         return node.state() != SimNode.MachineState.HALTED && !node.isDamaged() && !node.hasLostData();
     }
@@ -155,13 +155,13 @@ final class RecoveryPhase {
             world.violated(Rule.LIVENESS, "phase '" + name + "': " + problem + " after " + TIMEOUT_ELECTIONS + " election timeouts");
             return;
         }
-        nodes.forEach(SimNode::recovered);
+        nodes.forEach(SimNode::markDiskHealed);
         clients.forEach(SimClient::retire);
         requireWritesCommit(name, nodes);
         requireStableLeader(name, nodes, stableElections * world.parameters.electionNanos());
     }
 
-    /// Gives one member a fault, while the others must keep serving; then it must catch up.
+    /// Injects a fault into one member. The others must keep serving, and the faulty member must catch up afterwards.
     private void testMemberFault(List<SimNode> nodes) {
         List<SimNode> healthy = nodes.stream().filter(RecoveryPhase::isHealthy).toList();
         ConfState conf = world.rules.stores.configuration();
@@ -205,7 +205,7 @@ final class RecoveryPhase {
         }
     }
 
-    /// Runs until there is no problem, or until the time limit. Returns the remaining problem.
+    /// Runs until there is no problem, or until the time limit. Returns the remaining problem, or an empty string.
     private String await(Supplier<String> problem) {
         String remaining = problem.get();
         for (int i = 0; i < TIMEOUT_ELECTIONS && !remaining.isEmpty() && !world.events.isStopped(); i++) {
@@ -239,7 +239,7 @@ final class RecoveryPhase {
 
     /// Whether all the peers that a member knows were replaced while it was away. Such a member cannot find the cluster any more.
     private boolean hasOutdatedMembership(SimProcess process, Set<Long> members) {
-        boolean outdated = members.size() > 1 && Collections.disjoint(process.transport().known(), members);
+        boolean outdated = members.size() > 1 && Collections.disjoint(process.transport().knownMembers(), members);
         if (outdated) {
             world.coverage.hit("member whose known members were all replaced");
         }
@@ -271,9 +271,9 @@ final class RecoveryPhase {
         String problem = await(() -> {
             List<SimProcess> members = members(nodes);
             members.removeIf(member -> acknowledged.contains(member.id()));
-            // skip members that lag behind, because more writes could cause snapshots and truncate the log that these members need
+            // skip lagging members: more writes could trigger snapshots and truncate the log entries that they still need
             members.stream().filter(this::isUpToDate).forEach(member -> write(name, member, () -> acknowledged.add(member.id())));
-            int waiting = clients.stream().mapToInt(SimClient::waiting).sum();
+            int waiting = clients.stream().mapToInt(SimClient::pendingRequests).sum();
             return !members.isEmpty()
                     ? "no write through member " + members.getFirst().id() + " has been acknowledged"
                     : waiting > 0 ? waiting + " requests have not been answered" : findLagging(nodes);
@@ -291,7 +291,7 @@ final class RecoveryPhase {
                 acknowledged.run();
                 world.records.writeCompleted(operation, ok.value());
             } else {
-                world.trace.line(member.id(), "a write of the recovery phase: " + answer);
+                world.trace.line(member.id(), "recovery phase write failed: " + answer);
             }
         });
         member.wakeLoop();

@@ -22,23 +22,23 @@ enum Rule {
     PROMISE_KEPT,
     /// An entry is committed only if it is durable on a quorum.
     COMMIT_QUORUM,
-    /// An acknowledged write is committed, after all writes that were acknowledged before it started.
+    /// An acknowledged write is committed, and is ordered after every write that was acknowledged before it started.
     ACKNOWLEDGED,
     /// A write reported as not applied is not in the log.
     NOT_APPLIED,
-    /// A read returns the correct store, including all writes that were acknowledged before it started.
+    /// A read returns correct data, and sees every write that was acknowledged before the read started.
     READ,
     /// A transaction is applied completely or not at all, and only if its compares hold.
     TRANSACTION,
     /// A lease ends exactly when it expires or is revoked, and its keys are deleted with it.
     LEASE,
-    /// Commands have the same results as in a simple model of the store, and each one that changes keys creates one revision.
+    /// Commands have the same results as in a simple model of the store, and each command that changes keys creates one revision.
     STORE,
-    /// A watch reports every change of its keys once and in order, and never reports progress beyond an unreported change.
+    /// A watch reports every change to its keys once and in order, and never reports progress beyond an unreported change.
     WATCH,
     /// A write that is retried in a session is applied once.
     SESSION,
-    /// Configurations change one at a time, and the quorums of consecutive ones overlap.
+    /// Configurations change one at a time, and consecutive configurations have overlapping quorums.
     CONFIGURATION,
     /// Corrupted or replayed data is never accepted as a message.
     BYTES,
@@ -64,7 +64,7 @@ enum Rule {
     LIVENESS,
     /// A single slow or unstable member does not affect the others.
     STEADY,
-    /// At the end, all members are equal, in memory and on disk.
+    /// At the end, all members have the same state, in memory and on disk.
     CONVERGENCE,
     /// The clients' history is linearizable.
     HISTORY

@@ -9,30 +9,30 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The parameters of a run, drawn from its seed: size of the cluster, limits, enabled faults and their frequency.
+/// The parameters of a run, drawn from its seed: cluster size, limits, enabled faults and their frequency.
 record RunParameters(int members, long tickMillis, int electionTicks, ReplicaConfig.ReplicaLimits limits, SimWorkload workload,
         DiskParameters disk, NetworkParameters network, FaultSelection faults) {
     static final long MILLIS = 1_000_000;
-    /// Faults are planned for this fixed duration, so that the plan does not depend on the duration of the run.
+    /// Faults are always planned for this many election timeouts, so that the plan does not depend on how long the run is.
     private static final int ELECTIONS_MAX = 100;
     /// Size of a small entry in the log if it is written on its own.
     private static final int ENTRY_BYTES = 512;
 
     record SimWorkload(int clients, int keys, long thinkNanos) {}
 
-    /// @param syncNanos approximate duration of a sync
+    /// @param syncNanos approximate sync duration
     record DiskParameters(LogConfig log, long syncNanos) {}
 
-    /// @param delayNanos    minimum delay of a message
+    /// @param delayNanos    minimum message delay
     /// @param jitterNanos   average additional delay
     /// @param noisePpm      probability of continuous faults, in parts per million
     /// @param queueMessages maximum number of queued messages per peer
     record NetworkParameters(long delayNanos, long jitterNanos, int noisePpm, int queueMessages, int chunkBytes) {}
 
     /// @param drawn          the kinds of faults that the seed selects
-    /// @param on             the drawn kinds that the options do not disable
+    /// @param enabled        the drawn kinds that the options do not disable
     /// @param sparesMajority whether only a minority is damaged, so that the cluster must survive
-    record FaultSelection(Set<FaultKind> drawn, Set<FaultKind> on, boolean sparesMajority) {}
+    record FaultSelection(Set<FaultKind> drawn, Set<FaultKind> enabled, boolean sparesMajority) {}
 
     /// Changing the order of the draws changes the run of every seed.
     static RunParameters draw(SeededRandom seed, SimOptions options) {
@@ -42,7 +42,7 @@ record RunParameters(int members, long tickMillis, int electionTicks, ReplicaCon
         int members = Math.min(options.membersMax(), List.of(3, 3, 3, 5, 5, 7, 4, 2, 1).get(random.below(9)));
         long tick = random.pick(List.of(10L, 50L, 100L, 100L));
         int electionTicks = (int) random.between(5, 15);
-        // the election timeout must be several times the duration of a round trip, or no leader can be elected
+        // the election timeout must be several times the round-trip time, or no leader can be elected
         long election = electionTicks * tick * MILLIS;
         long entries = random.scaled(1, 1000);
         long retain = random.percent(50) ? 0 : random.scaled(1, entries + 50);
@@ -83,14 +83,14 @@ record RunParameters(int members, long tickMillis, int electionTicks, ReplicaCon
     }
 
     boolean has(FaultKind kind) {
-        return faults.on.contains(kind);
+        return faults.enabled.contains(kind);
     }
 
     long electionNanos() {
         return electionTicks * tickMillis * MILLIS;
     }
 
-    /// Duration of the phase with faults.
+    /// Duration of the fault phase.
     long faultNanos(SimOptions options) {
         return Math.min(ELECTIONS_MAX * electionNanos(), options.faultMillis() * electionNanos() / 1_000);
     }

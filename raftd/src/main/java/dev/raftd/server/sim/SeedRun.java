@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Runs many seeds in parallel, each in its own thread without shared state.
+/// Runs many seeds in parallel. Each seed runs on a single thread and shares no state with the others.
 public final class SeedRun {
     /// The combined results.
     ///

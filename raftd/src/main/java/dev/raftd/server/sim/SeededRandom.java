@@ -3,8 +3,8 @@ package dev.raftd.server.sim;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// A deterministic random number generator. Named forks have independent sequences, so an additional draw in one place does not affect
-/// others. Uses integers only, so the numbers are the same on every machine.
+/// A deterministic random number generator. Named forks have independent sequences, so an additional draw in one fork does not affect
+/// the others. Uses integers only, so the numbers are the same on every machine.
 final class SeededRandom {
     private final long seed;
     private final SplittableRandom random;

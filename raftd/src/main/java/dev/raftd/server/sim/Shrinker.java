@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Searches for a smaller run with the same violation: fewer kinds of faults, fewer faults, a smaller cluster. Omitting a fault does not
-/// change the others, so the remaining ones are those that cause the violation.
+/// change the others, so the faults that remain are the cause of the violation.
 public final class Shrinker {
     private final long seed;
     private final String invariant;
@@ -49,7 +49,7 @@ public final class Shrinker {
         return found != null && found.invariant().equals(invariant) ? found : null;
     }
 
-    private boolean tryOut(SimOptions smaller) {
+    private boolean tryCandidate(SimOptions smaller) {
         if (!keepRunning.getAsBoolean() || violation(smaller) == null) {
             return false;
         }
@@ -60,12 +60,12 @@ public final class Shrinker {
     private void shrinkCluster() {
         RunParameters parameters = RunParameters.draw(new SeededRandom(seed), best);
         for (int members = 1; members < parameters.members(); members++) {
-            if (tryOut(best.withSizes(members, best.clientsMax()))) {
+            if (tryCandidate(best.withSizes(members, best.clientsMax()))) {
                 break;
             }
         }
         for (int clients = 1; clients < parameters.workload().clients(); clients *= 2) {
-            if (tryOut(best.withSizes(best.membersMax(), clients))) {
+            if (tryCandidate(best.withSizes(best.membersMax(), clients))) {
                 break;
             }
         }
@@ -74,7 +74,7 @@ public final class Shrinker {
     private void omitKinds() {
         for (FaultKind kind : FaultKind.values()) {
             if (RunParameters.draw(new SeededRandom(seed), best).has(kind)) {
-                tryOut(best.without(kind));
+                tryCandidate(best.without(kind));
             }
         }
     }
@@ -91,13 +91,13 @@ public final class Shrinker {
     /// Omits halves, quarters, eighths … of the faults while the violation still occurs.
     private void omitFaults(List<Integer> needed) {
         List<Integer> remaining = new ArrayList<>(needed);
-        tryOut(best.withFaults(new TreeSet<>(remaining)));
+        tryCandidate(best.withFaults(new TreeSet<>(remaining)));
         for (int size = Math.max(1, remaining.size() / 2); size >= 1; size = size == 1 ? 0 : size / 2) {
             for (int from = 0; from < remaining.size();) {
                 int to = Math.min(remaining.size(), from + size);
                 Set<Integer> fewer = new TreeSet<>(remaining);
                 remaining.subList(from, to).forEach(fewer::remove);
-                if (tryOut(best.withFaults(fewer))) {
+                if (tryCandidate(best.withFaults(fewer))) {
                     remaining = new ArrayList<>(fewer);
                 } else {
                     from = to;

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// A client that sends one request at a time to any member, waits for the response or a timeout, and repeats the request.
+/// A client that sends one request at a time to any member, waits for the response or a timeout, and retries if necessary.
 final class SimClient {
     private static final int ATTEMPTS_MAX = 4;
     /// Larger than the number of clients in any run.
@@ -36,8 +36,7 @@ final class SimClient {
         boolean isDone;
 
         ClientOperation(@Nullable KeyWrite command, boolean serializable, List<Bytes> keys, @Nullable Bytes idempotencyKey,
-                long acknowledgedBefore,
-                int operation) {
+                long acknowledgedBefore, int operation) {
             this.command = command;
             this.serializable = serializable;
             this.keys = keys;
@@ -51,12 +50,12 @@ final class SimClient {
     private final int id;
     private final SeededRandom random;
     private long target;
-    /// The id of the recorded process, which changes after each operation with an unknown outcome.
+    /// The process id in the recorded history. It changes after each operation with an unknown outcome.
     private long processId;
     private long lastRevision;
     private int operationCount;
     private boolean retired;
-    private int waiting;
+    private int pendingRequests;
 
     SimClient(World world, int id) {
         this.world = world;
@@ -74,8 +73,8 @@ final class SimClient {
         retired = true;
     }
 
-    int waiting() {
-        return waiting;
+    int pendingRequests() {
+        return pendingRequests;
     }
 
     private void next() {
@@ -124,7 +123,7 @@ final class SimClient {
 
     private void attempt(ClientOperation op) {
         op.attempts++;
-        waiting++;
+        pendingRequests++;
         if (target == 0 || op.attempts > 1 || random.percent(10)) {
             target = random.pick(List.copyOf(world.nodes.keySet()));
         }
@@ -142,7 +141,7 @@ final class SimClient {
     private void once(boolean[] answered, Runnable action) {
         if (!answered[0]) {
             answered[0] = true;
-            waiting--;
+            pendingRequests--;
             action.run();
         }
     }
@@ -176,7 +175,7 @@ final class SimClient {
 
     // responses
 
-    /// Closes the store even if the client has given up or the process has ended.
+    /// Closes the store view even if the client has given up or the process has ended.
     private void readAnswered(ClientOperation op, SimProcess process, boolean[] answered, Result<StoreView> answer) {
         if (process.isAlive()) {
             once(answered, () -> read(op, answer));
@@ -235,7 +234,7 @@ final class SimClient {
         retry(op);
     }
 
-    /// Repeats the operation only if it cannot be applied twice.
+    /// Retries the operation only if it cannot be applied twice.
     private void retry(ClientOperation op) {
         boolean isRepeatable = !op.mayBeApplied || op.idempotencyKey != null;
         if (isRepeatable && op.attempts < ATTEMPTS_MAX && !retired) {

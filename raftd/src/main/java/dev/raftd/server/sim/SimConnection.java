@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/// An accepted stream of bytes from one process to another.
+/// An accepted connection that carries bytes from one process to another.
 ///
 /// Data arrives in order, unless a fault reorders it. Delivery continues after the sender has ended, until the receiving process ends or
 /// the connection breaks.
@@ -87,18 +87,18 @@ final class SimConnection {
     }
 
     private byte @Nullable [] next() {
-        boolean overtakes = inFlight.size() > 1 && path.isHit(FaultKind.REORDER);
+        boolean overtakes = inFlight.size() > 1 && path.isAffectedBy(FaultKind.REORDER);
         return overtakes ? inFlight.pollLast() : inFlight.poll();
     }
 
     private void deliver(byte[] frame) {
-        if (path.isHit(FaultKind.LOSS)) {
+        if (path.isAffectedBy(FaultKind.LOSS)) {
             return;
         }
-        if (path.isHit(FaultKind.DUPLICATE)) {
+        if (path.isAffectedBy(FaultKind.DUPLICATE)) {
             inFlight.add(frame);
         }
-        if (path.takeCorrupt()) {
+        if (path.takePendingCorruption()) {
             corrupted = true;
             feed(corrupt(frame));
         } else {

@@ -122,7 +122,7 @@ public final class SimDisk implements Disk {
 
     /// Kills the process: its open files become unusable, but its writes remain in the page cache.
     ///
-    /// @return the same disk for the next process
+    /// @return the same disk, as the next process sees it
     public SimDisk killProcess() {
         SimDisk next = transferTo(new SimMachine(machine));
         machine.crashed = true;
@@ -132,14 +132,15 @@ public final class SimDisk implements Disk {
     private SimDisk transferTo(SimMachine next) {
         SimDisk disk = new SimDisk(next, path);
         Map<SimDisk, SimDisk> transferred = new IdentityHashMap<>();
-        UnaryOperator<SimDisk> below = directory -> transferred.computeIfAbsent(directory, d -> d.transferTo(next));
+        UnaryOperator<SimDisk> transfer = directory -> transferred.computeIfAbsent(directory, d -> d.transferTo(next));
         disk.files.putAll(files);
         disk.durableFiles.putAll(durableFiles);
-        directories.forEach((name, directory) -> disk.directories.put(name, below.apply(directory)));
-        durableDirectories.forEach((name, directory) -> disk.durableDirectories.put(name, below.apply(directory)));
+        directories.forEach((name, directory) -> disk.directories.put(name, transfer.apply(directory)));
+        durableDirectories.forEach((name, directory) -> disk.durableDirectories.put(name, transfer.apply(directory)));
         for (NameChange change : pending) {
-            disk.pending.add(
-                    change instanceof NameChange.MakeDirectory m ? new NameChange.MakeDirectory(m.name, below.apply(m.directory)) : change);
+            disk.pending.add(change instanceof NameChange.MakeDirectory m
+                    ? new NameChange.MakeDirectory(m.name, transfer.apply(m.directory))
+                    : change);
         }
         return disk;
     }
@@ -170,10 +171,10 @@ public final class SimDisk implements Disk {
         return machine.openFiles;
     }
 
-    /// Returns a matching file whose name is not durable, or else the last matching file if it has unsynced data, or else null. In earlier
-    /// files of a log, unsynced data can only follow the last record, so it does not matter.
+    /// Returns a matching file whose directory entry is not durable, or else the last matching file if it has unsynced data, or else null.
+    /// Unsynced data in earlier log files does not matter, because it can only come after the file's last record.
     @Nullable
-    String dirty(Predicate<String> name) {
+    String findDirtyFile(Predicate<String> name) {
         Map.Entry<String, SimFile> last = null;
         for (Map.Entry<String, SimFile> e : files.entrySet()) {
             if (name.test(e.getKey())) {
@@ -186,20 +187,20 @@ public final class SimDisk implements Disk {
         return last != null && last.getValue().isDirty() ? last.getKey() : null;
     }
 
-    /// Returns the disk as the next start finds it after a crash. This disk does not change.
+    /// Returns the disk as the next process would find it after a crash. This disk does not change.
     public SimDisk crash(SplittableRandom random) {
         return crash(new SimMachine(), random);
     }
 
     private SimDisk crash(SimMachine next, SplittableRandom random) {
         TreeMap<String, SimFile> names = new TreeMap<>(durableFiles);
-        TreeMap<String, SimDisk> below = new TreeMap<>(durableDirectories);
+        TreeMap<String, SimDisk> subdirs = new TreeMap<>(durableDirectories);
         int draw = random.nextInt(4);
         int kept = draw == 0 ? 0 : draw == 1 ? pending.size() : random.nextInt(pending.size() + 1);
-        pending.subList(0, kept).forEach(change -> apply(change, names, below));
+        pending.subList(0, kept).forEach(change -> apply(change, names, subdirs));
         SimDisk disk = new SimDisk(next, path);
         names.forEach((name, file) -> disk.put(name, file.crash(random)));
-        below.forEach((name, directory) -> {
+        subdirs.forEach((name, directory) -> {
             SimDisk remaining = directory.crash(next, random);
             disk.directories.put(name, remaining);
             disk.durableDirectories.put(name, remaining);
@@ -242,7 +243,7 @@ public final class SimDisk implements Disk {
         put(name, new SimFile(content));
     }
 
-    /// The files whose names are durable. Their contents may not be.
+    /// The files whose directory entries are durable. Their contents may not be.
     Map<String, SimFile> durableFiles() {
         return durableFiles;
     }
@@ -250,22 +251,22 @@ public final class SimDisk implements Disk {
     public Map<String, byte[]> contents() {
         Map<String, byte[]> all = new TreeMap<>();
         files.forEach((name, file) -> all.put(name, file.content()));
-        directories.forEach((name, directory) -> directory.contents().forEach((below, bytes) -> all.put(name + "/" + below, bytes)));
+        directories.forEach((name, directory) -> directory.contents().forEach((child, bytes) -> all.put(name + "/" + child, bytes)));
         return all;
     }
 
-    private static void apply(NameChange change, TreeMap<String, SimFile> names, TreeMap<String, SimDisk> below) {
+    private static void apply(NameChange change, TreeMap<String, SimFile> names, TreeMap<String, SimDisk> subdirs) {
         switch (change) {
             case NameChange.Create c -> names.put(c.name(), c.file());
-            case NameChange.Rename r -> rename(r, names, below);
+            case NameChange.Rename r -> rename(r, names, subdirs);
             case NameChange.FileDeletion d -> names.remove(d.name());
-            case NameChange.MakeDirectory m -> below.put(m.name(), m.directory());
+            case NameChange.MakeDirectory m -> subdirs.put(m.name(), m.directory());
         }
     }
 
-    private static void rename(NameChange.Rename r, TreeMap<String, SimFile> names, TreeMap<String, SimDisk> below) {
-        if (below.containsKey(r.from())) {
-            below.put(r.to(), below.remove(r.from()));
+    private static void rename(NameChange.Rename r, TreeMap<String, SimFile> names, TreeMap<String, SimDisk> subdirs) {
+        if (subdirs.containsKey(r.from())) {
+            subdirs.put(r.to(), subdirs.remove(r.from()));
         } else {
             names.put(r.to(), names.remove(r.from()));
         }

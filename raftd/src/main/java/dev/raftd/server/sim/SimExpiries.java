@@ -12,15 +12,15 @@ import java.util.List;
 
 /// Makes a lease expire while its leader cannot reach the other members. This produces two rare cases:
 ///
-/// - The leader rejects the proposal of the expiry because it has too many uncommitted entries. It must propose it again.
-/// - The lease was revoked and granted again, but this is not committed when the leader proposes the expiry. The new lease must stay.
+/// - The leader has too many uncommitted entries, so it drops its own expiry proposal. It must propose the expiry again.
+/// - The lease was revoked and granted again, but neither is committed when the leader proposes the expiry. The new lease must survive.
 final class SimExpiries {
     /// [SimLeases] uses lower ids.
     private static final long LEASE = 100;
     private static final long LONG_SECONDS = 60;
     private static final Bytes FILLER = Bytes.utf8("filler");
     private static final int FILL_BYTES_MAX = 64 << 10;
-    /// Less than the shortest election timeout, which has five ticks.
+    /// Less than the shortest election timeout, which is five ticks.
     private static final int CUT_TICKS = 4;
 
     private final World world;

@@ -26,7 +26,7 @@ public final class SimFile {
     private final List<Pending> pending = new ArrayList<>();
     /// The start of the data written by the last sync; everything before it was already durable.
     private int lastSyncedFrom;
-    /// The range in which failed syncs lost data that readers still see: `lostFrom <= offset < lostTo`.
+    /// The range that failed syncs dropped, although readers still see its data: `lostFrom <= offset < lostTo`.
     private int lostFrom;
     private int lostTo;
 
@@ -129,7 +129,7 @@ public final class SimFile {
         }
     }
 
-    /// Replaces durable data by data from another file, with zeros after the end of that file.
+    /// Replaces durable data with data from another file, padded with zeros beyond the end of that file.
     void misplace(SimFile from, int fromOffset, int toOffset, int length) {
         for (int i = 0; i < length && toOffset + i < durableSize; i++) {
             byte b = fromOffset + i < from.durableSize ? from.durable[fromOffset + i] : 0;
@@ -140,7 +140,7 @@ public final class SimFile {
         }
     }
 
-    /// Replaces durable data by zeros.
+    /// Replaces durable data with zeros.
     void zero(int offset, int length) {
         Arrays.fill(durable, offset, Math.min(offset + length, durableSize), (byte) 0);
         Arrays.fill(live, Math.min(offset, liveSize), Math.min(offset + length, liveSize), (byte) 0);

@@ -25,7 +25,7 @@ final class SimLeases {
     static final KeyRange KEYS = KeyRange.prefix(Bytes.utf8("leased/"));
     private static final int LEASES = 3;
     private static final int KEY_COUNT = 10;
-    /// The last one is longer than any run.
+    /// The last TTL is longer than any run.
     private static final List<Long> TTL_SECONDS = List.of(1L, 1L, 2L, 60L);
     private static final long LONG_SECONDS = 60;
     private static final long SECOND_NANOS = 1_000_000_000;
@@ -36,7 +36,7 @@ final class SimLeases {
         final long id;
         final long ttlSeconds;
         final long grantedNanos;
-        /// The time of the last renewal. The lease lasts at least its TTL from here on.
+        /// The time of the last renewal. The lease lasts at least its TTL from this time.
         long renewedNanos;
         long endedNanos = ALIVE;
         /// The clock rate of the leader that expired the lease; 0 if it has not expired.
@@ -57,9 +57,9 @@ final class SimLeases {
     private final World world;
     private final SimRequests requests;
     private final SeededRandom random;
-    /// The latest lease with each id.
+    /// The current lease for each id.
     private final TreeMap<Long, LeaseLifetime> current = new TreeMap<>();
-    /// The previous lease with each id.
+    /// The previous lease for each id.
     private final TreeMap<Long, LeaseLifetime> previous = new TreeMap<>();
 
     SimLeases(World world) {
@@ -101,7 +101,7 @@ final class SimLeases {
         }
     }
 
-    /// Called when a leader appends an entry. If the entry expires a lease, sends a renewal before it is committed, to test this race.
+    /// Called when a leader appends an entry. If the entry expires a lease, sends a renewal that races with the commit.
     void proposed(SimProcess leader, Entry e) {
         if (e.type() == EntryType.NORMAL && !world.haveFaultsEnded()
                 && CommandCodec.decode(e.data()) instanceof DecodedEntry.DecodedCommand d
@@ -132,19 +132,19 @@ final class SimLeases {
     // checks
 
     private void checkRenewal(long id, SimProcess process, long sentNanos, boolean isRenewed) {
-        LeaseLifetime newest = current.get(id);
-        LeaseLifetime former = previous.get(id);
-        boolean currentWasAlive = newest != null && newest.endedNanos >= sentNanos;
-        boolean previousWasAlive = former != null && former.endedNanos >= sentNanos;
+        LeaseLifetime currentLease = current.get(id);
+        LeaseLifetime previousLease = previous.get(id);
+        boolean currentWasAlive = currentLease != null && currentLease.endedNanos >= sentNanos;
+        boolean previousWasAlive = previousLease != null && previousLease.endedNanos >= sentNanos;
         if (isRenewed) {
             world.coverage.hit("lease renewed");
             world.check(currentWasAlive || previousWasAlive, Rule.LEASE, "member %d renewed lease %d, which had ended", process.id(), id);
-            if (newest != null && currentWasAlive && !previousWasAlive) {
-                newest.renewedNanos = Math.max(newest.renewedNanos, sentNanos);
-                requireFullTtl(newest);
+            if (currentLease != null && currentWasAlive && !previousWasAlive) {
+                currentLease.renewedNanos = Math.max(currentLease.renewedNanos, sentNanos);
+                requireFullTtl(currentLease);
             }
-        } else if (newest != null && newest.isAlive() && newest.grantedNanos < sentNanos) {
-            world.check(hasTtlElapsed(newest, world.events.nowNanos(), process.node().clockRate()), Rule.LEASE,
+        } else if (currentLease != null && currentLease.isAlive() && currentLease.grantedNanos < sentNanos) {
+            world.check(hasTtlElapsed(currentLease, world.events.nowNanos(), process.node().clockRate()), Rule.LEASE,
                     "member %d does not renew lease %d, which has time left", process.id(), id);
         }
     }
@@ -195,10 +195,10 @@ final class SimLeases {
     /// Describes a lease that still exists although its clients have stopped; empty if there is none.
     String findUnexpired() {
         Optional<LeaseLifetime> lifetime = current.values().stream().filter(l -> l.isAlive() && l.ttlSeconds < LONG_SECONDS).findFirst();
-        return lifetime.map(l -> "lease " + l.id + " of " + l.ttlSeconds + " s does not expire").orElse("");
+        return lifetime.map(l -> "lease " + l.id + " with a TTL of " + l.ttlSeconds + " s did not expire").orElse("");
     }
 
-    /// Checks that a member's store has no keys of leases that have ended.
+    /// Checks that a member's store has no keys attached to leases that have ended.
     void check(SimProcess process, StoreView store) {
         for (KeyValue kv : store.range(KEYS.from(), null, Integer.MAX_VALUE)) {
             world.check(kv.lease() == 0 || store.lease(kv.lease()) != null, Rule.LEASE,

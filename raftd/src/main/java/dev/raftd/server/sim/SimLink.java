@@ -5,7 +5,7 @@ import dev.raftd.server.transport.MemoryPort;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/// A process's outgoing connection to one peer: a bounded queue, and a connection that is replaced when it breaks, like the daemon's link.
+/// A process's outgoing link to one peer. Like the daemon's link, it has a bounded queue and reconnects when its connection breaks.
 final class SimLink {
     private static final int FRAMES_IN_FLIGHT_MAX = 32;
     private static final int BACKOFF_DOUBLINGS_MAX = 4;
@@ -25,7 +25,7 @@ final class SimLink {
     private SimLinkState state = SimLinkState.DOWN;
     private @Nullable SimConnection connection;
     private @Nullable SimConnection previous;
-    /// Counts connections, so that events of an old one can be ignored.
+    /// Counts connection attempts, so that events from an earlier attempt can be ignored.
     private int attempt;
     private int failures;
     private boolean closed;
@@ -50,7 +50,7 @@ final class SimLink {
         return previous;
     }
 
-    private boolean isOver() {
+    private boolean isClosed() {
         return closed || !from.isAlive();
     }
 
@@ -77,7 +77,7 @@ final class SimLink {
     }
 
     private void delivered() {
-        if (!queue.isEmpty() && !isOver()) {
+        if (!queue.isEmpty() && !isClosed()) {
             pump();
         }
     }
@@ -96,25 +96,25 @@ final class SimLink {
     }
 
     void connect() {
-        if (isOver()) {
+        if (isClosed()) {
             return;
         }
         state = SimLinkState.CONNECTING;
-        int number = ++attempt;
+        int attemptId = ++attempt;
         MemoryPort.Hello hello = port.hello(peer);
-        path.travel(() -> arrive(hello, number));
+        path.travel(() -> arrive(hello, attemptId));
         world.events.after(world.parameters.electionNanos() + 100_000_000, () -> {
-            if (number == attempt && state == SimLinkState.CONNECTING) {
-                disconnected(number);
+            if (attemptId == attempt && state == SimLinkState.CONNECTING) {
+                disconnected(attemptId);
             }
         });
     }
 
-    private void arrive(MemoryPort.Hello hello, int number) {
+    private void arrive(MemoryPort.Hello hello, int attemptId) {
         SimNode node = world.nodes.get(peer);
         SimProcess to = node == null ? null : node.process();
         if (to == null || !to.isServing()) {
-            path.back().travel(() -> disconnected(number));
+            path.back().travel(() -> disconnected(attemptId));
             return;
         }
         SimConnection[] created = new SimConnection[1];
@@ -123,36 +123,37 @@ final class SimLink {
                 created[0].fail();
             }
         };
-        to.run(() -> to.transport().open(hello, -1, disconnect, opening -> opened(opening, to, hello, created, number)));
+        to.run(() -> to.transport().open(hello, -1, disconnect, opening -> opened(opening, to, hello, created, attemptId)));
     }
 
-    private void opened(MemoryPort.OpenedConnection opening, SimProcess to, MemoryPort.Hello hello, SimConnection[] created, int number) {
+    private void opened(MemoryPort.OpenedConnection opening, SimProcess to, MemoryPort.Hello hello, SimConnection[] created,
+            int attemptId) {
         MemoryPort.Inbound inbound = opening.inbound();
         if (inbound == null) {
-            path.back().travel(() -> rejected(opening, number));
+            path.back().travel(() -> rejected(opening, attemptId));
             return;
         }
         world.rules.connected(from, to);
-        created[0] = new SimConnection(world, path, to, hello, inbound, this::delivered, () -> disconnected(number));
+        created[0] = new SimConnection(world, path, to, hello, inbound, this::delivered, () -> disconnected(attemptId));
         to.transport().accepted(created[0]);
-        path.back().travel(() -> connected(created[0], number));
+        path.back().travel(() -> connected(created[0], attemptId));
     }
 
-    private void rejected(MemoryPort.OpenedConnection opening, int number) {
-        if (!isOver() && opening.isRemoved()) {
+    private void rejected(MemoryPort.OpenedConnection opening, int attemptId) {
+        if (!isClosed() && opening.isRemoved()) {
             from.run(() -> from.transport().removed(peer));
-        } else if (!isOver() && opening.isDataMissing()) {
+        } else if (!isClosed() && opening.isDataMissing()) {
             from.run(() -> from.transport().dataMissing(peer));
-        } else if (!isOver() && opening.isDataRolledBack()) {
+        } else if (!isClosed() && opening.isDataRolledBack()) {
             from.run(() -> from.transport().dataRolledBack(peer));
         }
         world.coverage.hit("connection rejected: " + opening.refusal());
         world.trace.line(from.id(), "is rejected by member " + peer + ": " + opening.refusal());
-        disconnected(number);
+        disconnected(attemptId);
     }
 
-    private void connected(SimConnection created, int number) {
-        if (isOver() || number != attempt || state != SimLinkState.CONNECTING || created.isBroken()) {
+    private void connected(SimConnection created, int attemptId) {
+        if (isClosed() || attemptId != attempt || state != SimLinkState.CONNECTING || created.isBroken()) {
             created.fail();
             return;
         }
@@ -165,8 +166,8 @@ final class SimLink {
         pump();
     }
 
-    private void disconnected(int number) {
-        if (number != attempt || state == SimLinkState.DOWN || isOver()) {
+    private void disconnected(int attemptId) {
+        if (attemptId != attempt || state == SimLinkState.DOWN || isClosed()) {
             return;
         }
         state = SimLinkState.DOWN;

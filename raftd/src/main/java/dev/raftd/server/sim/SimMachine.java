@@ -21,7 +21,7 @@ final class SimMachine {
 
     SimMachine() {}
 
-    /// The same machine for the next process.
+    /// Carries the machine state over to the next process.
     SimMachine(SimMachine before) {
         operations = before.operations;
         failAt = before.failAt;
@@ -54,7 +54,7 @@ final class SimMachine {
         }
     }
 
-    /// Crashes during the operation, which may have taken effect.
+    /// Crashes if a crash is scheduled for the current operation, which may already have taken effect.
     void crashIfDue() {
         if (operations - 1 == crashAt) {
             crashed = true;

@@ -39,7 +39,7 @@ final class SimNet {
             corruptNext = true;
         }
 
-        boolean takeCorrupt() {
+        boolean takePendingCorruption() {
             boolean isDue = corruptNext;
             corruptNext = false;
             return isDue;
@@ -72,7 +72,7 @@ final class SimNet {
         }
 
         /// Whether a continuous fault affects the current frame.
-        boolean isHit(FaultKind noise) {
+        boolean isAffectedBy(FaultKind noise) {
             return !noiseEnded && world.parameters.has(noise) && random.perMillion(world.parameters.network().noisePpm());
         }
 
@@ -106,7 +106,7 @@ final class SimNet {
     }
 
     /// Ends the loss, duplication and reordering of frames.
-    void calm() {
+    void endNoise() {
         noiseEnded = true;
     }
 

@@ -27,7 +27,7 @@ final class SimNode {
     private long pausedUntilNanos;
     private boolean damaged;
     private boolean diskFailed;
-    private int dataLostInRun = Integer.MAX_VALUE;
+    private int firstRunAfterDataLoss = Integer.MAX_VALUE;
     private long bytesMax = Long.MAX_VALUE;
 
     SimNode(World world, long id, Bootstrap bootstrap) {
@@ -98,7 +98,7 @@ final class SimNode {
         pausedUntilNanos = 0;
     }
 
-    /// Limits the total size of its files.
+    /// Limits the total size of the member's files.
     void bytesMax(long bytes) {
         bytesMax = bytes;
         disk.bytesMax(bytes);
@@ -120,7 +120,7 @@ final class SimNode {
     }
 
     /// Records that all disk faults have ended and have no further effect.
-    void recovered() {
+    void markDiskHealed() {
         diskFailed = damaged;
     }
 
@@ -128,8 +128,8 @@ final class SimNode {
         if (state != MachineState.DOWN) {
             return;
         }
-        if (runs >= dataLostInRun) {
-            // stop here, because more starts would exceed the start counter that the others know
+        if (runs >= firstRunAfterDataLoss) {
+            // stop here, because further restarts would raise the start counter above the value that the other members know
             halt("its data was lost");
             return;
         }
@@ -203,19 +203,18 @@ final class SimNode {
     }
 
     boolean hasLostData() {
-        return dataLostInRun != Integer.MAX_VALUE;
+        return firstRunAfterDataLoss != Integer.MAX_VALUE;
     }
 
-    /// The number of the first run after the data loss.
-    int dataLostInRun() {
-        return dataLostInRun;
+    int firstRunAfterDataLoss() {
+        return firstRunAfterDataLoss;
     }
 
     /// Replaces the machine's disk.
     void replaceDisk(SimDisk other) {
         world.trace.line(id, "continues with another disk");
         kill();
-        dataLostInRun = runs + 1;
+        firstRunAfterDataLoss = runs + 1;
         disk.powerOff();
         disk = other;
         disk.device(device);
@@ -223,8 +222,8 @@ final class SimNode {
         start();
     }
 
-    /// Called when another member reports that this one lost data.
-    void reportedDataLoss(long reporter) {
+    /// Called when another member reports that this member lost data.
+    void onDataLossReported(long reporter) {
         world.coverage.hit("member that lost its data rejected");
         world.check(hasLostData(), Rule.NO_BUG, "member %d lost no data, but member %d reports that it did", id, reporter);
         halt("member " + reporter + " reports lost data");

@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The options of a simulation. Together with the seed, they fully determine a run.
 ///
-/// @param faultMillis duration of the phase with faults, for an election timeout of one second; scaled with the actual timeout. The
-///                    recovery phase follows
+/// @param faultMillis duration of the fault phase, which precedes the recovery phase. It assumes an election timeout of one second and
+///                    is scaled to the actual timeout
 /// @param membersMax  maximum number of initial members
 /// @param clientsMax  maximum number of clients
 /// @param without     kinds of faults to disable; see [#kinds]
-/// @param faults      numbers of the planned faults to inject; null for all
+/// @param faults      the planned faults to inject, by position in the plan; null for all
 /// @param focus       if not empty, every seed has exactly these kinds of faults, at a high rate
 /// @param trace       whether to record the last events of each member, which slows down the run
 public record SimOptions(long faultMillis, int membersMax, int clientsMax, Set<String> without, @Nullable Set<Integer> faults,

@@ -77,7 +77,7 @@ final class SimProcess {
         return alive;
     }
 
-    /// Whether it has started completely, so that others can communicate with it.
+    /// Whether the process has finished starting, so that peers and clients can reach it.
     boolean isServing() {
         return alive && turns != null;
     }
@@ -118,7 +118,7 @@ final class SimProcess {
         return node.localNanos(world.events.nowNanos());
     }
 
-    /// Starts like the daemon: directory, log, replica.
+    /// Starts up in the same order as the daemon: data directory, log, replica.
     void open(SimDisk disk) {
         DataDir dir = DataDir.open(disk, new Identity(id(), CLUSTER));
         Recovery.Recovered recovered = Recovery.open(dir, world.parameters.disk().log());
@@ -224,7 +224,7 @@ final class SimProcess {
             writerAt(world.events.nowNanos() + BUSY_NANOS);
             return;
         }
-        // a sync within another sleep ends no later than that sleep, which is too early for a stalled disk
+        // a sync nested in another sleep cannot outlast that sleep, so it would end too early for a stalled disk
         long notBefore = world.events.isNested() && node.device().isStalled() ? world.events.outerEndNanos() : 0;
         if (node.isPaused() || notBefore > 0) {
             writerAt(Math.max(notBefore, node.pausedUntilNanos()));
@@ -348,7 +348,7 @@ final class SimProcess {
         }
     }
 
-    /// Ends the process like the daemon; does not return.
+    /// Ends the process, as the daemon does on a fatal error. Never returns.
     private void fatal(Throwable cause) {
         failed(cause);
         throw new SimDisk.Crash();
@@ -361,7 +361,7 @@ final class SimProcess {
         }
     }
 
-    /// Called when the member was removed; it shuts down like the daemon.
+    /// Called when the member has been removed. The process shuts down, as the daemon does.
     private void removed() {
         world.events.after(1_000_000, () -> {
             if (alive) {
@@ -371,15 +371,15 @@ final class SimProcess {
         });
     }
 
-    /// Whether it runs on a disk that lacks data of earlier runs.
+    /// Whether the process's disk is missing data from earlier runs.
     boolean hasLostData() {
-        return run >= node.dataLostInRun();
+        return run >= node.firstRunAfterDataLoss();
     }
 
-    /// Called when another member reports that this one lost data; it stops like the daemon.
-    void reportedDataLoss(long reporter) {
+    /// Called when another member reports that this member lost data. The process stops, as the daemon does.
+    void onDataLossReported(long reporter) {
         if (alive) {
-            node.reportedDataLoss(reporter);
+            node.onDataLossReported(reporter);
         }
     }
 

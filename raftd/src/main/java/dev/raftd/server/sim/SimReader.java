@@ -9,11 +9,11 @@ import dev.raftd.server.reply.Result;
 import java.util.Comparator;
 import java.util.List;
 
-/// Sends reads that are likely to reveal errors: to a deposed leader that still believes it leads, right after the new leader has
-/// acknowledged a write. Clients rarely send a read in this short time. Occasionally, this class also reads from other members.
+/// Sends reads that are likely to expose bugs. They go to a deposed leader that still believes it leads, right after the new leader has
+/// acknowledged a write. Ordinary clients rarely hit this short window. Occasionally, this class also reads from other members.
 final class SimReader {
     private static final int READS_PER_ELECTION = 8;
-    /// Its writes are recorded with process ids from this one on, above those of all clients.
+    /// The first process id under which the reader's writes are recorded. It is higher than any client's id.
     private static final long PROCESS_ID_MIN = 1L << 40;
 
     private final World world;
@@ -92,7 +92,7 @@ final class SimReader {
         process.wakeLoop();
     }
 
-    /// Runs an action after the current turn, when the rules know what it committed.
+    /// Runs an action after the current turn, when the rules have seen the entries that the turn committed.
     private void afterThisTurn(Runnable action) {
         world.events.after(1_000, action);
     }

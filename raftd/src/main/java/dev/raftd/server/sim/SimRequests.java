@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Sends requests to any member. Each one gets a response or times out.
+/// Sends requests to any member. Each request gets a response or times out.
 final class SimRequests {
     private final World world;
     private final SeededRandom random;
@@ -25,14 +25,14 @@ final class SimRequests {
         void completed(@Nullable CommandResult response);
     }
 
-    private @Nullable SimProcess member() {
+    private @Nullable SimProcess pickMember() {
         SimProcess process = world.node(random.pick(List.copyOf(world.nodes.keySet()))).process();
         return process == null || !process.isServing() || process.node().isPaused() ? null : process;
     }
 
     /// Reads from any member, even if it lags behind. The compares of a later write detect stale data.
     void read(Consumer<StoreView> reader) {
-        SimProcess process = member();
+        SimProcess process = pickMember();
         if (process != null) {
             try (StoreView store = process.turns().openStore()) {
                 reader.accept(store);
@@ -41,7 +41,7 @@ final class SimRequests {
     }
 
     void write(Command command, @Nullable RequestId id, WriteCallback callback) {
-        SimProcess process = member();
+        SimProcess process = pickMember();
         if (process == null) {
             callback.completed(null);
             return;

@@ -26,7 +26,7 @@ final class SimTransactions {
     private static final KeyRange SET = KeyRange.prefix(Bytes.utf8("txn/set"));
     private static final Bytes COUNTER = Bytes.utf8("counter");
     private static final int ACCOUNT_COUNT = 4;
-    private static final int FIRST_BALANCE = 100;
+    private static final int INITIAL_BALANCE = 100;
     private static final int SET_SIZE = 3;
     private static final int OLD_REVISIONS = 40;
     private static final int RESPONSES_LOST_PERCENT = 20;
@@ -99,7 +99,7 @@ final class SimTransactions {
     private void createAccounts() {
         List<Operation> puts = new ArrayList<>();
         for (int i = 0; i < ACCOUNT_COUNT; i++) {
-            puts.add(balance(i, FIRST_BALANCE));
+            puts.add(balance(i, INITIAL_BALANCE));
         }
         requests.write(new Write(List.of(Compare.modRevision(account(0), 0)), puts, List.of()), null, response -> {});
     }
@@ -127,7 +127,7 @@ final class SimTransactions {
         requests.write(new Write(List.of(), operations, List.of()), null, response -> {});
     }
 
-    /// Writes the counter's next value in the session, which must apply it once however often it is retried.
+    /// Writes the counter's next value in the session. The write must be applied once, no matter how often it is retried.
     private void increment() {
         if (incrementing) {
             return;
@@ -163,7 +163,7 @@ final class SimTransactions {
     void check(SimProcess process, StoreView store) {
         List<KeyValue> accounts = store.range(ACCOUNTS, null, Integer.MAX_VALUE);
         int sum = accounts.stream().mapToInt(SimTransactions::number).sum();
-        world.check(accounts.isEmpty() || sum == ACCOUNT_COUNT * FIRST_BALANCE, Rule.TRANSACTION,
+        world.check(accounts.isEmpty() || sum == ACCOUNT_COUNT * INITIAL_BALANCE, Rule.TRANSACTION,
                 "the accounts of member %d have a total of %d at index %d", process.id(), sum, store.appliedIndex());
         List<KeyValue> set = store.range(SET.from(), null, Integer.MAX_VALUE);
         world.check(set.isEmpty() || set.size() == SET_SIZE && set.stream().map(KeyValue::value).distinct().count() == 1, Rule.TRANSACTION,

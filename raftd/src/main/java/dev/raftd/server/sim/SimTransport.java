@@ -115,8 +115,8 @@ final class SimTransport implements Transport, ClusterView {
         }
     }
 
-    /// The members that this one can ask about an unknown sender.
-    Set<Long> known() {
+    /// The peers that this member can ask about an unknown sender.
+    Set<Long> knownMembers() {
         Set<Long> known = new TreeSet<>(memberUrls.keySet());
         known.addAll(reportedByPeers.keySet());
         known.remove(process.id());
@@ -206,7 +206,7 @@ final class SimTransport implements Transport, ClusterView {
         querying = true;
         Set<Long> queried = Set.copyOf(unknownSenders);
         unknownSenders.clear();
-        for (long member : known()) {
+        for (long member : knownMembers()) {
             world.net.path(process.id(), member).travel(() -> query(member, queried));
         }
         world.events.after(200_000_000, () -> querying = false);
@@ -254,12 +254,12 @@ final class SimTransport implements Transport, ClusterView {
 
     @Override
     public void dataMissing(long reporter) {
-        process.reportedDataLoss(reporter);
+        process.onDataLossReported(reporter);
     }
 
     @Override
     public void dataRolledBack(long reporter) {
-        process.reportedDataLoss(reporter);
+        process.onDataLossReported(reporter);
     }
 
     @Override
@@ -274,7 +274,7 @@ final class SimTransport implements Transport, ClusterView {
 
     // shutdown
 
-    /// After a power failure, the peers are not notified that their connections ended.
+    /// Called on a power failure, so that the peers are not notified that their connections have ended.
     void silence() {
         silent = true;
     }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A client that keeps watching keys during all faults: it connects to any member and continues after the last change it received.
+/// A client that keeps watching keys despite faults: it connects to any member and resumes after the last change it received.
 final class SimWatcher {
     private static final List<KeyRange> RANGES = List.of(KeyRange.ALL, KeyRange.prefix(Bytes.utf8("k")), KeyRange.of(Bytes.utf8("k0")),
             SimTransactions.KEYS, SimLeases.KEYS);
@@ -23,7 +23,7 @@ final class SimWatcher {
     private final World world;
     private final SeededRandom random;
     private final KeyRange keys;
-    /// The first revision that it has not received; 0 before the first connection.
+    /// The first revision that the watcher has not received; 0 before the first connection.
     private long nextRevision;
     private @Nullable Connection connection;
 
@@ -40,14 +40,14 @@ final class SimWatcher {
     private void act() {
         Connection current = connection;
         int kind = random.below(100);
-        if (current == null || !current.isServed() || kind < 15 && !world.haveFaultsEnded()) {
+        if (current == null || !current.isOpen() || kind < 15 && !world.haveFaultsEnded()) {
             connect();
         } else if (current.isBusy && kind < 60) {
             current.isBusy = false;
             current.watch().resume();
         } else if (kind < 40 && !world.haveFaultsEnded()) {
             current.isBusy = true;
-            current.keepsUp = false;
+            current.isCaughtUp = false;
         } else {
             current.process.watches().progress(List.of(current.watch()), current::reached);
         }
@@ -75,23 +75,23 @@ final class SimWatcher {
     /// Describes the first change that is still missing after the recovery; empty if there is none.
     String missingChanges() {
         Connection current = connection;
-        if (current == null || !current.isServed() || current.process != world.leader()) {
+        if (current == null || !current.isOpen() || current.process != world.leader()) {
             connect();
         }
         List<StoreModel.ModelVersion> missing = nextRevision == 0
                 ? List.of()
                 : world.rules.stores.expected().changes(nextRevision, Long.MAX_VALUE, keys);
-        return missing.isEmpty() ? "" : "a watch of " + keys + " lacks " + missing.getFirst();
+        return missing.isEmpty() ? "" : "a watch on " + keys + " is missing " + missing.getFirst();
     }
 
-    /// A watch at one member, from its start to its end.
+    /// A single watch on one member.
     private final class Connection implements WatchReceiver {
         private final SimProcess process;
         private long expectedRevision;
         private @Nullable Watch watch;
         private boolean isBusy;
-        /// Whether it has received all changes that its member applied, so that a compaction must not end it.
-        private boolean keepsUp;
+        /// Whether the watch has received every change that its member has applied. If so, a compaction must not end the watch.
+        private boolean isCaughtUp;
         private boolean isClosed;
 
         /// @param expectedRevision first revision to be reported; 0 until the member reports its revision
@@ -104,7 +104,7 @@ final class SimWatcher {
             return Objects.requireNonNull(watch);
         }
 
-        boolean isServed() {
+        boolean isOpen() {
             return !isClosed && process.isServing();
         }
 
@@ -117,7 +117,7 @@ final class SimWatcher {
 
         @Override
         public void started(long revision) {
-            keepsUp = !isBusy && (expectedRevision == 0 || expectedRevision > revision);
+            isCaughtUp = !isBusy && (expectedRevision == 0 || expectedRevision > revision);
             if (expectedRevision == 0) {
                 received(revision);
             }
@@ -158,7 +158,7 @@ final class SimWatcher {
             world.coverage.hit("watch ended by a compaction");
             world.check(expectedRevision < compacted, Rule.WATCH,
                     "member %d ends a watch at revision %d, but the compacted revision is %d", process.id(), expectedRevision, compacted);
-            world.check(!keepsUp || process.transport().hasReceivedSnapshot(), Rule.WATCH,
+            world.check(!isCaughtUp || process.transport().hasReceivedSnapshot(), Rule.WATCH,
                     "member %d ends a watch that kept up until revision %d; the compacted revision is %d", process.id(), expectedRevision,
                     compacted);
             isClosed = true;
@@ -176,7 +176,7 @@ final class SimWatcher {
                         "member " + process.id() + " reports progress to revision " + revision + " before " + expectedChanges);
             }
             received(revision);
-            keepsUp = !isBusy;
+            isCaughtUp = !isBusy;
         }
 
         @Override

@@ -15,7 +15,7 @@ public final class Simulation {
     private final List<SimWatcher> watchers = new ArrayList<>();
 
     private Simulation(long seed, SimOptions options) {
-        SilentLog.disable();
+        SimulationLogging.disable();
         world = new World(seed, options);
         nemesis = new Nemesis(world);
     }

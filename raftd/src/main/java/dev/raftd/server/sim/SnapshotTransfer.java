@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The transfer of one snapshot to a peer, chunk by chunk, on its own connection.
 final class SnapshotTransfer {
-    /// Each chunk waits for the previous one to arrive, so more would take too long.
+    /// Each chunk waits for the previous one to arrive, so more chunks would take too long.
     private static final int CHUNKS_MAX = 64;
 
     private final World world;

@@ -34,7 +34,7 @@ final class StoreRules {
     private final World world;
     private final KvStore model = new KvStore();
     private final ExpectedStore expected;
-    /// The reference store after each of the last entries.
+    /// The reference store after each of the most recent entries.
     private final @Nullable StoreView[] views = new StoreView[VIEWS_MAX];
     private StoreState state;
     private final Map<SimProcess, Long> lastChecked = new HashMap<>();
@@ -50,7 +50,7 @@ final class StoreRules {
         state = publish();
     }
 
-    /// Called when the first member commits an entry.
+    /// Called when an entry is first committed on any member.
     void committed(Entry e) {
         if (e.index() != model.appliedIndex() + 1) {
             return;
@@ -131,24 +131,24 @@ final class StoreRules {
         return view != null && view.appliedIndex() == index ? view : null;
     }
 
-    /// @param whole whether to always compare the complete store, instead of only at some indexes
-    void check(SimProcess process, boolean whole) {
+    /// @param fullComparison whether to always compare the complete store, instead of only at some indexes
+    void check(SimProcess process, boolean fullComparison) {
         long index = process.turns().store().appliedIndex();
         long before = lastChecked.getOrDefault(process, -1L);
-        if (index == before && !whole) {
+        if (index == before && !fullComparison) {
             return;
         }
         boolean jumped = index > before + COMPARISON_INTERVAL;
         lastChecked.put(process, index);
         try (StoreView store = process.turns().openStore()) {
-            compare(process, store, whole || jumped || index % COMPARISON_INTERVAL == 0);
+            compare(process, store, fullComparison || jumped || index % COMPARISON_INTERVAL == 0);
             world.transactions.check(process, store);
             world.leases.check(process, store);
         }
         checkConfiguration(process, index);
     }
 
-    private void compare(SimProcess process, StoreView store, boolean whole) {
+    private void compare(SimProcess process, StoreView store, boolean fullComparison) {
         StoreView expected = modelAt(store.appliedIndex());
         if (expected == null) {
             if (store.appliedIndex() > model.appliedIndex()) {
@@ -157,14 +157,15 @@ final class StoreRules {
             }
             return;
         }
-        boolean same = store.hash() == expected.hash() && store.revision() == expected.revision() && (!whole || equal(store, expected));
+        boolean same = store.hash() == expected.hash() && store.revision() == expected.revision()
+                && (!fullComparison || equal(store, expected));
         if (!same) {
             world.violated(Rule.STATE_MACHINE_SAFETY, "member " + process.id() + " has a different store at index " + store.appliedIndex()
                     + ": revision " + store.revision() + " instead of " + expected.revision());
         }
     }
 
-    /// Checks the store that results from a member's snapshot and log.
+    /// Checks the store that is rebuilt from a member's snapshot and log.
     void replayed(SimProcess process, StoreView store) {
         compare(process, store, true);
     }

@@ -53,12 +53,12 @@ final class World {
         }
     }
 
-    /// Prevents all further faults, including later parts of those that have begun.
+    /// Prevents all further faults, including the remaining steps of faults in progress.
     void endFaults() {
         faultsEnded = true;
     }
 
-    /// Schedules a later part of a fault. It is dropped once all faults have ended, so that it cannot disturb the recovery phase.
+    /// Schedules a later step of a fault. The step is dropped once all faults have ended, so that it cannot disturb the recovery phase.
     void faultAfter(long nanos, Runnable action) {
         events.after(nanos, () -> {
             if (!faultsEnded) {

@@ -12,7 +12,7 @@
 ///     end of the run: RecoveryPhase (heals a quorum, heals all, adds a MemberFault) ── FinalChecks (histories, reopened disks)
 ///
 /// 1. A run is fully determined by its seed and its [SimOptions], on every machine and in every JVM.
-/// 2. A sync takes virtual time within its call; meanwhile all other events continue, including other threads of the same process
+/// 2. A sync blocks its caller in virtual time; meanwhile all other events continue, including other threads of the same process
 ///    ([EventQueue#sleep]).
 /// 3. Faults are planned before the run, and each has its own random numbers. Omitting one does not change the others: see [Shrinker].
 /// 4. Messages that a process has sent can arrive after it has ended; unsynced data can be lost in a power failure.
@@ -20,9 +20,9 @@
 /// 6. No part of a fault takes effect after the fault phase ([World#faultAfter]), so that the recovery phase is undisturbed.
 ///
 /// The simulation reads no real clock, draws random numbers only from [SeededRandom], and never iterates over a hash map. Only [SeedRun]
-/// starts threads, one per seed.
+/// starts threads.
 ///
-/// Threads: a simulation is confined to one thread. [SeedRun] runs many in parallel.
+/// Threads: a simulation is confined to one thread. [SeedRun] runs many simulations in parallel.
 ///
 /// ## Decisions
 ///

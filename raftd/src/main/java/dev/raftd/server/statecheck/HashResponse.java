@@ -9,7 +9,7 @@ import java.util.Objects;
 /// @param format    version of the hash function; only hashes of the same format can be compared
 /// @param first     the first index in the member's history
 /// @param to        index of the first hash: the requested index, or the last applied one
-/// @param hashes    in descending order of indexes; fewer than requested, or none, if the history is too short
+/// @param hashes    in descending index order; fewer than requested, or none, if the history is too short
 public record HashResponse(String clusterId, long member, int format, long first, long to, List<Long> hashes) {
     public HashResponse {
         Objects.requireNonNull(clusterId);

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/// The store's hashes at the last applied indexes, in bounded memory. The raft loop writes; any thread reads without locking.
+/// The store's hashes at the most recently applied indexes, in bounded memory. The raft loop writes; any thread reads without locking.
 public final class HashRing {
     /// Number of indexes: enough for the entries that a busy member applies between two comparisons. Takes up to 8 MiB, allocated on
     /// demand.

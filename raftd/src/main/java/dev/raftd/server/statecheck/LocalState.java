@@ -3,13 +3,13 @@ package dev.raftd.server.statecheck;
 import java.util.List;
 import java.util.SortedMap;
 
-/// The local member in a comparison of stores. All methods are called on the comparison's thread.
+/// The local member, as the state check sees it. All methods are called on the thread that runs the check.
 public interface LocalState {
     /// The members to compare.
     ///
     /// @param id             this member
     /// @param clusterId      16 hex digits
-    /// @param voters         the voters in force
+    /// @param voters         the current voters
     /// @param votersOutgoing the outgoing voters of a joint configuration; otherwise empty
     /// @param others         the other members' peer URLs, by id
     record ComparedGroup(long id, String clusterId, List<Long> voters, List<Long> votersOutgoing, SortedMap<Long, String> others) {}
@@ -18,7 +18,7 @@ public interface LocalState {
 
     HashRing hashes();
 
-    /// Whether this member's store is known to be wrong. It is then not compared with the others.
+    /// Whether this member's store is known to be wrong. If so, it is not compared with the others.
     boolean isWrong();
 
     /// Called if all reachable members have equal stores up to at least this index.

@@ -44,7 +44,7 @@ public final class StateCheck {
         }
         ComparedGroup group = self.group();
         differing.keySet().retainAll(group.others().keySet());
-        SortedMap<Long, HashResponse> newest = newest(group);
+        SortedMap<Long, HashResponse> newest = fetchNewest(group);
         SortedSet<Long> differingNow = new TreeSet<>(Long::compareUnsigned);
         newest.forEach((id, response) -> {
             if (isEqual(response)) {
@@ -60,8 +60,8 @@ public final class StateCheck {
         }
     }
 
-    /// The latest hash of each other member whose index is also in this member's history.
-    private SortedMap<Long, HashResponse> newest(ComparedGroup group) {
+    /// Each peer's newest hash, provided that its index is also in this member's history.
+    private SortedMap<Long, HashResponse> fetchNewest(ComparedGroup group) {
         SortedMap<Long, HashResponse> newest = new TreeMap<>(Long::compareUnsigned);
         for (long id : group.others().keySet()) {
             HashResponse response = ask(group, id, HashRequest.newest(self.hashes().last()));
@@ -73,9 +73,9 @@ public final class StateCheck {
     }
 
     private boolean isEqual(HashResponse response) {
-        Long own = self.hashes().at(response.to());
+        Long localHash = self.hashes().at(response.to());
         // if the index is no longer in the history, no difference is known
-        return own == null || own.equals(response.hashes().getFirst());
+        return localHash == null || localHash.equals(response.hashes().getFirst());
     }
 
     private StateDifference difference(ComparedGroup group, SortedMap<Long, HashResponse> newest, SortedSet<Long> differingNow) {
@@ -87,9 +87,9 @@ public final class StateCheck {
                 hashes.put(id, hash);
             }
         });
-        Long own = self.hashes().at(index);
-        if (own != null) {
-            hashes.put(group.id(), own);
+        Long localHash = self.hashes().at(index);
+        if (localHash != null) {
+            hashes.put(group.id(), localHash);
         }
         differingNow.forEach(id -> differing.computeIfAbsent(id, other -> firstDifference(group, newest.get(other))));
         FirstDifference first = differingNow.stream().map(differing::get).min(Comparator.comparingLong(FirstDifference::index))

@@ -19,7 +19,7 @@
 ///
 /// ## Decisions
 ///
-/// - *A rolling hash outside the log.* Checksums find what a disk changes, and Raft finds missing entries. Neither finds a store that
+/// - *A rolling hash outside the log.* Checksums detect disk corruption, and Raft detects missing entries. Neither detects a store that
 ///   reached a different state from the same log. The hash is updated with each write (about 50 ns) and includes the index, so one equal
 ///   hash proves that the stores were equal at all earlier indexes. A check that goes through the log, as in etcd, could itself
 ///   be applied wrongly.

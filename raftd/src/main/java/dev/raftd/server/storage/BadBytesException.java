@@ -2,7 +2,7 @@ package dev.raftd.server.storage;
 
 import java.util.Locale;
 
-/// Invalid data at a position of a file.
+/// Invalid data at a specific offset in a file.
 final class BadBytesException extends Exception {
     private static final long serialVersionUID = 1L;
 

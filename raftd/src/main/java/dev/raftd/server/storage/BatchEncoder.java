@@ -26,8 +26,8 @@ final class BatchEncoder {
         return SegmentFormat.alignToSector(BatchHeader.BYTES + bodyBytes);
     }
 
-    /// Only the end marker, without a batch.
-    static ByteBuffer end() {
+    /// The sector of zeros that marks the end of the log.
+    static ByteBuffer endMarker() {
         return ByteBuffer.allocate(SegmentFormat.SECTOR_BYTES);
     }
 

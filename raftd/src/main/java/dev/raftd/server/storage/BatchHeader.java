@@ -3,7 +3,7 @@ package dev.raftd.server.storage;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// The header of a batch, that is, of records written with one sync.
+/// The header of a batch. A batch is a group of records written with one sync.
 ///
 /// @param bodyBytes   size of the records after the header; 0 for a sync mark
 /// @param durable     everything before this position was durable when the batch was written

@@ -13,16 +13,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A member's data directory, locked and verified to belong to it.
+/// A member's data directory. Opening it takes the lock and verifies the owner.
 ///
 ///     LOCK        locked while raftd is running
 ///     identity    member, cluster, format version, checksum; written last when the directory is created
-///     incarnation the directory's id, the number of starts, and the ids of recent starts
+///     incarnation the directory id, the start counter, and recent start ids
 ///     peers       the known incarnations of the other members
 ///     exit        why the last process exited, for display; missing while a process is running
 ///     incidents   recent incidents of this member, for display
-///     samples     this member's measurements of the last hour, for display
-///     removed     present once the member was removed from the cluster and is no longer needed; empty
+///     samples     this member's measurements from the last hour, for display
+///     removed     empty marker file: the member has been removed from the cluster and is no longer needed
 ///     reserve     space for essential writes on a full disk; see [SpaceReserve]
 ///     wal/        the segmented log
 ///     snap/       snapshots
@@ -63,7 +63,7 @@ public final class DataDir implements AutoCloseable {
             try {
                 Identity found = read(root);
                 if (found != null) {
-                    requireSame(root, identity, found);
+                    requireSameOwner(root, identity, found);
                 }
                 return new DataDir(root, identity, lock, found == null);
             } catch (IOException | RuntimeException e) {
@@ -95,10 +95,10 @@ public final class DataDir implements AutoCloseable {
 
     /// Deletes the files of a data directory, except the lock file: a new file with the same name would be a different lock.
     public static void empty(Disk root) throws IOException {
-        for (Disk part : List.of(root, root.directory(WAL), root.directory(SNAPSHOTS))) {
-            for (Disk.FileSize file : part.list()) {
+        for (Disk directory : List.of(root, root.directory(WAL), root.directory(SNAPSHOTS))) {
+            for (Disk.FileSize file : directory.list()) {
                 if (!file.name().equals(LOCK)) {
-                    part.delete(file.name());
+                    directory.delete(file.name());
                 }
             }
         }
@@ -107,22 +107,23 @@ public final class DataDir implements AutoCloseable {
     static Closeable lock(Disk root) throws IOException {
         Closeable lock = root.lock(LOCK);
         if (lock == null) {
-            throw new StorageException(StorageFault.LOCKED, "another raftd process uses the data directory " + root.path(""),
+            throw new StorageException(StorageFault.LOCKED, "another raftd process is using the data directory " + root.path(""),
                     "Stop it, or use another directory for this member.");
         }
         return lock;
     }
 
-    private static void requireSame(Disk root, Identity wanted, Identity found) {
-        if (found.clusterId() != wanted.clusterId()) {
+    private static void requireSameOwner(Disk root, Identity expected, Identity found) {
+        if (found.clusterId() != expected.clusterId()) {
             throw new StorageException(StorageFault.OTHER_CLUSTER,
-                    root.path("") + " belongs to cluster " + Identity.hex(found.clusterId()) + ", not " + Identity.hex(wanted.clusterId()),
+                    root.path("") + " belongs to cluster " + Identity.hex(found.clusterId()) + ", not "
+                            + Identity.hex(expected.clusterId()),
                     "Check --data-dir and --peers.");
         }
-        if (found.memberId() != wanted.memberId()) {
+        if (found.memberId() != expected.memberId()) {
             throw new StorageException(StorageFault.OTHER_MEMBER,
                     root.path("") + " belongs to " + MemberIds.member(found.memberId()) + ", not "
-                            + Long.toUnsignedString(wanted.memberId()),
+                            + Long.toUnsignedString(expected.memberId()),
                     "Check --data-dir and --id.");
         }
     }
@@ -161,17 +162,17 @@ public final class DataDir implements AutoCloseable {
     }
 
     private static Identity parse(Disk root, String text) {
-        Matcher whole = IDENTITY_TEXT.matcher(text);
-        if (!whole.matches() || !whole.group(3).equals(checksum(whole.group(1)))) {
-            throw corrupt(root, "it has a wrong checksum");
+        Matcher envelope = IDENTITY_TEXT.matcher(text);
+        if (!envelope.matches() || !envelope.group(3).equals(checksum(envelope.group(1)))) {
+            throw corrupt(root, "its checksum does not match");
         }
-        int version = Integer.parseInt(whole.group(2));
+        int version = Integer.parseInt(envelope.group(2));
         if (version > VERSION) {
             throw new StorageException(StorageFault.NEWER_FORMAT,
                     root.path("") + " has format version " + version + ", but this raftd supports version " + VERSION,
                     "Use the raftd version that wrote it, or a newer one.");
         }
-        Matcher fields = VERSION_1_TEXT.matcher(whole.group(1));
+        Matcher fields = VERSION_1_TEXT.matcher(envelope.group(1));
         if (!fields.matches()) {
             throw corrupt(root, "its contents are invalid");
         }
@@ -191,7 +192,7 @@ public final class DataDir implements AutoCloseable {
         return identity;
     }
 
-    /// True if nothing was ever stored here, so that the member must be bootstrapped. [Recovery#open] makes it false.
+    /// True if nothing has ever been stored here, so the member must be bootstrapped. False after [Recovery#open].
     public boolean isNew() {
         return isNew;
     }
@@ -231,10 +232,10 @@ public final class DataDir implements AutoCloseable {
         isNew = false;
     }
 
-    /// Increments the start counter durably, before other members can learn of this start. Call it once, after [Recovery#open].
+    /// Increments the start counter durably, before other members can learn of this incarnation. Call it once, after [Recovery#open].
     ///
     /// @param newDirectoryId random id for the directory, used only if it has none yet
-    /// @param startId        random id of this start
+    /// @param startId        random id that identifies this run of the process
     /// @throws StorageException CORRUPT, NO_SPACE, IO
     public StartRecord start(long newDirectoryId, long startId) {
         try (SmallFile file = SmallFile.open(root, INCARNATION, identity.clusterId(), StartRecord.BYTES_MAX,
@@ -247,7 +248,7 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
-    /// Opens the file with the known incarnations of the other members, which is initially empty.
+    /// Opens the file that stores the known incarnations of the other members. The file is initially empty.
     ///
     /// @param bytesMax maximum size of its content
     /// @throws StorageException CORRUPT, NO_SPACE, IO
@@ -262,7 +263,7 @@ public final class DataDir implements AutoCloseable {
     /// Returns and deletes the exit reason of the previous process; null if it stored none.
     ///
     /// @throws StorageException IO
-    public @Nullable String takeExit() {
+    public @Nullable String takeExitReason() {
         String reason = readNote(EXIT);
         try {
             if (reason != null) {
@@ -277,11 +278,11 @@ public final class DataDir implements AutoCloseable {
     /// Stores the exit reason of this process.
     ///
     /// @throws StorageException NO_SPACE, IO
-    public void writeExit(String reason) {
+    public void writeExitReason(String reason) {
         writeNote(EXIT, reason + "\n");
     }
 
-    /// Reads a text that is only for display; null if there is none. After a crash, it may be outdated.
+    /// Reads a note, which is text used only for display; null if there is none. After a crash, it may be outdated.
     ///
     /// @throws StorageException IO
     public @Nullable String readNote(String name) {
@@ -300,7 +301,7 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
-    /// Writes a text that is only for display. It is not synced, because a sync would delay the log.
+    /// Writes a note, which is text used only for display. The file is not synced, because a sync would delay the log.
     ///
     /// @throws StorageException NO_SPACE, IO
     public void writeNote(String name, String text) {
@@ -316,7 +317,7 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
-    /// Records that the member was removed and the cluster no longer needs it, so that it cannot be started again.
+    /// Records that the member was removed and the cluster no longer needs it. This prevents the member from starting again.
     ///
     /// @throws StorageException NO_SPACE, IO
     public void markRemoved() {
@@ -331,7 +332,7 @@ public final class DataDir implements AutoCloseable {
     /// Whether the directory belongs to a removed member. Takes no lock.
     ///
     /// @throws StorageException NOT_WRITABLE (unreadable), IO
-    public static boolean isOfRemoved(Disk root) {
+    public static boolean isMarkedRemoved(Disk root) {
         try {
             return root.list().stream().anyMatch(f -> f.name().equals(REMOVED));
         } catch (IOException e) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One directory of a file system, with only the operations that storage needs, so that tests can simulate it.
 ///
-/// Contract for crashes: a file's name is durable only after [#sync] of its directory, its data only after [DiskFile#sync]. Thread-safe.
+/// Crash guarantees: a file's name is durable only after [#sync] of its directory, its data only after [DiskFile#sync]. Thread-safe.
 public interface Disk {
     /// How a file is opened.
     enum OpenMode {
@@ -41,8 +41,8 @@ public interface Disk {
     /// The usable free space, -1 if unknown.
     long freeBytes();
 
-    /// Locks the named file against other processes until it is closed or this process exits. Returns null if another process holds the
-    /// lock.
+    /// Locks the named file against other processes until the result is closed or this process exits. Returns null if another process
+    /// holds the lock.
     @Nullable
     Closeable lock(String name) throws IOException;
 

@@ -8,7 +8,7 @@ public final class DiskException extends IOException {
 
     /// What went wrong.
     public enum DiskFaultKind {
-        /// The file system is full, or a quota is used up.
+        /// The file system is full, or a quota is exceeded.
         NO_SPACE,
         /// Permission denied, or a read-only file system.
         REFUSED,

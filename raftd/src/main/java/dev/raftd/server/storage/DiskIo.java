@@ -6,11 +6,11 @@ import java.util.List;
 
 /// File helpers. Reads and writes loop until the whole buffer is transferred.
 final class DiskIo {
-    /// Linux caches a file in pages as large as the writes that filled it. Later small writes to a page of 1 MiB take 50 % more CPU time.
-    private static final int ZERO_BYTES = 16 << 10;
+    /// Linux caches a file in pages as large as the writes that filled it. Small writes to a 1 MiB page then take 50% more CPU time.
+    private static final int ZERO_CHUNK_BYTES = 16 << 10;
     /// Large files are synced in pieces of this size, because syncing 100 MiB at once stalls the log for about 300 ms.
     static final int SYNC_BYTES = 2 << 20;
-    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(ZERO_BYTES).asReadOnlyBuffer();
+    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(ZERO_CHUNK_BYTES).asReadOnlyBuffer();
 
     /// Writes the remaining bytes at `offset`; returns the position after them.
     static long write(DiskFile file, ByteBuffer bytes, long offset) throws IOException {
@@ -24,7 +24,7 @@ final class DiskIo {
     /// Writes actual zeros, so that the space is allocated.
     static void writeZeros(DiskFile file, long from, long to) throws IOException {
         for (long at = from; at < to;) {
-            at = write(file, ZEROS.duplicate().limit((int) Math.min(ZERO_BYTES, to - at)), at);
+            at = write(file, ZEROS.duplicate().limit((int) Math.min(ZERO_CHUNK_BYTES, to - at)), at);
         }
     }
 
@@ -36,7 +36,7 @@ final class DiskIo {
         }
     }
 
-    /// Fills the buffer from `offset`; returns the number of bytes, which is smaller only at the end of the file.
+    /// Fills the buffer from `offset`; returns the number of bytes, which falls short only at the end of the file.
     static int read(DiskFile file, ByteBuffer into, long offset) throws IOException {
         int start = into.position();
         while (into.hasRemaining()) {
@@ -49,7 +49,7 @@ final class DiskIo {
 
     /// Makes the name of a new file durable. After an error, the name may or may not survive a crash. The error is therefore
     /// never reported as NO_SPACE, which callers take to mean that nothing has changed.
-    static void syncNames(Disk disk) throws IOException {
+    static void syncDirectory(Disk disk) throws IOException {
         try {
             disk.sync();
         } catch (DiskException e) {

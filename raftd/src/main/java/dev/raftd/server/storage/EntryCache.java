@@ -4,7 +4,7 @@ import dev.raftd.raftpb.Entry;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Caches the newest entries of the log, without gaps, in a ring buffer limited in bytes.
+/// Caches the newest log entries, without gaps, in a ring buffer with a byte limit.
 final class EntryCache {
     /// Memory per entry in addition to its data: object, array header and slot.
     private static final int OVERHEAD_BYTES = 72;

@@ -8,8 +8,8 @@ import java.nio.charset.Charset;
 import java.util.Arrays;
 
 /// Recognizes the operating system's errors that storage handles specifically. Java only exposes an error's message, which the C library
-/// translates into the user's language. This class therefore asks the C library for the message of each error number and compares the
-/// texts.
+/// translates into the user's language. This class therefore asks the C library for each error number's message and compares the
+/// messages.
 enum Errno {
     EPERM(1),
     EBUSY(16),
@@ -25,8 +25,8 @@ enum Errno {
         text = text(number);
     }
 
-    /// Whether an exception's message from the operating system is the one for this error.
-    boolean isReason(String reason) {
+    /// Whether `reason`, the operating system's message in an exception, describes this error.
+    boolean matches(String reason) {
         return text.equals(reason);
     }
 

@@ -3,7 +3,7 @@ package dev.raftd.server.storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// A sliding in-memory window of a file. Confined to one thread.
+/// A sliding in-memory window over a file. Confined to one thread.
 final class FileWindow {
     private static final int BYTES = 256 << 10;
 

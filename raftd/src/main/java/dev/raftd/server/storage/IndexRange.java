@@ -13,7 +13,7 @@ final class IndexRange implements SegmentReader.BatchVisitor {
         commit = header.before().hardState().commit();
     }
 
-    /// The lowest index of an entry, 0 if there is none.
+    /// The lowest entry index, 0 if there is none.
     long lowest() {
         return lowest;
     }
@@ -22,7 +22,7 @@ final class IndexRange implements SegmentReader.BatchVisitor {
         return highest;
     }
 
-    /// The first index that may be affected if the rest of the segment is unreadable. The rest may have overwritten uncommitted entries.
+    /// The first index that may be affected if the rest of the segment is unreadable. That part may have overwritten uncommitted entries.
     long firstAffected() {
         return Math.min(last, commit) + 1;
     }

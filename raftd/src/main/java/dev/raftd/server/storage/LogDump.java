@@ -30,7 +30,7 @@ final class LogDump {
 
     /// Reads as far as possible.
     ///
-    /// @return false if it must be called again
+    /// @return false if the caller must try again
     /// @throws StorageException if the same damage was found twice; all entries before it were returned
     boolean attempt() {
         StableLog log = new StableLog(0);
@@ -58,7 +58,7 @@ final class LogDump {
         }
     }
 
-    /// Passes the entries to the consumer. Returns the error that stopped it, null if there is none.
+    /// Passes the entries to the consumer. Returns the first error, null if there is none.
     private @Nullable StorageException visit(StableLog log) {
         long end = to < log.last() ? to + 1 : log.last() + 1;
         try {
@@ -79,7 +79,7 @@ final class LogDump {
         return before != null && e.code() == before.code() && Objects.equals(e.getMessage(), before.getMessage());
     }
 
-    /// Scans the segments into `log`. Returns the error that stopped it, null if there is none.
+    /// Scans the segments into `log`. Returns the error that stopped the scan, null if there is none.
     private @Nullable StorageException load(StableLog log, LogScan scan) {
         try {
             List<SegmentFile> files = LogScan.segmentFiles(wal);

@@ -29,7 +29,7 @@ public final class LogInspection {
 
     /// A segment file.
     ///
-    /// @param firstIndex the lowest index of an entry in it, 0 if there is none
+    /// @param firstIndex the lowest entry index in the segment, 0 if there is none
     /// @param lastIndex  the highest one
     public record SegmentInfo(String file, long sequence, long firstIndex, long lastIndex, long sizeBytes, long usedBytes,
             SegmentState state) {}
@@ -42,7 +42,7 @@ public final class LogInspection {
     /// A problem found by [#verify].
     ///
     /// @param firstIndex the first log index that may be affected
-    /// @param lastIndex  the last one, [StorageException.Damage#UNKNOWN] for all following entries
+    /// @param lastIndex  the last one, or [StorageException.Damage#UNKNOWN] if all later entries may be affected
     public record LogProblem(String file, long offset, long firstIndex, long lastIndex, String problem) {}
 
     /// A snapshot file.
@@ -78,7 +78,7 @@ public final class LogInspection {
 
     /// The segments, oldest first.
     public List<SegmentInfo> segments() {
-        return check().stream().map(CheckedSegment::info).toList();
+        return checkSegments().stream().map(CheckedSegment::info).toList();
     }
 
     /// The snapshots, sorted by index, after verifying their contents.
@@ -86,10 +86,10 @@ public final class LogInspection {
         return checkSnapshots().stream().map(SnapshotInspection.CheckedSnapshot::info).toList();
     }
 
-    /// Verifies all records and snapshots, and that they are consistent with each other. Returns an empty list if there is no problem.
+    /// Verifies all records and snapshots and checks that they are consistent. Returns an empty list if there is no problem.
     public List<LogProblem> verify() {
         List<SnapshotInspection.CheckedSnapshot> snapshots = checkSnapshots();
-        List<CheckedSegment> segments = check();
+        List<CheckedSegment> segments = checkSegments();
         List<LogProblem> findings = new ArrayList<>();
         missingSegments().forEach(findings::add);
         segments.stream().map(CheckedSegment::finding).filter(Objects::nonNull).forEach(findings::add);
@@ -112,7 +112,7 @@ public final class LogInspection {
         }
     }
 
-    /// Missing segments in the sequence. Listing a directory is not atomic, so a gap counts only if two listings show it.
+    /// Finds gaps in the segment sequence. Listing a directory is not atomic, so a gap counts only if two listings show it.
     private List<LogProblem> missingSegments() {
         try {
             List<LogProblem> first = listMissingSegments();
@@ -136,7 +136,7 @@ public final class LogInspection {
             if (before != null && file.sequence() != before.sequence() + 1) {
                 Damage damage = new MissingSegment(wal).damage(wal.path(SegmentFormat.segmentName(before.sequence() + 1)), before, file);
                 findings.add(new LogProblem(damage.file(), 0, damage.firstIndex(), damage.lastIndex(),
-                        LogScan.missing(file.name() + " exists")));
+                        LogScan.missingFileMessage(file.name() + " exists")));
             }
             before = file;
         }
@@ -154,22 +154,22 @@ public final class LogInspection {
             List<SegmentFile> files = LogScan.segmentFiles(wal);
             SegmentHeader first = files.isEmpty() ? null : headerOf(files.getFirst());
             long base = first == null ? 0 : first.before().index();
-            long reached = newest(snapshots);
-            if (base <= reached || base <= newest(checkSnapshots())) {
+            long snapshotIndex = newestValidIndex(snapshots);
+            if (base <= snapshotIndex || base <= newestValidIndex(checkSnapshots())) {
                 return Optional.empty();
             }
-            return Optional.of(new LogProblem(wal.path(files.getFirst().name()), 0, reached + 1, base,
+            return Optional.of(new LogProblem(wal.path(files.getFirst().name()), 0, snapshotIndex + 1, base,
                     "the log starts after index " + base + ", but no valid snapshot covers the earlier entries"));
         } catch (IOException e) {
             throw StorageException.of(e, "cannot read " + wal.path(""));
         }
     }
 
-    private static long newest(List<SnapshotInspection.CheckedSnapshot> snapshots) {
+    private static long newestValidIndex(List<SnapshotInspection.CheckedSnapshot> snapshots) {
         return snapshots.stream().filter(SnapshotInspection.CheckedSnapshot::isValid).mapToLong(s -> s.info().index()).max().orElse(0);
     }
 
-    private List<CheckedSegment> check() {
+    private List<CheckedSegment> checkSegments() {
         List<CheckedSegment> checked = new ArrayList<>();
         try {
             for (SegmentFile file : LogScan.segmentFiles(wal)) {
@@ -202,7 +202,7 @@ public final class LogInspection {
         return LogScan.segmentFiles(wal).stream().filter(f -> f.sequence() > file.sequence()).findFirst().orElse(null);
     }
 
-    private static boolean follows(SegmentFile file, @Nullable SegmentFile next) {
+    private static boolean isFollowedBy(SegmentFile file, @Nullable SegmentFile next) {
         return next != null && next.sequence() == file.sequence() + 1;
     }
 
@@ -221,7 +221,7 @@ public final class LogInspection {
     private @Nullable CheckedSegment check(SegmentFile file, @Nullable SegmentFile next) throws IOException {
         try (DiskFile opened = wal.open(file.name(), Disk.OpenMode.READ)) {
             SegmentHeader header = SegmentReader.readHeader(opened, file.sequence());
-            return check(file, opened, header, next != null && follows(file, next) ? headerOf(next) : null, next != null);
+            return check(file, opened, header, next != null && isFollowedBy(file, next) ? headerOf(next) : null, next != null);
         } catch (DiskException e) {
             if (e.kind() == DiskException.DiskFaultKind.MISSING) {
                 return null;
@@ -234,7 +234,7 @@ public final class LogInspection {
         }
     }
 
-    /// Returns null if the header is invalid, which is reported when that segment is checked.
+    /// Returns null if the header is invalid. That problem is reported when the segment itself is checked.
     private @Nullable SegmentHeader headerOf(SegmentFile file) throws IOException {
         try (DiskFile opened = wal.open(file.name(), Disk.OpenMode.READ)) {
             return SegmentReader.readHeader(opened, file.sequence());
@@ -252,13 +252,13 @@ public final class LogInspection {
         long sizeBytes = opened.size();
         SegmentReader reader = new SegmentReader(opened, header, sizeBytes);
         IndexRange range = new IndexRange(header);
-        long[] newest = {file.sequence()};
+        long[] newestSequence = {file.sequence()};
         End end = reader.walk(next == null ? sizeBytes : Math.min(next.previousEnd(), sizeBytes), batch -> {
             range.batch(batch);
-            newest[0] = Math.max(newest[0], batch.header().durable().sequence());
+            newestSequence[0] = Math.max(newestSequence[0], batch.header().durable().sequence());
         });
-        LaterBatches later = reader.after(end.offset());
-        boolean nextIsMissing = !isSealed && newest[0] > file.sequence();
+        LaterBatches later = reader.findLaterBatches(end.offset());
+        boolean nextIsMissing = !isSealed && newestSequence[0] > file.sequence();
         String problem = nextIsMissing ? "the next segment is missing" : problem(header, next, isSealed, sizeBytes, end, later);
         SegmentState state = isSealed ? SegmentState.SEALED : SegmentState.ACTIVE;
         LogProblem finding = problem == null
@@ -280,7 +280,7 @@ public final class LogInspection {
     private static @Nullable String problem(SegmentHeader header, @Nullable SegmentHeader next, boolean isSealed, long sizeBytes, End end,
             @Nullable LaterBatches later) {
         if (next == null && isSealed) {
-            // the required end is unknown, and the problem is reported for the next segment
+            // the expected end offset is unknown; the problem is reported for the next segment
             return null;
         }
         if (next != null) {
@@ -294,12 +294,12 @@ public final class LogInspection {
         return isProvedDurable || end.offset() < header.initialEnd() ? end.problem() : null;
     }
 
-    /// Passes the log's entries `from <= index <= to` in order to a consumer, without overwritten ones. If the log is damaged, the entries
-    /// before the damage are passed first.
+    /// Passes the entries `from <= index <= to` to a consumer in order, skipping overwritten ones. If the log is damaged, the consumer
+    /// receives the entries before the damage, and then this method throws.
     ///
     /// @throws StorageException CORRUPT, MISSING, IO
-    public void dump(long from, long to, Consumer<EntryInfo> each) {
-        LogDump dump = new LogDump(wal, from, to, each);
+    public void dump(long from, long to, Consumer<EntryInfo> consumer) {
+        LogDump dump = new LogDump(wal, from, to, consumer);
         boolean done = false;
         while (!done) {
             done = dump.attempt();

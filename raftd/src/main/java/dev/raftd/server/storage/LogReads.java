@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads entries of a [StableLog] from its cache, or from segment files. Thread-safe; IO happens outside of all locks.
+/// Reads entries of a [StableLog] from its cache, or from segment files. Thread-safe; no lock is held during IO.
 final class LogReads {
     /// Receives an entry and its position; returns false to stop.
     interface EntryVisitor {

@@ -4,7 +4,7 @@ import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.HardState;
 import dev.raftd.raftpb.SnapshotMetadata;
 
-/// A record of a batch. Records are replayed in their order.
+/// A record of a batch. Records are replayed in order.
 public sealed interface LogRecord {
     /// Appends the next entry.
     record AppendedEntry(Entry entry) implements LogRecord {}
@@ -12,7 +12,7 @@ public sealed interface LogRecord {
     /// Replaces the hard state.
     record HardStateSet(HardState state) implements LogRecord {}
 
-    /// Truncates the log after `index`, which has `term`, because the following entries conflict with the leader's.
+    /// Truncates the log after the entry with this index and term, because the later entries conflict with the leader's.
     record Truncated(long index, long term) implements LogRecord {}
 
     /// A snapshot of this member's own state machine is durable.

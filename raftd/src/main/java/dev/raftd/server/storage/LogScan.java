@@ -64,7 +64,7 @@ final class LogScan {
         return files;
     }
 
-    /// Applies all records that are known to be durable to the log.
+    /// Replays into the log all records that are known to be durable.
     ///
     /// @param files    not empty
     /// @param identity the expected owner, null to accept any
@@ -89,12 +89,13 @@ final class LogScan {
     private void requireNext(@Nullable SegmentFile before, SegmentFile file) throws IOException {
         if (before != null && file.sequence() != before.sequence() + 1) {
             String missing = disk.path(SegmentFormat.segmentName(before.sequence() + 1));
-            throw StorageException.corrupt(new MissingSegment(disk).damage(missing, before, file), missing(file.name() + " exists"));
+            throw StorageException.corrupt(new MissingSegment(disk).damage(missing, before, file),
+                    missingFileMessage(file.name() + " exists"));
         }
     }
 
     /// @param evidence why the file must have existed
-    static String missing(String evidence) {
+    static String missingFileMessage(String evidence) {
         return "the file is missing or not a regular file, although " + evidence;
     }
 
@@ -119,17 +120,17 @@ final class LogScan {
         }
     }
 
-    private void add(Segment segment, boolean first) {
-        if (first) {
+    private void add(Segment segment, boolean isFirst) {
+        if (isFirst) {
             log.start(segment);
         } else {
             log.roll(segment);
         }
     }
 
-    /// Reads a segment that has a successor. The successor's header contains its end; everything before it is durable.
-    private void readSealed(Segment segment, SegmentHeader next, boolean first) throws IOException {
-        add(segment, first);
+    /// Reads a segment that has a successor. The successor's header records where this segment ends; all data up to there is durable.
+    private void readSealed(Segment segment, SegmentHeader next, boolean isFirst) throws IOException {
+        add(segment, isFirst);
         long sizeBytes = segment.file().size();
         SegmentReader reader = new SegmentReader(segment.file(), segment.header(), sizeBytes);
         End end = reader.walk(Math.min(next.previousEnd(), sizeBytes), batch -> {
@@ -138,9 +139,9 @@ final class LogScan {
             log.dropCache();
         });
         if (end.offset() != next.previousEnd()) {
-            LaterBatches later = reader.after(end.offset());
+            LaterBatches later = reader.findLaterBatches(end.offset());
             String problem = end.problem().isEmpty()
-                    ? "the file ends before offset " + next.previousEnd() + ", up to which it had batches"
+                    ? "the file ends before offset " + next.previousEnd() + ", the recorded end of its batches"
                     : end.problem();
             throw corrupt(segment.path(), Math.min(end.badOffset(), sizeBytes), later == null ? next.before().index() : later.beforeIndex(),
                     problem);
@@ -155,8 +156,8 @@ final class LogScan {
         }
     }
 
-    private SegmentEnd readNewest(Segment segment, boolean first) throws IOException {
-        add(segment, first);
+    private SegmentEnd readNewest(Segment segment, boolean isFirst) throws IOException {
+        add(segment, isFirst);
         SegmentHeader header = segment.header();
         long sizeBytes = segment.file().size();
         if (sizeBytes < header.sizeBytes()) {
@@ -166,25 +167,25 @@ final class LogScan {
         }
         SegmentReader reader = new SegmentReader(segment.file(), header, sizeBytes);
         Deque<Batch> unconfirmed = new ArrayDeque<>();
-        long[] newest = {segment.sequence()};
+        long[] newestSequence = {segment.sequence()};
         End end = reader.walk(sizeBytes, batch -> {
-            newest[0] = Math.max(newest[0], batch.header().durable().sequence());
+            newestSequence[0] = Math.max(newestSequence[0], batch.header().durable().sequence());
             applyDurable(unconfirmed, batch.header().durable(), segment.sequence());
             unconfirmed.add(batch);
             applyDurable(unconfirmed, new LogPosition(segment.sequence(), header.initialEnd()), segment.sequence());
         });
-        LaterBatches later = reader.after(end.offset());
-        requireNewest(segment, Math.max(newest[0], later == null ? 0 : later.durable().sequence()));
+        LaterBatches later = reader.findLaterBatches(end.offset());
+        requireNewest(segment, Math.max(newestSequence[0], later == null ? 0 : later.durable().sequence()));
         requireNotDurable(segment, end, later);
         long durableEnd = unconfirmed.isEmpty() ? end.offset() : unconfirmed.getFirst().offset();
         return new SegmentEnd(segment, reader, durableEnd, List.copyOf(unconfirmed), end, later);
     }
 
-    /// Fails if this segment states that another one follows it, because then the newest segment is missing.
-    private void requireNewest(Segment segment, long newest) {
-        if (newest > segment.sequence()) {
+    /// Fails if this segment refers to a later one, which means that the newest segment is missing.
+    private void requireNewest(Segment segment, long newestSequence) {
+        if (newestSequence > segment.sequence()) {
             throw corrupt(disk.path(SegmentFormat.segmentName(segment.sequence() + 1)), 0, Damage.UNKNOWN,
-                    missing(segment.path() + " refers to it"));
+                    missingFileMessage(segment.path() + " refers to it"));
         }
     }
 
@@ -195,7 +196,7 @@ final class LogScan {
         }
     }
 
-    /// Invalid data after the valid batches is a torn write only if it was never durable; otherwise it is damage.
+    /// Invalid data after the valid batches is a torn write only if that data was never durable; otherwise it is damage.
     private void requireNotDurable(Segment segment, End end, @Nullable LaterBatches later) {
         boolean isProvedDurable = later != null && later.durable().compareTo(new LogPosition(segment.sequence(), end.offset())) > 0;
         if (isProvedDurable || end.offset() < segment.header().initialEnd()) {

@@ -2,7 +2,7 @@ package dev.raftd.server.storage;
 
 import dev.raftd.raftpb.HardState;
 import dev.raftd.server.storage.BatchEncoder.Encoded;
-import dev.raftd.server.storage.SegmentFiles.Need;
+import dev.raftd.server.storage.SegmentFiles.Purpose;
 import dev.raftd.server.storage.SegmentHeader.StateBefore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,13 +42,13 @@ final class LogTail {
     private volatile LogPosition durable;
     /// Whether the data on disk proves that the last batch is durable.
     private boolean marked;
-    /// Whether a write to the active segment was incomplete, so that the next batch must start a new segment.
+    /// Whether a write to the active segment was incomplete. If so, the next batch must start a new segment.
     private boolean hasPartialWrite;
     private volatile long syncs;
     private volatile long syncedBytes;
 
     /// @param active   the newest segment of `stable`
-    /// @param position its end
+    /// @param position the end of that segment's batches
     LogTail(Identity identity, SegmentFiles files, StableLog stable, Segment active, long position) {
         this.identity = identity;
         this.files = files;
@@ -60,16 +60,16 @@ final class LogTail {
     }
 
     /// Creates the first segment of a log.
-    static Segment first(Identity identity, SegmentFiles files) throws IOException {
+    static Segment createFirstSegment(Identity identity, SegmentFiles files) throws IOException {
         SegmentHeader header = new SegmentHeader(identity, 1, files.firstSize(), 0, SegmentFormat.HEADER_BYTES,
                 new StateBefore(0, 0, HardState.EMPTY));
-        return files.create(header, BatchEncoder.end(), Need.START);
+        return files.create(header, BatchEncoder.endMarker(), Purpose.START);
     }
 
     /// Writes and syncs one batch. Starts a new segment if the batch and its marks do not fit into the current one.
     WrittenBatch write(PendingBatch batch) throws IOException {
         long batchBytes = BatchEncoder.sizeOf(batch.bodyBytes());
-        return fits(batchBytes) ? writeToActive(batch) : roll(batch.records(), batch.bodyBytes(), files.sizeFor(batchBytes), Need.WRITE);
+        return fits(batchBytes) ? writeToActive(batch) : roll(batch.records(), batch.bodyBytes(), files.sizeFor(batchBytes), Purpose.WRITE);
     }
 
     /// Like [#write], but uses reserved space and a small segment.
@@ -77,7 +77,7 @@ final class LogTail {
         long batchBytes = BatchEncoder.sizeOf(batch.bodyBytes());
         return fits(batchBytes)
                 ? writeToActive(batch)
-                : roll(batch.records(), batch.bodyBytes(), files.smallSizeFor(batchBytes), Need.FULL_DISK);
+                : roll(batch.records(), batch.bodyBytes(), files.smallSizeFor(batchBytes), Purpose.FULL_DISK);
     }
 
     private boolean fits(long batchBytes) {
@@ -101,8 +101,8 @@ final class LogTail {
         durable = new LogPosition(active.sequence(), durable.offset() + batchBytes);
     }
 
-    /// A partially written batch must never be overwritten by another one: after a crash, a mix of both could be found in which each record
-    /// is valid. If a sync fails for lack of space, the file can no longer be trusted, like after any failed sync.
+    /// A partially written batch must never be overwritten by another one: after a crash, the file could contain a mix of both in which
+    /// every record is valid. A sync that fails for lack of space is like any other failed sync: the file can no longer be trusted.
     private void writeAtEnd(ByteBuffer batch) throws IOException {
         try {
             DiskIo.write(active.file(), batch, durable.offset());
@@ -128,7 +128,7 @@ final class LogTail {
         long bodyBytes = records.stream().mapToLong(RecordFormat::sizeOf).sum();
         long batchBytes = BatchEncoder.sizeOf(bodyBytes);
         try {
-            return roll(records, bodyBytes, files.sizeFor(batchBytes), Need.START);
+            return roll(records, bodyBytes, files.sizeFor(batchBytes), Purpose.START);
         } catch (NoSpaceException e) {
             return restartSmall(records, bodyBytes, SegmentFormat.HEADER_BYTES + batchBytes + SegmentFormat.MARKS_BYTES);
         }
@@ -136,28 +136,28 @@ final class LogTail {
 
     private WrittenBatch restartSmall(List<LogRecord> records, long bodyBytes, long sizeBytes) throws IOException {
         try {
-            return roll(records, bodyBytes, sizeBytes, Need.START_SMALL);
+            return roll(records, bodyBytes, sizeBytes, Purpose.START_SMALL);
         } catch (NoSpaceException e) {
             if (!files.reserve().release()) {
                 throw e;
             }
-            return roll(records, bodyBytes, sizeBytes, Need.START_SMALL);
+            return roll(records, bodyBytes, sizeBytes, Purpose.START_SMALL);
         }
     }
 
-    /// Starts a new segment whose first batch contains the records, or no batch if there are none.
-    private WrittenBatch roll(List<LogRecord> records, long bodyBytes, long sizeBytes, Need need) throws IOException {
+    /// Starts a new segment with the records as its first batch. If there are no records, the segment starts empty.
+    private WrittenBatch roll(List<LogRecord> records, long bodyBytes, long sizeBytes, Purpose purpose) throws IOException {
         long sequence = active.sequence() + 1;
         LogPosition at = new LogPosition(sequence, SegmentFormat.HEADER_BYTES);
         long batchBytes = records.isEmpty() ? 0 : BatchEncoder.sizeOf(bodyBytes);
         SegmentHeader header = new SegmentHeader(identity, sequence, sizeBytes, durable.offset(), SegmentFormat.HEADER_BYTES + batchBytes,
                 new StateBefore(stable.last(), stable.lastTerm(), stable.hardState()));
         Encoded encoded = records.isEmpty()
-                ? new Encoded(BatchEncoder.end(), new int[0])
+                ? new Encoded(BatchEncoder.endMarker(), new int[0])
                 : encoder.encode(records, bodyBytes, at, at, stable.last());
-        Segment next = create(header, encoded.bytes(), need);
-        if (!need.isStart()) {
-            markFollowed(active, header);
+        Segment next = create(header, encoded.bytes(), purpose);
+        if (!purpose.isStart()) {
+            writeSuccessorMark(active, header);
         }
         active = next;
         hasPartialWrite = false;
@@ -167,11 +167,11 @@ final class LogTail {
         return new WrittenBatch(active, true, encoded.offsets());
     }
 
-    /// Marks the old segment as followed by another: an empty batch at its end, whose header states that the start of the new segment is
-    /// durable. Without it, the loss of the new segment would go unnoticed. The mark is always the same, so it can be written again. A
-    /// truncated segment has no room for it and needs none. If a full disk rejects the write, the mark is written at the
-    /// next start.
-    void markFollowed(Segment old, SegmentHeader next) throws IOException {
+    /// Records in the old segment that it has a successor. The mark is an empty batch whose header states that the start of the new
+    /// segment is durable. Without the mark, the loss of the new segment would go unnoticed. The mark never changes, so rewriting it is
+    /// safe. A truncated segment has no room for a mark and does not need one. If the disk is full, the mark is written at the next
+    /// startup.
+    void writeSuccessorMark(Segment old, SegmentHeader next) throws IOException {
         LogPosition end = new LogPosition(old.sequence(), next.previousEnd());
         if (end.offset() + SegmentFormat.SECTOR_BYTES <= old.file().size()) {
             LogPosition durableEnd = new LogPosition(next.sequence(), next.initialEnd());
@@ -191,9 +191,9 @@ final class LogTail {
         }
     }
 
-    private Segment create(SegmentHeader header, ByteBuffer firstBatch, Need need) throws IOException {
+    private Segment create(SegmentHeader header, ByteBuffer firstBatch, Purpose purpose) throws IOException {
         try {
-            return files.create(header, firstBatch, need);
+            return files.create(header, firstBatch, purpose);
         } catch (DiskException e) {
             if (DiskException.isNoSpace(e)) {
                 throw new NoSpaceException(e);
@@ -214,7 +214,7 @@ final class LogTail {
         marked = true;
     }
 
-    /// Everything before this position is durable. Any thread.
+    /// Everything before this position is durable. Thread-safe.
     LogPosition durable() {
         return durable;
     }

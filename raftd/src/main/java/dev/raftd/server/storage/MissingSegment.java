@@ -49,7 +49,7 @@ final class MissingSegment {
         }
     }
 
-    /// In the directory of a running member, the segment may have been released meanwhile.
+    /// If the member is running, it may have released the segment in the meantime.
     private static long unknownIfMissing(DiskException e, long unknown) throws DiskException {
         if (e.kind() != DiskException.DiskFaultKind.MISSING) {
             throw e;
@@ -57,7 +57,7 @@ final class MissingSegment {
         return unknown;
     }
 
-    /// The damage if the segment between these two cannot be read.
+    /// Describes the damage for an unreadable segment between `before` and `next`.
     Damage damage(String path, @Nullable SegmentFile before, @Nullable SegmentFile next) throws IOException {
         long first = first(before);
         return new Damage(path, 0, first, last(next, first));

@@ -15,10 +15,10 @@ final class PendingBatch {
     private final StableLog stable;
     private long bodyBytes;
     private HardState hardState;
-    /// Term and vote that were made durable ahead of this batch, which must not revert them.
+    /// The term and vote that were made durable ahead of this batch. The batch must not revert them.
     private HardState writtenAhead;
     private long snapshotIndex;
-    private boolean installs;
+    private boolean installsSnapshot;
 
     PendingBatch(StableLog stable) {
         this.stable = stable;
@@ -32,7 +32,7 @@ final class PendingBatch {
         if (!entries.isEmpty()) {
             truncateFrom(entries.get(0).index());
         }
-        // The state precedes the entries, so that the hard state's term is never lower than an entry's, wherever a reader stops.
+        // Write the hard state first, so that its term is never lower than an entry's term, no matter where a reader stops.
         if (!newState.isEmpty()) {
             setHardState(newState);
         }
@@ -73,7 +73,7 @@ final class PendingBatch {
     void installSnapshot(SnapshotMetadata metadata) {
         Invariant.check(metadata.index() > snapshotIndex, "snapshot %d was installed over snapshot %d", metadata.index(), snapshotIndex);
         snapshotIndex = metadata.index();
-        installs = true;
+        installsSnapshot = true;
         terms.reset(metadata.index(), metadata.term());
         add(new LogRecord.SnapshotInstalled(metadata));
     }
@@ -106,12 +106,12 @@ final class PendingBatch {
     }
 
     boolean installsSnapshot() {
-        return installs;
+        return installsSnapshot;
     }
 
     void clear() {
         records.clear();
         bodyBytes = 0;
-        installs = false;
+        installsSnapshot = false;
     }
 }

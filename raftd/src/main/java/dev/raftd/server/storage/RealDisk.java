@@ -26,8 +26,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A directory of the local file system: the only class that accesses files. Files have mode 0600, directories 0700. Threads must not be
-/// interrupted during a call, because that would close the file.
+/// A directory on the local file system. This is the only class that accesses files. Files have mode 0600, directories 0700. Threads must
+/// not be interrupted during a call, because that would close the file.
 public final class RealDisk implements Disk {
     private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
     private static final Set<OpenOption> WRITE = Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
@@ -37,12 +37,12 @@ public final class RealDisk implements Disk {
 
     private final Path path;
     private final boolean readOnly;
-    private final boolean syncs;
+    private final boolean syncEnabled;
 
-    private RealDisk(Path path, boolean readOnly, boolean syncs) {
+    private RealDisk(Path path, boolean readOnly, boolean syncEnabled) {
         this.path = path;
         this.readOnly = readOnly;
-        this.syncs = syncs;
+        this.syncEnabled = syncEnabled;
     }
 
     /// Opens the directory; creates it durably if it does not exist.
@@ -52,18 +52,18 @@ public final class RealDisk implements Disk {
         return open(directory, true);
     }
 
-    /// Like [#open(Path)], but never syncs: a crash of the machine can lose or damage data. For tests of programs that use raftd.
+    /// Like [#open(Path)], but never syncs: a machine crash can lose or damage data. For tests of programs that use raftd.
     public static Disk openUnsynced(Path directory) {
         return open(directory, false);
     }
 
-    private static Disk open(Path directory, boolean syncs) {
+    private static Disk open(Path directory, boolean syncEnabled) {
         // Load the C library now: Errno needs it, and loading fails once the process has run out of file descriptors
         Linker.nativeLinker().defaultLookup();
         Path path = directory.toAbsolutePath().normalize();
         try {
             createDurably(path);
-            return new RealDisk(path, false, syncs);
+            return new RealDisk(path, false, syncEnabled);
         } catch (IOException e) {
             throw StorageException.of(translate(e), "cannot create the directory " + path);
         }
@@ -132,7 +132,7 @@ public final class RealDisk implements Disk {
             case READ -> READ;
             case WRITE -> WRITE;
             case CREATE -> CREATE;
-        }), syncs);
+        }), syncEnabled);
     }
 
     private FileChannel channel(String name, Set<OpenOption> options) throws IOException {
@@ -203,14 +203,14 @@ public final class RealDisk implements Disk {
                 files.add(new FileSize(file.getFileName().toString(), Files.size(file)));
             }
         } catch (NoSuchFileException e) {
-            // deleted since it was listed, which happens in the directory of a running member
+            // a running member may delete a file after it is listed
         }
     }
 
     @Override
     public void sync() throws IOException {
         requireWritable(true);
-        if (!syncs) {
+        if (!syncEnabled) {
             return;
         }
         try {
@@ -233,7 +233,7 @@ public final class RealDisk implements Disk {
                 throw translate(e);
             }
         }
-        return new RealDisk(subdirectory, readOnly, syncs);
+        return new RealDisk(subdirectory, readOnly, syncEnabled);
     }
 
     @Override
@@ -254,7 +254,7 @@ public final class RealDisk implements Disk {
                 return channel;
             }
         } catch (OverlappingFileLockException e) {
-            // this process already holds the lock; treat it like a lock of another process
+            // this process already holds the lock; treat it as if another process held it
         } catch (IOException e) {
             channel.close();
             throw translate(e);
@@ -279,13 +279,13 @@ public final class RealDisk implements Disk {
         if (e instanceof NoSuchFileException) {
             return DiskException.DiskFaultKind.MISSING;
         }
-        if (e instanceof AccessDeniedException || Errno.EROFS.isReason(reason) || Errno.EPERM.isReason(reason)) {
+        if (e instanceof AccessDeniedException || Errno.EROFS.matches(reason) || Errno.EPERM.matches(reason)) {
             return DiskException.DiskFaultKind.REFUSED;
         }
-        if (Errno.EBUSY.isReason(reason)) {
+        if (Errno.EBUSY.matches(reason)) {
             return DiskException.DiskFaultKind.MOUNT_POINT;
         }
-        return Errno.ENOSPC.isReason(reason) || Errno.EDQUOT.isReason(reason) ? DiskException.DiskFaultKind.NO_SPACE : null;
+        return Errno.ENOSPC.matches(reason) || Errno.EDQUOT.matches(reason) ? DiskException.DiskFaultKind.NO_SPACE : null;
     }
 
     private static IOException withCause(DiskException translated, IOException original) {
@@ -293,7 +293,7 @@ public final class RealDisk implements Disk {
         return translated;
     }
 
-    private record RealFile(FileChannel channel, boolean syncs) implements DiskFile {
+    private record RealFile(FileChannel channel, boolean syncEnabled) implements DiskFile {
         @Override
         public int write(ByteBuffer buffer, long offset) throws IOException {
             try {
@@ -320,7 +320,7 @@ public final class RealDisk implements Disk {
 
         @Override
         public void sync() throws IOException {
-            if (!syncs) {
+            if (!syncEnabled) {
                 return;
             }
             try {

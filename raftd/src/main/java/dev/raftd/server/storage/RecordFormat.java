@@ -89,7 +89,7 @@ final class RecordFormat {
 
     /// Decodes and verifies the record at `in[start…]`, which is at `offset` in the segment.
     ///
-    /// @param limit end of the bytes that may belong to it
+    /// @param limit the record must not extend beyond this position
     static LogRecord decode(ByteBuffer in, int start, int limit, PositionChecksum checksum, long sequence, long offset)
             throws BadBytesException {
         if (limit - start < SegmentFormat.RECORD_HEADER_BYTES) {
@@ -156,7 +156,7 @@ final class RecordFormat {
         }
     }
 
-    /// Cached because `values()` copies its array at each call.
+    /// Cached because `values()` copies its array on every call.
     private static final class EntryTypes {
         static final EntryType[] ALL = EntryType.values();
     }

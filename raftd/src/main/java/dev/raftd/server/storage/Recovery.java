@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 ///     scan the segments ── choose the snapshot ── consistent ──> repair ──> SegmentedLog
 ///                └──────────────────┴── damage ──> StorageException, nothing was changed
 ///
-/// Repairing never overwrites data in an old segment. Unconfirmed batches are written again at the start of a new segment, which gets its
-/// name when it is durable; only then is the old one truncated. If the repair itself is interrupted, the next start continues it.
+/// Repairing never overwrites data in an old segment. Unconfirmed batches are rewritten at the start of a new segment, which gets its
+/// final name once it is durable. Only then is the old segment truncated. An interrupted repair resumes at the next startup.
 public final class Recovery {
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
     private static final int TORN_COPY_BYTES_MAX = 4 << 20;
@@ -81,13 +81,13 @@ public final class Recovery {
         }
     }
 
-    /// Creates the log of a new directory. If an earlier attempt was interrupted, there is at most one segment without records.
+    /// Creates the log of a new directory. If an earlier attempt was interrupted, it left at most one segment, which has no records.
     private Recovered createLog() throws IOException {
         SnapshotStore snapshots = SnapshotStore.open(dir.snapshots(), dir.identity().clusterId(), reserve);
         dir.sync();
         removeUnusedSegments();
         removeLeftovers();
-        Segment first = LogTail.first(dir.identity(), files);
+        Segment first = LogTail.createFirstSegment(dir.identity(), files);
         stable.start(first);
         dir.writeIdentity();
         LOG.info("created a new log for member {} of cluster {}", Long.toUnsignedString(dir.identity().memberId()),
@@ -108,17 +108,17 @@ public final class Recovery {
     /// @param identity the expected owner, null to accept any
     /// @throws StorageException CORRUPT if it is neither new nor the result of an interrupted creation
     static void requireNothingStored(Disk wal, Disk snapshots, @Nullable Identity identity) throws IOException {
-        if (holdsSnapshot(snapshots) || holdsLog(wal, identity)) {
+        if (containsSnapshot(snapshots) || containsLog(wal, identity)) {
             throw StorageException.corrupt(new Damage(wal.path(""), 0, 1, Damage.UNKNOWN),
                     "the directory contains a log or a snapshot, but the file 'identity' is missing");
         }
     }
 
-    private static boolean holdsSnapshot(Disk snapshots) throws IOException {
+    private static boolean containsSnapshot(Disk snapshots) throws IOException {
         return DiskIo.listIfExists(snapshots).stream().anyMatch(f -> f.name().endsWith(SnapshotFormat.SUFFIX));
     }
 
-    private static boolean holdsLog(Disk wal, @Nullable Identity identity) throws IOException {
+    private static boolean containsLog(Disk wal, @Nullable Identity identity) throws IOException {
         List<SegmentFile> segments = DiskIo.listIfExists(wal).isEmpty() ? List.of() : LogScan.segmentFiles(wal);
         if (segments.isEmpty()) {
             return false;
@@ -135,7 +135,7 @@ public final class Recovery {
     private Recovered repair(SegmentEnd tail) throws IOException {
         SnapshotStore snapshots = SnapshotStore.open(dir.snapshots(), dir.identity().clusterId(), reserve);
         SnapshotMetadata snapshot = new SnapshotChoice(snapshots, termsWithUnconfirmed(tail), notes).choose(wal.path(""));
-        // The current directory entries may not be durable yet; make sure that what was read also exists after the next crash.
+        // The directory entries may not be durable yet; make sure that the files just read survive the next crash.
         wal.sync();
         removeLeftovers();
         LogTail end = repairTail(tail);
@@ -192,8 +192,8 @@ public final class Recovery {
         LogTail end = new LogTail(dir.identity(), files, stable, tail.segment(), tail.durableEnd());
         List<Segment> segments = stable.segments();
         if (segments.size() > 1) {
-            // the previous process may have crashed between naming the newest segment and writing this mark
-            end.markFollowed(segments.get(segments.size() - 2), tail.segment().header());
+            // the previous process may have crashed after it renamed the newest segment, but before it wrote this mark
+            end.writeSuccessorMark(segments.get(segments.size() - 2), tail.segment().header());
         }
         List<LogRecord> unconfirmed = tail.unconfirmedRecords();
         if (unconfirmed.isEmpty() && !tail.isTorn()) {
@@ -204,7 +204,7 @@ public final class Recovery {
             return end;
         }
         if (tail.isTorn()) {
-            saveTorn(tail);
+            saveTornWrite(tail);
         }
         LogTail.WrittenBatch written = end.restart(unconfirmed);
         stable.roll(written.segment());
@@ -218,7 +218,7 @@ public final class Recovery {
         return end;
     }
 
-    private void saveTorn(SegmentEnd tail) throws IOException {
+    private void saveTornWrite(SegmentEnd tail) throws IOException {
         long from = tail.end().offset();
         int bytes = (int) (tail.reader().endOfData(from, from + TORN_COPY_BYTES_MAX) - from);
         String name = SegmentFormat.digits(tail.segment().sequence()) + "-" + from + SegmentFormat.TORN_SUFFIX;
@@ -227,7 +227,7 @@ public final class Recovery {
                 + tail.end().problem());
         ByteBuffer copy = ByteBuffer.allocate(bytes);
         DiskIo.read(tail.segment().file(), copy, from);
-        removeOldTorn();
+        removeOldTornCopies();
         try (DiskFile file = wal.open(name, Disk.OpenMode.CREATE)) {
             DiskIo.write(file, copy.flip(), 0);
             file.sync();
@@ -239,7 +239,7 @@ public final class Recovery {
         }
     }
 
-    private void removeOldTorn() throws IOException {
+    private void removeOldTornCopies() throws IOException {
         List<String> torn = wal.list().stream().map(Disk.FileSize::name).filter(n -> n.endsWith(SegmentFormat.TORN_SUFFIX)).toList();
         for (String name : torn.subList(0, Math.max(0, torn.size() - TORN_COPIES_MAX + 1))) {
             wal.delete(name);

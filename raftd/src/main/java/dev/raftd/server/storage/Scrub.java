@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// Rereads durable data in small steps and verifies all checksums. This detects corruption while other members still have the data, and not
-/// only when the data is needed.
+/// Rereads durable data in small steps and verifies all checksums. This detects corruption early, while other members still have the data,
+/// instead of when the data is needed.
 ///
 ///     pass:  segments, oldest first, up to the durable end ──> snapshots ──> next pass
 ///
@@ -17,8 +17,8 @@ public final class Scrub {
     /// @param bytesPerSecond configured rate, 0 if disabled
     /// @param passBytes      bytes read in the current pass
     /// @param totalBytes     bytes to read in one pass, as of now
-    /// @param readBytes      bytes read since the start
-    /// @param passes         passes completed since the start
+    /// @param readBytes      bytes read since startup
+    /// @param passes         passes completed since startup
     public record ScrubProgress(long bytesPerSecond, long passBytes, long totalBytes, long readBytes, long passes) {}
 
     private final StableLog log;
@@ -45,8 +45,8 @@ public final class Scrub {
         snapshots = new SnapshotScrub(store);
     }
 
-    /// An independent scrub of the same data, which starts a new pass. For tests.
-    Scrub another() {
+    /// An independent scrub over the same data, starting with a new pass. For tests.
+    Scrub freshCopy() {
         return new Scrub(log, durable, store, closed, bytesPerSecond);
     }
 

@@ -2,9 +2,9 @@ package dev.raftd.server.storage;
 
 import java.util.Arrays;
 
-/// One segment of the log, as readers need it: its file, the entries in it that are still valid, and an index to find them.
+/// The readers' view of one log segment: its file, the entries in it that are still valid, and an index to find them.
 ///
-/// The index is sparse to save memory: one sample of 16 bytes for every [#SAMPLE_BYTES] of the file. Between two samples, the entries in
+/// The index is sparse to save memory: one 16-byte sample for every [#SAMPLE_BYTES] of the file. Between two samples, the entries in
 /// the file are contiguous and valid; an additional sample is added wherever they are not.
 ///
 /// Guarded by its [StableLog].
@@ -18,7 +18,7 @@ final class Segment {
     private int[] offsets = new int[8];
     private int samples;
     private long last;
-    /// Whether overwritten entries follow the last valid one in the file, so that the next entry needs its own sample.
+    /// Whether overwritten entries follow the last valid one in the file. If so, the next entry needs its own sample.
     private boolean truncated;
     private int readers;
     private boolean released;
@@ -101,7 +101,7 @@ final class Segment {
         return found >= 0 ? found : -found - 2;
     }
 
-    /// Registers a reader: the file stays open and unchanged until it finishes.
+    /// Registers a reader: the file stays open and unchanged until the reader finishes.
     void retain() {
         readers++;
     }
@@ -112,7 +112,7 @@ final class Segment {
         return released && readers == 0;
     }
 
-    /// Marks the segment as released. Returns true if it still has readers, so that the file must not be reused.
+    /// Marks the segment as released. Returns true if it still has readers, in which case the file must not be reused.
     boolean release() {
         released = true;
         return readers > 0;
@@ -120,7 +120,7 @@ final class Segment {
 
     /// The position of entries in a file.
     ///
-    /// @param indexes the indexes of samples, the first at or before `from`
+    /// @param indexes the sampled indexes; the first one is at or before `from`
     /// @param offsets the positions of their records
     /// @param to      exclusive
     record EntrySpan(Segment segment, long[] indexes, int[] offsets, long from, long to) {}

@@ -14,9 +14,9 @@ import org.slf4j.LoggerFactory;
 
 /// Creates, names, recycles and deletes segment files.
 ///
-///     (nothing) ── zeros, sync ──> N.tmp ───────── header, first batch, sync, rename, sync of the directory ──> N.wal
+///     (nothing) ── zeros, sync ──> N.tmp ───────── header, first batch, sync, rename, directory sync ─────────> N.wal
 ///                                                                                                                 │ released: rename,
-///                     S.spare ── (the same) ──> N.wal            S.spare <── or deleted: too many, other size ────┘ sync of the directory
+///                     S.spare ── (the same) ──> N.wal            S.spare <── or deleted: too many, other size ────┘ directory sync
 ///
 /// The directory is synced before a spare is overwritten; otherwise a crash could restore its old name with the new contents. Thread-safe:
 /// a thread other than the log writer may create spares.
@@ -29,17 +29,17 @@ final class SegmentFiles {
     private static final Pattern NEW_SPARE = Pattern.compile(NEW_PREFIX + "([0-9]{1,18})" + Pattern.quote(SegmentFormat.SPARE_SUFFIX));
 
     /// Why a segment is needed, which determines the space it may use.
-    enum Need {
+    enum Purpose {
         /// Normal operation. Leaves the last spare and the reserved space untouched, so that they remain available on a full disk.
         WRITE,
         /// Opening the log. May use the last spare, so that a member can start on a full disk.
         START,
-        /// Writing votes and snapshot records on a full disk, which may use reserved space.
+        /// Writing votes and snapshot records on a full disk. May use reserved space.
         FULL_DISK,
-        /// Opening the log without space for a regular segment. May use reserved space, too.
+        /// Opening the log when there is no space for a regular segment. May use reserved space, too.
         START_SMALL;
 
-        boolean takesReserve() {
+        boolean mayUseReserve() {
             return this == FULL_DISK || this == START_SMALL;
         }
 
@@ -69,12 +69,12 @@ final class SegmentFiles {
         return Math.max(config.segmentBytes(), SegmentFormat.HEADER_BYTES + batchBytes + SegmentFormat.MARKS_BYTES);
     }
 
-    /// The size of a new log's first segment. It is small, because the first start waits until it is written.
+    /// The size of a new log's first segment. It is small, because the first startup has to wait until it is written.
     long firstSize() {
         return Math.min(FIRST_BYTES, config.segmentBytes());
     }
 
-    /// The size of a segment that holds little more than one batch, for a disk without space for a regular one.
+    /// The size of a segment that holds little more than one batch, used when a regular segment does not fit on the disk.
     long smallSizeFor(long batchBytes) {
         long neededBytes = SegmentFormat.HEADER_BYTES + batchBytes + SegmentFormat.MARKS_BYTES;
         return Math.max(Math.min(SMALL_BYTES, config.segmentBytes()), neededBytes);
@@ -90,7 +90,7 @@ final class SegmentFiles {
         return freeBytes <= 0 || freeBytes >= sizeBytes + reserve.missingBytes();
     }
 
-    /// Reuses a spare segment of a previous process.
+    /// Adds an existing file to the spares, such as one left by a previous process.
     void adoptSpare(String name) {
         synchronized (spares) {
             spares.add(name);
@@ -115,22 +115,22 @@ final class SegmentFiles {
         return config.segmentBytes();
     }
 
-    private @Nullable String takeSpare(long sizeBytes, Need need) {
-        boolean mayTakeLast = need == Need.START || disk.freeBytes() >= config.segmentBytes() + reserve.missingBytes();
+    private @Nullable String takeSpare(long sizeBytes, Purpose purpose) {
+        boolean mayTakeLast = purpose == Purpose.START || disk.freeBytes() >= config.segmentBytes() + reserve.missingBytes();
         synchronized (spares) {
-            boolean mayTake = !need.takesReserve() && sizeBytes == config.segmentBytes() && (mayTakeLast || spares.size() > 1);
+            boolean mayTake = !purpose.mayUseReserve() && sizeBytes == config.segmentBytes() && (mayTakeLast || spares.size() > 1);
             return mayTake ? spares.poll() : null;
         }
     }
 
-    /// Creates a segment that is durable under its name.
+    /// Creates a segment and makes its contents and its final name durable.
     ///
     /// @param firstBatch output of [BatchEncoder], including the trailing zeros
     /// @throws DiskException NO_SPACE: nothing has changed
-    Segment create(SegmentHeader header, ByteBuffer firstBatch, Need need) throws IOException {
+    Segment create(SegmentHeader header, ByteBuffer firstBatch, Purpose purpose) throws IOException {
         String name = SegmentFormat.segmentName(header.sequence());
-        String spare = takeSpare(header.sizeBytes(), need);
-        if (spare == null && !need.takesReserve()) {
+        String spare = takeSpare(header.sizeBytes(), purpose);
+        if (spare == null && !purpose.mayUseReserve()) {
             requireRoom(header.sizeBytes());
         }
         String temporary = spare != null ? spare : SegmentFormat.digits(header.sequence()) + SegmentFormat.TEMPORARY_SUFFIX;
@@ -139,14 +139,14 @@ final class SegmentFiles {
             if (spare == null) {
                 DiskIo.writeZeros(file, 0, header.sizeBytes());
             }
-            writeHead(file, header, firstBatch);
+            writeHeaderAndFirstBatch(file, header, firstBatch);
             file.sync();
             disk.rename(temporary, name);
         } catch (IOException e) {
             abandon(file, temporary);
             throw e;
         }
-        DiskIo.syncNames(disk);
+        DiskIo.syncDirectory(disk);
         LOG.debug("created segment {} after index {}", name, header.before().index());
         return new Segment(header, file, disk.path(name));
     }
@@ -159,12 +159,12 @@ final class SegmentFiles {
     private void requireRoom(long sizeBytes) throws DiskException {
         if (!hasRoom(sizeBytes)) {
             throw new DiskException(DiskException.DiskFaultKind.NO_SPACE,
-                    "a segment takes " + sizeBytes + " bytes, but of " + disk.freeBytes() + " free bytes, " + reserve.missingBytes()
+                    "a segment needs " + sizeBytes + " bytes, but " + disk.freeBytes() + " are free, and " + reserve.missingBytes()
                             + " are reserved for votes and snapshots");
         }
     }
 
-    private static void writeHead(DiskFile file, SegmentHeader header, ByteBuffer firstBatch) throws IOException {
+    private static void writeHeaderAndFirstBatch(DiskFile file, SegmentHeader header, ByteBuffer firstBatch) throws IOException {
         ByteBuffer sector = ByteBuffer.allocate(SegmentFormat.HEADER_BYTES);
         header.encode(sector);
         long at = DiskIo.write(file, sector.flip(), 0);
@@ -180,8 +180,8 @@ final class SegmentFiles {
         }
     }
 
-    /// Releases the files of segments, oldest first, and makes each step durable before the next, because a crash must not leave a gap in
-    /// the sequence. Files with readers are deleted instead of reused.
+    /// Releases segment files, oldest first, and makes each step durable before the next, because a crash must not leave a gap in the
+    /// sequence. Files with readers are deleted instead of reused.
     ///
     /// @param hasReaders whether a segment still has readers
     void release(List<Segment> released, Predicate<Segment> hasReaders) throws IOException {
@@ -217,12 +217,12 @@ final class SegmentFiles {
     /// @throws DiskException NO_SPACE: nothing has changed
     void makeSpare() throws IOException {
         requireRoom(config.segmentBytes());
-        String number;
+        String baseName;
         synchronized (spares) {
-            number = NEW_PREFIX + nextSpareNumber++;
+            baseName = NEW_PREFIX + nextSpareNumber++;
         }
-        String temporary = number + SegmentFormat.TEMPORARY_SUFFIX;
-        String name = number + SegmentFormat.SPARE_SUFFIX;
+        String temporary = baseName + SegmentFormat.TEMPORARY_SUFFIX;
+        String name = baseName + SegmentFormat.SPARE_SUFFIX;
         DiskFile file = disk.open(temporary, Disk.OpenMode.CREATE);
         try {
             DiskIo.preallocate(file, config.segmentBytes());
@@ -232,7 +232,7 @@ final class SegmentFiles {
             throw e;
         }
         file.close();
-        DiskIo.syncNames(disk);
+        DiskIo.syncDirectory(disk);
         adoptSpare(name);
     }
 }

@@ -9,7 +9,7 @@ final class SegmentFormat {
     /// The unit in which a disk writes: a power failure damages only the sectors that are being written.
     static final int SECTOR_BYTES = 512;
     static final int HEADER_BYTES = SECTOR_BYTES;
-    /// Space after the batches for two marks: that the last batch is durable, and that another segment follows.
+    /// Space after the batches for two marks: one says that the last batch is durable, the other that another segment follows.
     static final int MARKS_BYTES = 2 * SECTOR_BYTES;
     /// Length, checksum, type.
     static final int RECORD_HEADER_BYTES = 9;
@@ -32,7 +32,7 @@ final class SegmentFormat {
         return String.format(Locale.ROOT, "%0" + NAME_DIGITS + "d", number);
     }
 
-    /// The sequence number if the name is that of a segment.
+    /// The sequence number in a segment's file name; empty for any other file.
     static OptionalLong sequence(String name) {
         boolean isSegment = name.length() == NAME_DIGITS + SEGMENT_SUFFIX.length() && name.endsWith(SEGMENT_SUFFIX)
                 && name.chars().limit(NAME_DIGITS).allMatch(c -> c >= '0' && c <= '9');

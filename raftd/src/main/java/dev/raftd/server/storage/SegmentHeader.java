@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 ///
 /// @param sizeBytes   size of the whole file when it was created
 /// @param previousEnd the end of the previous segment: everything before it is durable, everything after it is ignored
-/// @param initialEnd  the position up to which this segment was durable before it got its name
+/// @param initialEnd  the position up to which this segment was durable before it got its final name
 /// @param before      the state before this segment
 record SegmentHeader(Identity identity, long sequence, long sizeBytes, long previousEnd, long initialEnd, StateBefore before) {
     /// @param index index of the last entry before the segment, 0 if there is none
@@ -48,7 +48,7 @@ record SegmentHeader(Identity identity, long sequence, long sizeBytes, long prev
         if (expected != actual) {
             throw BadBytesException.checksum(0, "segment header", expected, actual);
         }
-        requireKnown(in.getInt(start + VERSION_AT));
+        requireSupportedVersion(in.getInt(start + VERSION_AT));
         ByteBuffer fields = in.slice(start + FIELDS_AT, SegmentFormat.HEADER_BYTES - FIELDS_AT);
         long clusterId = fields.getLong();
         Identity identity = new Identity(fields.getLong(), clusterId);
@@ -56,7 +56,7 @@ record SegmentHeader(Identity identity, long sequence, long sizeBytes, long prev
                 new StateBefore(fields.getLong(), fields.getLong(), new HardState(fields.getLong(), fields.getLong(), fields.getLong())));
     }
 
-    private static void requireKnown(int version) {
+    private static void requireSupportedVersion(int version) {
         if (version != SegmentFormat.VERSION) {
             throw new StorageException(StorageFault.NEWER_FORMAT,
                     "a segment has format version " + version + ", but this raftd supports version " + SegmentFormat.VERSION,

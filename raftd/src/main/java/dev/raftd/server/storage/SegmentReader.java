@@ -126,7 +126,7 @@ final class SegmentReader {
         ByteBuffer bytes = window.buffer();
         int end = at + batch.bodyBytes();
         if (bytes.limit() < at + paddedBytes) {
-            throw new BadBytesException(bodyOffset, "the file was truncated while it was read");
+            throw new BadBytesException(bodyOffset, "the file was truncated while it was being read");
         }
         List<LogRecord> records = new ArrayList<>();
         IntList offsets = new IntList();
@@ -152,9 +152,9 @@ final class SegmentReader {
         }
     }
 
-    /// Searches for valid batch headers after `offset`, which may be remains of an unfinished write; null if there are none.
+    /// Searches for valid batch headers after `offset`. They may be left over from an unfinished write. Returns null if there are none.
     @Nullable
-    LaterBatches after(long offset) throws IOException {
+    LaterBatches findLaterBatches(long offset) throws IOException {
         LaterBatches later = null;
         for (long at = offset + SegmentFormat.SECTOR_BYTES; at < window.sizeBytes(); at += SegmentFormat.SECTOR_BYTES) {
             int start = window.at(at, SegmentFormat.SECTOR_BYTES);
@@ -172,7 +172,7 @@ final class SegmentReader {
         return a.compareTo(b) >= 0 ? a : b;
     }
 
-    /// The end of the last sector in `[offset, limit)` that contains a byte other than zero; `offset` if there is none.
+    /// The end of the last sector in `[offset, limit)` that contains a non-zero byte; `offset` if there is none.
     long endOfData(long offset, long limit) throws IOException {
         long end = offset;
         for (long at = offset; at < Math.min(limit, window.sizeBytes()); at += SegmentFormat.SECTOR_BYTES) {

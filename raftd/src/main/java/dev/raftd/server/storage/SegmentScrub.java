@@ -56,7 +56,7 @@ final class SegmentScrub {
         return 0;
     }
 
-    /// Moves to the start of this segment if the one being verified was released.
+    /// Moves to the start of `segment` if the segment that was being verified has been released.
     private void moveTo(Segment segment) {
         if (segment.sequence() != sequence) {
             sequence = segment.sequence();
@@ -68,8 +68,8 @@ final class SegmentScrub {
         return end(retained, durable.get());
     }
 
-    /// The durable end of a segment. If a segment was just started, its start may not be published as durable yet; then only its header is
-    /// checked.
+    /// The durable end of a segment. Right after a segment is created, the durable position may still point to the previous segment; then
+    /// only the header is checked.
     static long end(RetainedSegment retained, LogPosition durable) {
         if (retained.next() != null) {
             return retained.next().previousEnd();
@@ -110,7 +110,7 @@ final class SegmentScrub {
 
     private StorageException damage(RetainedSegment retained, SegmentReader reader, IndexRange found, BadBytesException e)
             throws IOException {
-        LaterBatches later = reader.after(offset);
+        LaterBatches later = reader.findLaterBatches(offset);
         long first = found.firstAffected();
         long last = later != null ? later.beforeIndex() : retained.next() != null ? retained.next().before().index() : log.last();
         return StorageException.corrupt(new Damage(retained.segment().path(), e.offset(), first, Math.max(first, last)),

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A member's log in files.
+/// A member's log, stored in segment files.
 ///
 /// Threads: only the log writer calls `append … compact` and `close`. The methods of [Storage] and [#stats] are thread-safe.
 ///
@@ -25,7 +25,7 @@ public final class SegmentedLog implements Storage, AutoCloseable {
 
     /// Values for metrics.
     ///
-    /// @param syncedBytes  bytes written and synced since the start, including padding
+    /// @param syncedBytes  bytes written and synced since startup, including padding
     /// @param reserveBytes space reserved for a full disk; 0 while it is in use
     public record Stats(int segments, int spares, long logBytes, long cachedBytes, long syncedBytes, long syncs, long reserveBytes) {}
 
@@ -45,7 +45,7 @@ public final class SegmentedLog implements Storage, AutoCloseable {
         this.pending = new PendingBatch(stable);
     }
 
-    /// Buffers a change for the next [#sync]. Entries that conflict with the end of the log replace it from the first conflict on.
+    /// Buffers a change for the next [#sync]. New entries replace any existing entries from their first index onward.
     ///
     /// @param hardState [HardState#EMPTY] if unchanged
     /// @param entries   contiguous; the first index must be at most the last index + 1 and above the compacted part
@@ -54,9 +54,9 @@ public final class SegmentedLog implements Storage, AutoCloseable {
         pending.append(hardState, entries);
     }
 
-    /// Buffers the installation of a snapshot from the leader, which replaces the log and must already be committed in the [SnapshotStore].
-    /// The next entry is `metadata.index + 1`. Call it before the [#append] of the hard state that commits the snapshot. The [#sync] that
-    /// makes it durable also releases the older segments.
+    /// Buffers the installation of a snapshot from the leader. The snapshot replaces the log and must already be committed in the
+    /// [SnapshotStore]. The next entry is `metadata.index + 1`. Call this before you [#append] the hard state that commits the snapshot.
+    /// The [#sync] that makes the installation durable also releases the older segments.
     public void installSnapshot(SnapshotMetadata metadata) {
         requireUsable();
         pending.installSnapshot(metadata);
@@ -77,10 +77,10 @@ public final class SegmentedLog implements Storage, AutoCloseable {
         if (pending.isEmpty()) {
             return;
         }
-        boolean installs = pending.installsSnapshot();
+        boolean installsSnapshot = pending.installsSnapshot();
         write("cannot write the log", () -> publish(pending, tail.write(pending)));
         pending.clear();
-        if (installs) {
+        if (installsSnapshot) {
             compact(stable.base());
         }
     }
@@ -114,7 +114,7 @@ public final class SegmentedLog implements Storage, AutoCloseable {
         }
     }
 
-    /// The space that entries need in the log if they are written in one batch.
+    /// The log space needed to write these entries in one batch.
     public static long sizeOf(List<Entry> entries) {
         return BatchEncoder.sizeOf(entries.stream().mapToLong(RecordFormat::sizeOf).sum());
     }
@@ -124,8 +124,8 @@ public final class SegmentedLog implements Storage, AutoCloseable {
         return !pending.isEmpty();
     }
 
-    /// Call it after a period without writes. Records that the last batch is durable, so that later damage to it is not mistaken for an
-    /// unfinished write. Returns false if this is already recorded.
+    /// Call it after a period without writes. Records that the last batch is durable, so that later damage to that batch is not
+    /// mistaken for an unfinished write. Returns false if this is already recorded.
     public boolean writeSyncMark() {
         requireUsable();
         if (!pending.isEmpty() || tail.isMarked()) {
@@ -175,22 +175,22 @@ public final class SegmentedLog implements Storage, AutoCloseable {
         }
     }
 
-    /// True if the [SpaceReserve] is missing and there is enough space for it and the log.
+    /// True if the [SpaceReserve] is missing and there is enough space for both the reserve and the next segment.
     public boolean needsReserve() {
-        return files.reserve().isDue(files.bytesForNextSegment());
+        return files.reserve().shouldAllocate(files.bytesForNextSegment());
     }
 
     /// Creates the reserve. May run concurrently with the log writer. Returns false if the disk is full.
     public boolean prepareReserve() {
         requireUsable();
         try {
-            return files.reserve().take();
+            return files.reserve().allocate();
         } catch (IOException e) {
             throw failed("cannot reserve disk space", e);
         }
     }
 
-    /// The usable free space of the file system, 0 if unknown. Makes a system call.
+    /// The usable free space of the file system, -1 if unknown. Makes a system call.
     public long freeBytes() {
         return files.disk().freeBytes();
     }

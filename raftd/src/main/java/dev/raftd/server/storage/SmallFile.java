@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 ///     slot 0, slot 1        written alternately, so that a crash can only damage the outdated one
 ///     slot                  checksum 4, length 4, sequence 8, content, padding to a multiple of 4 KiB; the checksum includes the position
 ///
-/// The content is in the valid slot with the higher sequence number. If the previous process failed to sync it, it may exist only in the
-/// page cache. The file is therefore rewritten when it is opened, unless the disk is full.
+/// The content is in the valid slot with the higher sequence number. If the previous process failed to sync that slot, the content may
+/// exist only in the page cache. The file is therefore rewritten when it is opened, unless the disk is full.
 public final class SmallFile implements AutoCloseable {
     private static final int HEADER_BYTES = 16;
-    private static final int CHECKED_FROM = 4;
+    private static final int CHECKSUMMED_FROM = 4;
     /// Slots are aligned to the largest sector size, so that a write to one cannot damage the other.
     private static final int SECTOR_BYTES_MAX = 4096;
 
@@ -92,7 +92,7 @@ public final class SmallFile implements AutoCloseable {
             file.sync();
         }
         disk.rename(temporary, name);
-        DiskIo.syncNames(disk);
+        DiskIo.syncDirectory(disk);
     }
 
     private NumberedContent newest() throws IOException {
@@ -113,7 +113,7 @@ public final class SmallFile implements AutoCloseable {
         int length = in.getInt(4);
         long sequence = in.getLong(8);
         boolean plausible = length >= 0 && length <= slotBytes - HEADER_BYTES && (sequence & 1) == slot;
-        if (!plausible || in.getInt(0) != checksum.at(slot, sequence).add(in, CHECKED_FROM, HEADER_BYTES + length).value()) {
+        if (!plausible || in.getInt(0) != checksum.at(slot, sequence).add(in, CHECKSUMMED_FROM, HEADER_BYTES + length).value()) {
             return null;
         }
         byte[] bytes = new byte[length];
@@ -124,14 +124,14 @@ public final class SmallFile implements AutoCloseable {
     private static ByteBuffer encode(PositionChecksum checksum, int slot, NumberedContent content) {
         ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + content.bytes.length);
         out.putInt(0).putInt(content.bytes.length).putLong(content.sequence).put(content.bytes);
-        return out.putInt(0, checksum.at(slot, content.sequence).add(out, CHECKED_FROM, out.capacity()).value()).flip();
+        return out.putInt(0, checksum.at(slot, content.sequence).add(out, CHECKSUMMED_FROM, out.capacity()).value()).flip();
     }
 
     public byte[] content() {
         return content.bytes.clone();
     }
 
-    /// Replaces the contents durably. After a failure the file must not be used until the next start, because its contents on disk are
+    /// Replaces the contents durably. After a failure the file must not be used until the next startup, because its contents on disk are
     /// unknown.
     ///
     /// @throws StorageException IO

@@ -11,7 +11,7 @@ import java.util.List;
 ///
 ///     base <= index <= last, same term      usable
 ///     index < base                          ignored; if no snapshot is usable, the entries up to base are lost: damage
-///     otherwise, if received                the member crashed before the log recorded it: deleted
+///     otherwise, if received                the member crashed before recording the snapshot in the log: deleted
 ///     otherwise, if taken by this member    the log lost durable data: damage
 ///
 /// Here `base` is the index before the first entry of the log, and `last` is its last index.

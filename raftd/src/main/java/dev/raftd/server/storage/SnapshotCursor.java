@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotCursor {
     private final DiskFile file;
     private final PositionChecksum checksum;
-    private final CRC32C whole = new CRC32C();
+    private final CRC32C fileCrc = new CRC32C();
     private final SnapshotMetadata metadata;
     private final ByteBuffer buffer;
     private long offset;
@@ -30,7 +30,7 @@ final class SnapshotCursor {
             throw new BadBytesException(0, "the file ends inside its header");
         }
         this.metadata = SnapshotFormat.metadata(header.flip(), clusterId);
-        whole.update(header);
+        fileCrc.update(header);
         offset = header.limit();
     }
 
@@ -57,7 +57,7 @@ final class SnapshotCursor {
         read(SnapshotFormat.CHUNK_HEADER_BYTES, contentLength);
         int end = SnapshotFormat.CHUNK_HEADER_BYTES + contentLength;
         requireChecksum("chunk", end);
-        whole.update(buffer.slice(0, end));
+        fileCrc.update(buffer.slice(0, end));
         offset += end;
         contentBytes += contentLength;
         return buffer.slice(SnapshotFormat.CHUNK_HEADER_BYTES, contentLength);
@@ -84,8 +84,8 @@ final class SnapshotCursor {
         if (buffer.getLong(8) != contentBytes) {
             throw new BadBytesException(offset, "the content has " + contentBytes + " bytes, expected " + buffer.getLong(8));
         }
-        if (buffer.getInt(16) != (int) whole.getValue()) {
-            throw BadBytesException.checksum(offset, "snapshot", buffer.getInt(16), (int) whole.getValue());
+        if (buffer.getInt(16) != (int) fileCrc.getValue()) {
+            throw BadBytesException.checksum(offset, "snapshot", buffer.getInt(16), (int) fileCrc.getValue());
         }
         if (file.size() != offset + SnapshotFormat.TRAILER_BYTES) {
             throw new BadBytesException(offset + SnapshotFormat.TRAILER_BYTES, "unexpected data after the end of the snapshot");
@@ -94,7 +94,7 @@ final class SnapshotCursor {
 
     /// The checksum of all bytes before the trailer; available after reading everything.
     int checksum() {
-        return (int) whole.getValue();
+        return (int) fileCrc.getValue();
     }
 
     /// Reads and verifies the rest of the file.

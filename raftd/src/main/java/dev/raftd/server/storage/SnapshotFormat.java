@@ -7,13 +7,13 @@ import dev.raftd.server.storage.StorageException.StorageFault;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// The format of snapshot files. It does not depend on the member, so files are sent unchanged.
+/// The format of snapshot files. A file contains nothing member-specific, so it can be sent to a peer unchanged.
 ///
 ///     header    magic 8, version 4, checksum 4, cluster 8, metadata length 4, metadata
-///     chunk     length 4 (1 to 256 KiB), checksum 4, content        any number; checksums start with (cluster, index, offset)
+///     chunk     length 4 (1 to 256 KiB), checksum 4, content        any number; checksums are seeded with (cluster, index, offset)
 ///     trailer   zero 4, checksum 4, content length 8, checksum of all bytes before the trailer 4
 ///
-/// A file is valid iff all checksums and the content's length are right and the file ends after the trailer.
+/// A file is valid if and only if all checksums and the content length match and the file ends after the trailer.
 final class SnapshotFormat {
     static final int VERSION = 1;
     static final int CHUNK_BYTES = 256 << 10;
@@ -65,7 +65,7 @@ final class SnapshotFormat {
         return (int) crc.getValue();
     }
 
-    /// The length of the whole header, from its first bytes.
+    /// The length of the whole header, computed from its fixed-size part.
     static int headerBytes(ByteBuffer fixed) throws BadBytesException {
         if (fixed.remaining() < HEADER_FIXED_BYTES || fixed.getLong(0) != MAGIC) {
             throw new BadBytesException(0, "invalid snapshot header");
@@ -84,7 +84,7 @@ final class SnapshotFormat {
         if (expected != actual) {
             throw BadBytesException.checksum(0, "snapshot header", expected, actual);
         }
-        requireKnown(header.getInt(8));
+        requireSupportedVersion(header.getInt(8));
         if (header.getLong(16) != clusterId) {
             throw new StorageException(StorageFault.OTHER_CLUSTER,
                     "a snapshot belongs to cluster " + Identity.hex(header.getLong(16)) + ", not " + Identity.hex(clusterId),
@@ -99,7 +99,7 @@ final class SnapshotFormat {
         }
     }
 
-    private static void requireKnown(int version) {
+    private static void requireSupportedVersion(int version) {
         if (version != VERSION) {
             throw new StorageException(StorageFault.NEWER_FORMAT,
                     "a snapshot has format version " + version + ", but this raftd supports version " + VERSION,

@@ -19,7 +19,7 @@ final class SnapshotScrub {
         this.store = store;
     }
 
-    /// Starts again with the first of the current files.
+    /// Starts over with the files that exist now.
     void rewind() {
         waiting.clear();
         waiting.addAll(store.list());

@@ -31,7 +31,7 @@ public final class SnapshotStore {
     /// Immutable and replaced as a whole, so that the raft loop and status requests can read it while another thread waits for the disk.
     private volatile List<Info> infos = List.of();
     private final List<String> unreadable = new ArrayList<>();
-    private long nextUnfinished;
+    private long nextTemporaryId;
 
     private SnapshotStore(Disk disk, long clusterId, SpaceReserve reserve) {
         this.disk = disk;
@@ -44,8 +44,8 @@ public final class SnapshotStore {
         return open(disk, clusterId, SpaceReserve.none(disk));
     }
 
-    /// Opens the store: reads the headers of all snapshots, deletes unfinished files, and makes the directory durable, in case a previous
-    /// process failed to.
+    /// Opens the store: reads the headers of all snapshots, deletes unfinished files, and syncs the directory, in case a previous
+    /// process failed to do so.
     ///
     /// @param reserve space to use when the disk is full
     static SnapshotStore open(Disk disk, long clusterId, SpaceReserve reserve) throws IOException {
@@ -87,7 +87,7 @@ public final class SnapshotStore {
         }
     }
 
-    /// Starts receiving a snapshot from a peer: the raw bytes returned by [#openRaw] there. Several may be received concurrently.
+    /// Starts receiving the raw snapshot bytes that a peer reads with [#openRaw]. Several snapshots may be received concurrently.
     ///
     /// @throws StorageException NO_SPACE, IO
     public IncomingSnapshot receive() {
@@ -95,7 +95,7 @@ public final class SnapshotStore {
     }
 
     private synchronized UnfinishedSnapshot createUnfinished() {
-        String name = nextUnfinished++ + SegmentFormat.TEMPORARY_SUFFIX;
+        String name = nextTemporaryId++ + SegmentFormat.TEMPORARY_SUFFIX;
         try {
             return new UnfinishedSnapshot(name, create(name));
         } catch (IOException e) {
@@ -235,8 +235,8 @@ public final class SnapshotStore {
 
     /// Keeps the `count` newest snapshots up to an index, and deletes older ones. Open files stay readable.
     ///
-    /// @param upTo index of the newest snapshot recorded in the log; later ones were received and may never be installed, so they do not
-    ///             count
+    /// @param upTo index of the newest snapshot recorded in the log; later snapshots came from a leader and may never be installed, so
+    ///             they do not count
     /// @throws StorageException IO
     public synchronized void retain(int count, long upTo) {
         List<Info> known = infos.stream().filter(i -> i.metadata().index() <= upTo).toList();
@@ -315,7 +315,7 @@ public final class SnapshotStore {
                 SnapshotMetadata metadata = cursor.metadata();
                 Info info = new Info(metadata, source == SnapshotSource.RECEIVED, SnapshotFormat.name(metadata, source), file.size());
                 disk.rename(name, info.file());
-                DiskIo.syncNames(disk);
+                DiskIo.syncDirectory(disk);
                 done = true;
                 file.close();
                 add(info);

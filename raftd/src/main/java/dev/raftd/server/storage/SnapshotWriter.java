@@ -12,7 +12,7 @@ public final class SnapshotWriter extends OutputStream {
     private final SnapshotStore.UnfinishedSnapshot target;
     private final SnapshotMetadata metadata;
     private final PositionChecksum checksum;
-    private final CRC32C whole = new CRC32C();
+    private final CRC32C fileCrc = new CRC32C();
     private final ByteBuffer chunk = ByteBuffer.allocate(SnapshotFormat.CHUNK_HEADER_BYTES + SnapshotFormat.CHUNK_BYTES);
     private long offset;
     private long contentBytes;
@@ -26,7 +26,7 @@ public final class SnapshotWriter extends OutputStream {
     }
 
     private void put(ByteBuffer bytes) throws IOException {
-        whole.update(bytes.duplicate());
+        fileCrc.update(bytes.duplicate());
         offset = target.write(bytes, offset);
     }
 
@@ -70,7 +70,7 @@ public final class SnapshotWriter extends OutputStream {
             writeChunk();
         }
         ByteBuffer trailer = ByteBuffer.allocate(SnapshotFormat.TRAILER_BYTES);
-        trailer.putInt(0).putInt(0).putLong(contentBytes).putInt((int) whole.getValue());
+        trailer.putInt(0).putInt(0).putLong(contentBytes).putInt((int) fileCrc.getValue());
         trailer.putInt(4, SnapshotFormat.checksum(checksum, metadata, offset, trailer, SnapshotFormat.CHUNK_HEADER_BYTES,
                 SnapshotFormat.TRAILER_BYTES));
         try {

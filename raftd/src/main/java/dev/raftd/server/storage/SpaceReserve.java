@@ -5,7 +5,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Disk space reserved by a file of zeros. When the disk is full, the file is deleted so that votes can be written, snapshots taken and old
-/// segments released. It is created again once there is enough space for it and for the log.
+/// segments released. The file is recreated once there is enough space for both the reserve and the log.
 ///
 ///     held ── disk full: file deleted ──> missing ── enough space: zeros, sync, rename ──> held
 ///
@@ -29,7 +29,7 @@ final class SpaceReserve {
         return new SpaceReserve(root, 0);
     }
 
-    /// Opens the reserve of a previous process. Deletes it if its size differs.
+    /// Adopts the reserve file left by a previous process, or deletes the file if it has a different size.
     ///
     /// @param sizeBytes 0 for none
     static SpaceReserve open(Disk root, long sizeBytes) throws IOException {
@@ -56,7 +56,7 @@ final class SpaceReserve {
     /// True if the reserve is missing and there is enough space to create it.
     ///
     /// @param otherBytes space that must remain free afterwards
-    boolean isDue(long otherBytes) {
+    boolean shouldAllocate(long otherBytes) {
         return missingBytes() > 0 && root.freeBytes() >= sizeBytes + otherBytes;
     }
 
@@ -79,7 +79,7 @@ final class SpaceReserve {
     /// Creates the file. Returns false if the disk is full.
     ///
     /// @throws IOException for any other failure
-    synchronized boolean take() throws IOException {
+    synchronized boolean allocate() throws IOException {
         if (held) {
             return true;
         }

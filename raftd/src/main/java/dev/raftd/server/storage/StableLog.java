@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// reads the files. Both use [#apply], so a restart always yields the same state.
 ///
 ///     segments (oldest first)   which file has which entries, sparse index
-///     terms                     of all entries, run-length encoded
+///     terms                     the term of every entry, run-length encoded
 ///     cache                     the newest entries
 ///
 /// Thread-safe: guarded by its monitor, which is never held during IO.
@@ -94,12 +94,12 @@ final class StableLog {
             released.add(segments.removeFirst());
         }
         if (!released.isEmpty()) {
-            moveBase();
+            advanceBase();
         }
         return released;
     }
 
-    private void moveBase() {
+    private void advanceBase() {
         long base = terms.last();
         for (int i = segments.size() - 1; i >= 0; i--) {
             base = segments.get(i).isEmpty() ? base : segments.get(i).first() - 1;
@@ -108,7 +108,7 @@ final class StableLog {
         cache.drop(base);
     }
 
-    /// True if the segment still has readers: its file must not change, and the last reader closes it.
+    /// Returns true if the segment still has readers. In that case its file must not change, and the last reader closes it.
     synchronized boolean markReleased(Segment segment) {
         return segment.release();
     }
@@ -161,7 +161,7 @@ final class StableLog {
         return List.copyOf(segments);
     }
 
-    /// The position of the entries from `lo` up to `hi` or the first cached entry, whichever comes first; retains the segment. Returns null
+    /// Locates the entries from `lo` up to `hi` or the first cached entry, whichever comes first, and retains their segment. Returns null
     /// if `lo` is compacted or cached.
     synchronized Segment.@Nullable EntrySpan retainSpan(long lo, long hi) {
         if (lo <= terms.base() || lo >= cache.first()) {
@@ -177,7 +177,7 @@ final class StableLog {
         throw new IllegalStateException("no segment has entry " + lo);
     }
 
-    /// A retained segment and the header of its successor; null for the newest.
+    /// A retained segment and the header of its successor, which is null for the newest segment.
     record RetainedSegment(Segment segment, @Nullable SegmentHeader next) {}
 
     /// Retains the first segment with this sequence number or a higher one; null if there is none.
@@ -219,7 +219,7 @@ final class StableLog {
         return true;
     }
 
-    /// Collects entries up to a limit of their encoded size, but at least one. Confined to one thread.
+    /// Collects entries until their encoded size reaches a limit, but always accepts the first. Confined to one thread.
     static final class SizedEntries {
         private final List<Entry> entries = new ArrayList<>();
         private final long sizeBytesMax;

@@ -5,14 +5,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// One start of a member on a data directory.
+/// Records that a member was started on a data directory.
 ///
 /// @param directoryId the directory's random id, chosen when it was created
 /// @param startCount  start counter, beginning at 1
-/// @param startId     random id of this start
-/// @param previous    the ids of the previous starts, latest first
+/// @param startId     random id, chosen at each startup
+/// @param previous    the previous start ids, newest first
 public record StartRecord(long directoryId, long startCount, long startId, List<Long> previous) {
-    /// Number of stored starts, including the current one.
+    /// Number of start ids to keep, including the current one.
     static final int STARTS_KEPT = 64;
     static final int BYTES_MAX = (2 + STARTS_KEPT) * Long.BYTES;
 

@@ -171,7 +171,7 @@ public final class StoppedMember implements AutoCloseable {
         return identity;
     }
 
-    /// The hard state, with a commit index of at least the snapshot's.
+    /// The hard state. Its commit index is at least the snapshot's index.
     public HardState hardState() {
         HardState state = log.hardState();
         return new HardState(state.term(), state.vote(), Math.max(state.commit(), snapshot.index()));
@@ -196,12 +196,12 @@ public final class StoppedMember implements AutoCloseable {
         return log.term(index);
     }
 
-    /// One sentence for each problem that a start would repair or ignore.
+    /// One sentence for each problem that the member would repair or ignore at startup.
     public List<String> notes() {
         return List.copyOf(notes);
     }
 
-    /// Passes the existing entries `from <= index <= to` in order to a consumer.
+    /// Passes the existing entries `from <= index <= to` to a consumer, in order.
     ///
     /// @throws StorageException IO
     public void entries(long from, long to, Consumer<Entry> consumer) {
@@ -211,7 +211,7 @@ public final class StoppedMember implements AutoCloseable {
         });
     }
 
-    /// Passes the verified content of the newest usable snapshot, which must exist, to a visitor.
+    /// Passes the verified content of the newest usable snapshot to a visitor. The snapshot must exist.
     ///
     /// @throws StorageException CORRUPT, IO
     public <E extends Exception> void snapshotContent(ContentVisitor<E> visitor) throws E {

@@ -28,7 +28,7 @@ public final class StorageException extends RuntimeException {
         CORRUPT,
         /// The disk is full. Nothing is lost, and the call may be repeated once there is space.
         NO_SPACE,
-        /// A read, write or sync failed, now or earlier. The contents on disk are unknown until the next start.
+        /// A read, write or sync failed, now or earlier. The contents on disk are unknown until the member restarts.
         IO
     }
 
@@ -89,13 +89,13 @@ public final class StorageException extends RuntimeException {
         return new StorageException(code, what + ": " + e.getMessage(), next, null, e);
     }
 
-    /// Reports damage of durable data.
+    /// Reports damage to durable data.
     static StorageException corrupt(Damage damage, String problem) {
         return corrupt(damage, problem,
                 "Nothing was changed. Keep the files, check the disk, and replace this member: raftctl members replace OLD NEW=URL.");
     }
 
-    /// Reports a damaged snapshot. The next start uses an older one if possible.
+    /// Reports a damaged snapshot. After a restart, the member uses an older one if possible.
     static StorageException corruptSnapshot(Damage damage, String problem) {
         return corrupt(damage, problem, "Nothing was changed. Keep the file, check the disk, and restart: an older snapshot is used if "
                 + "the log reaches back to it. Otherwise replace this member: raftctl members replace OLD NEW=URL.");

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// The terms of a contiguous range of indexes, run-length encoded because terms rarely change. The first index, `base`, is the entry before
-/// the log, of which only the term is known.
+/// the log; only its term is known.
 ///
 ///     base=10 t3 | 11 t3, 12 t3, 13 t5      starts {10, 13}, terms {3, 5}, last 13
 final class TermIndex {
@@ -96,7 +96,7 @@ final class TermIndex {
 
     private @Nullable String truncationProblem(long index, long term) {
         if (index > last) {
-            return "the log ends at " + last + ", before " + index + " where it should be truncated";
+            return "cannot truncate the log at " + index + " because it ends at " + last;
         }
         boolean isKnown = index >= starts[0];
         return isKnown && of(index) != term ? "entry " + index + " has term " + of(index) + ", not " + term : null;

@@ -16,12 +16,12 @@
 ///     | header 512 | batch | batch | … | zero sector | preallocated zeros, or old data of a recycled file
 ///
 ///     header   magic, format version, CRC, cluster, member, sequence, file size, end of the previous segment, initial end,
-///              index and term of the last entry before, hard state
-///     batch    starts on a sector (512 bytes): magic, CRC, body length, durable position (sequence, offset), last index before;
+///              index and term of the preceding entry, hard state
+///     batch    starts on a sector (512 bytes): magic, CRC, body length, durable position (sequence, offset), preceding index;
 ///              then records: length, CRC, type, payload, zeros to a multiple of 4; then zeros to the next sector.
 ///              An empty body is a sync mark. A batch and the zero sector after it are written in one write.
-///     followed mark   an empty batch at the end of a segment, which states that the start of the next segment is durable. Written once
-///              the next segment has its name, so that the loss of the newest segment is detected.
+///     "followed" mark   an empty batch that ends a segment and states that the start of the next segment is durable. Written once
+///              the next segment has its final name, so that the loss of the newest segment is detected.
 ///
 /// All checksums are CRC32C and include the position (cluster, sequence, offset), so that a valid record is invalid at any other position.
 /// A record is valid iff its checksum is right, its batch's header, records and padding are valid, and all previous batches in the segment
@@ -29,8 +29,8 @@
 /// that the next segment's header states. A log is valid iff its segments are valid and without gaps, and each record is consistent with
 /// the previous ones.
 ///
-/// Repairing the log after a crash needs a new segment. The last spare is therefore kept for the next start until there is space for
-/// another, so that a member can start on a full disk. The file `reserve` reserves space for other essential writes (see `SpaceReserve`).
+/// Repairing the log after a crash needs a new segment. So that a member can restart on a full disk, the last spare segment is not used
+/// until there is space for another. The file `reserve` holds space for other essential writes (see `SpaceReserve`).
 ///
 /// Assumptions about the disk: synced data persists, and a power failure damages only sectors that are being written.
 ///
@@ -43,11 +43,11 @@
 ///   overwritten.
 /// - *A segment without its final name* (`.tmp`): deleted. A segment gets its name after its header and first batch are durable (`initial
 ///   end`).
-/// - *A released segment that still has its name*: kept; the log is merely longer than necessary.
+/// - *A released segment that was not renamed or deleted yet*: kept; the log is merely longer than necessary.
 /// - *A received snapshot that is not recorded in the log*: deleted; the leader sends it again.
 /// - *A directory without an identity*: initialized again if it contains no records, otherwise rejected.
-/// - *An invalid record before a position that a later batch header, a segment header or a snapshot taken by this member shows to be
-///   durable*: a crash cannot cause this. Recovery fails with file, offset and index range, and changes nothing.
+/// - *An invalid record in data that is known to be durable* (from a later batch header, a segment header or a snapshot taken by this
+///   member): a crash cannot cause this. Recovery fails with file, offset and index range, and changes nothing.
 ///
 /// Two kinds of damage cannot be detected. Damage to the last batch looks like an unfinished write while no later header exists; the sync
 /// mark, written when the log is idle, closes this window. And if the end of the log is lost exactly at a batch boundary, including the
@@ -59,8 +59,8 @@
 /// 2. A batch is applied completely or not at all. The hard state in a batch refers only to entries in or before the batch.
 /// 3. At most one batch is not known to be durable. It starts on a sector that contains nothing else.
 /// 4. Each segment's header contains the hard state, so releasing older segments does not lose it.
-/// 5. A snapshot gets its name once it is durable and verified. Then the log records it, and only then are segments released.
-/// 6. After a failed write or sync, nothing is written until the next start.
+/// 5. A snapshot gets its final name once it is durable and verified. Then the log records it, and only then are segments released.
+/// 6. After a failed write or sync, nothing is written until the member restarts.
 ///
 /// This package never truncates durable data, never retries a sync, never holds a whole snapshot in memory, starts no threads and reads no
 /// clock.

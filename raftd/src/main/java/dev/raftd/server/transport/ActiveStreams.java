@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps only the newest connection of each sender. Thread-safe.
 ///
-/// Connections are ordered by the sender's start counter, then by the request number in their handshake.
+/// Connections are ordered by the sender's start counter, then by the sequence number in their handshake.
 final class ActiveStreams {
     /// An accepted connection.
     static final class PeerStream {
@@ -25,7 +25,7 @@ final class ActiveStreams {
             return handshake.from();
         }
 
-        /// Whether a newer connection replaced it, or the peer is not a member any more. Nothing more is received from it.
+        /// Whether a newer connection replaced this one, or the peer is no longer a member. If so, any further data is ignored.
         boolean isSuperseded() {
             return superseded;
         }
@@ -39,7 +39,7 @@ final class ActiveStreams {
     private static final class Sender {
         private @Nullable PeerStream newest;
         private long startCount;
-        private long number;
+        private long sequence;
     }
 
     private final Map<Long, Sender> senders = new HashMap<>();
@@ -59,7 +59,7 @@ final class ActiveStreams {
             sender.newest.supersede();
         }
         sender.startCount = h.incarnation().startCount();
-        sender.number = h.number();
+        sender.sequence = h.sequence();
         PeerStream stream = new PeerStream(h, close);
         sender.newest = stream;
         return stream;
@@ -68,7 +68,7 @@ final class ActiveStreams {
     /// Two incarnations with the same start counter never get here, because [KnownPeers] accepts only one of them.
     private static boolean isNewer(Handshake h, Sender sender) {
         return h.incarnation().startCount() == sender.startCount
-                ? h.number() > sender.number
+                ? h.sequence() > sender.sequence
                 : h.incarnation().startCount() > sender.startCount;
     }
 

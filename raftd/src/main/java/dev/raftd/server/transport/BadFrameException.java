@@ -1,10 +1,10 @@
 package dev.raftd.server.transport;
 
-/// A peer's stream contains data that a correct member would never send. Has no stack trace, because the cause is sufficient.
+/// A peer's stream contains data that a correct member would never send. Has no stack trace, because the message says enough.
 final class BadFrameException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /// The value of the counter's label `cause`.
+    /// The value of the metric's `cause` label.
     enum FrameFault {
         LENGTH,
         CHECKSUM,

@@ -5,8 +5,7 @@ import dev.raftd.server.statecheck.HashRequest;
 import dev.raftd.server.statecheck.HashResponse;
 import org.jspecify.annotations.Nullable;
 
-/// The transport's view of the local member, which answers the transport's queries and receives its notifications. Called on the
-/// transport's threads.
+/// The interface through which the transport queries and notifies the local member. Called on the transport's threads.
 public interface ClusterView {
     /// The members, for a joining member; null if not known yet. Must not block.
     @Nullable
@@ -20,7 +19,7 @@ public interface ClusterView {
     /// that lags behind has an outdated list. Must not block.
     boolean isRemoved(long id);
 
-    /// Whether this member will still know of the removal after a crash. Only then may it inform the removed member, which shuts down in
+    /// Whether this member has stored the removal durably. Only then may it inform the removed member, which shuts down in
     /// response. Must not block.
     boolean isRemovedDurably(long id);
 

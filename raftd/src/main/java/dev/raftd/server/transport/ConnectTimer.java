@@ -19,17 +19,17 @@ final class ConnectTimer {
 
     private final String host;
     private final int port;
-    private final DoubleConsumer seconds;
-    private final long[] lastMillis = new long[SAMPLES];
+    private final DoubleConsumer recordSeconds;
+    private final long[] samplesMillis = new long[SAMPLES];
     private int count;
     private final LossProbe loss = new LossProbe(this::measure, Thread::startVirtualThread, System.nanoTime());
     private volatile boolean running;
 
-    /// @param seconds receives each duration, for the metrics
-    ConnectTimer(String host, int port, DoubleConsumer seconds) {
+    /// @param recordSeconds receives each duration, for the metrics
+    ConnectTimer(String host, int port, DoubleConsumer recordSeconds) {
         this.host = host;
         this.port = port;
-        this.seconds = seconds;
+        this.recordSeconds = recordSeconds;
     }
 
     void start(String peer) {
@@ -64,31 +64,31 @@ final class ConnectTimer {
     long measure() {
         // resolved first, so that a slow name server does not count as a slow network
         InetSocketAddress address = new InetSocketAddress(host, port);
-        long begunNanos = System.nanoTime();
+        long startNanos = System.nanoTime();
         try (Socket socket = new Socket()) {
             socket.connect(address, (int) Evidence.Link.CONNECT_MILLIS_MAX);
         } catch (IOException e) {
             // a refused connection takes one round trip as well; a timeout counts as the maximum
         }
-        seconds.accept((System.nanoTime() - begunNanos) / NANOS_PER_SECOND);
-        return Math.min(PeerLink.millisSince(begunNanos), Evidence.Link.CONNECT_MILLIS_MAX);
+        recordSeconds.accept((System.nanoTime() - startNanos) / NANOS_PER_SECOND);
+        return Math.min(PeerLink.millisSince(startNanos), Evidence.Link.CONNECT_MILLIS_MAX);
     }
 
     synchronized void add(long millis) {
-        lastMillis[count++ % SAMPLES] = millis;
+        samplesMillis[count++ % SAMPLES] = millis;
     }
 
-    /// The second longest of the last five times, so that a single lost packet does not count as a slow network. Returns the timeout if the
-    /// last two connections timed out, and -1 if there are too few samples.
+    /// The second longest of the last five samples, so that a single lost packet does not count as a slow network. Returns the timeout if
+    /// the last two connections timed out, and -1 if there are too few samples.
     synchronized long millis() {
         if (count < 2) {
             return UNKNOWN;
         }
-        long recent = Math.min(lastMillis[(count - 1) % SAMPLES], lastMillis[(count - 2) % SAMPLES]);
+        long recent = Math.min(samplesMillis[(count - 1) % SAMPLES], samplesMillis[(count - 2) % SAMPLES]);
         if (recent >= Evidence.Link.CONNECT_MILLIS_MAX) {
             return recent;
         }
-        long[] sorted = Arrays.stream(lastMillis, 0, Math.min(count, SAMPLES)).filter(m -> m < Evidence.Link.CONNECT_MILLIS_MAX).sorted()
+        long[] sorted = Arrays.stream(samplesMillis, 0, Math.min(count, SAMPLES)).filter(m -> m < Evidence.Link.CONNECT_MILLIS_MAX).sorted()
                 .toArray();
         return sorted.length < 2 ? UNKNOWN : sorted[sorted.length - 2];
     }

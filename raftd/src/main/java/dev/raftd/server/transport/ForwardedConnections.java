@@ -2,11 +2,11 @@ package dev.raftd.server.transport;
 
 import io.netty.channel.Channel;
 
-/// Serves connections on which followers forward requests of their clients; see [ForwardingSockets].
+/// Serves connections on which followers forward client requests; see [ForwardingSockets].
 public interface ForwardedConnections {
     /// Closes each connection.
     ForwardedConnections NONE = Channel::close;
 
-    /// Adds handlers for requests to a connected channel. Called on its event loop.
+    /// Adds the request handlers to a connected channel. Called on its event loop.
     void serve(Channel channel);
 }

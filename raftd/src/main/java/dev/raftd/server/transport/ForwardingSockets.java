@@ -11,10 +11,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Creates connections on which a follower forwards requests of its clients to the leader's peer port. Such a connection starts with a
-/// fixed line; afterwards, the leader serves it like one to its client port.
+/// Creates connections on which a follower forwards client requests to the leader's peer port. Such a connection starts with a
+/// fixed line; afterwards, the leader serves it like a client connection.
 ///
-/// The leader's client URL may not be reachable from other members, such as `http://0.0.0.0:2379` in a container. Thread-safe.
+/// The peer port is used because other members may not be able to reach the leader's client URL, for example `http://0.0.0.0:2379` in a
+/// container. Thread-safe.
 public final class ForwardingSockets extends NoDelaySocketFactory {
     /// Not a valid HTTP request, so no web page can send it.
     private static final byte[] FIRST_LINE = "raftd forwarded requests\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -36,11 +37,11 @@ public final class ForwardingSockets extends NoDelaySocketFactory {
 
     /// Recognises connections with forwarded requests on the peer port. Confined to the connection's event loop.
     static final class ForwardingDetector extends ByteToMessageDecoder {
-        private final Consumer<ChannelHandlerContext> forwarded;
+        private final Consumer<ChannelHandlerContext> onForwarded;
 
-        /// @param forwarded replaces the handlers after this one
-        ForwardingDetector(Consumer<ChannelHandlerContext> forwarded) {
-            this.forwarded = forwarded;
+        /// @param onForwarded replaces the handlers after this one
+        ForwardingDetector(Consumer<ChannelHandlerContext> onForwarded) {
+            this.onForwarded = onForwarded;
         }
 
         @Override
@@ -54,7 +55,7 @@ public final class ForwardingSockets extends NoDelaySocketFactory {
             }
             if (count == FIRST_LINE.length) {
                 in.skipBytes(count);
-                forwarded.accept(ctx);
+                onForwarded.accept(ctx);
                 ctx.pipeline().remove(this);
             }
         }

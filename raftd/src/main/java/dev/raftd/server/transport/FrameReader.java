@@ -33,7 +33,7 @@ final class FrameReader {
     }
 
     /// Whether the stream currently ends in the middle of a frame.
-    boolean midFrame() {
+    boolean isMidFrame() {
         return end > start;
     }
 

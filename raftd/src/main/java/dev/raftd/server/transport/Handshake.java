@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Identifies the sender and the receiver of a connection. Sent in the request's headers, before any frame.
 ///
-/// @param history the sender's incarnation and its previous starts
-/// @param number  sequence number of this request within the sender's incarnation
-/// @param known   the receiver's incarnation as known to the sender, null if none
-record Handshake(int version, String clusterId, long from, long to, IncarnationHistory history, long number, @Nullable Incarnation known) {
+/// @param history  the sender's incarnation and its previous starts
+/// @param sequence sequence number of this request within the sender's incarnation
+/// @param known    the receiver's incarnation as known to the sender, null if none
+record Handshake(int version, String clusterId, long from, long to, IncarnationHistory history, long sequence,
+        @Nullable Incarnation known) {
     static final int VERSION = 1;
     private static final String VERSION_HEADER = "Raftd-Protocol";
     private static final String CLUSTER_HEADER = "Raftd-Cluster";
@@ -36,15 +37,15 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
                 .add(CLUSTER_HEADER, clusterId)
                 .add(FROM_HEADER, Long.toUnsignedString(from))
                 .add(TO_HEADER, Long.toUnsignedString(to))
-                .add(INCARNATION_HEADER, text(history.current()))
-                .add(NUMBER_HEADER, Long.toUnsignedString(number));
+                .add(INCARNATION_HEADER, formatIncarnation(history.current()))
+                .add(NUMBER_HEADER, Long.toUnsignedString(sequence));
         if (!history.previous().isEmpty()) {
             headers.add(PREVIOUS_HEADER,
                     history.previous().stream().map(startId -> String.format(Locale.ROOT, "%016x", startId))
                             .collect(Collectors.joining(",")));
         }
         if (known != null) {
-            headers.add(KNOWN_HEADER, text(known));
+            headers.add(KNOWN_HEADER, formatIncarnation(known));
         }
         return headers.build();
     }
@@ -52,9 +53,9 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
     /// Returns null if a header is missing, repeated or invalid.
     static @Nullable Handshake of(HttpHeaders headers) {
         try {
-            String version = single(headers, VERSION_HEADER);
+            String version = singleValue(headers, VERSION_HEADER);
             Incarnation known = headers.contains(KNOWN_HEADER) ? incarnation(headers, KNOWN_HEADER) : null;
-            return new Handshake(Integer.parseInt(version), single(headers, CLUSTER_HEADER), number(headers, FROM_HEADER),
+            return new Handshake(Integer.parseInt(version), singleValue(headers, CLUSTER_HEADER), number(headers, FROM_HEADER),
                     number(headers, TO_HEADER), new IncarnationHistory(incarnation(headers, INCARNATION_HEADER), previousIds(headers)),
                     number(headers, NUMBER_HEADER),
                     known);
@@ -64,7 +65,7 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
     }
 
     private static long number(HttpHeaders headers, String name) {
-        return Long.parseUnsignedLong(single(headers, name));
+        return Long.parseUnsignedLong(singleValue(headers, name));
     }
 
     Incarnation incarnation() {
@@ -75,19 +76,19 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
         if (!headers.contains(PREVIOUS_HEADER)) {
             return List.of();
         }
-        String ids = single(headers, PREVIOUS_HEADER);
+        String ids = singleValue(headers, PREVIOUS_HEADER);
         if (!START_IDS.matcher(ids).matches()) {
             throw new IllegalArgumentException(PREVIOUS_HEADER);
         }
         return Arrays.stream(ids.split(",")).map(startId -> Long.parseUnsignedLong(startId, 16)).toList();
     }
 
-    private static String text(Incarnation incarnation) {
+    private static String formatIncarnation(Incarnation incarnation) {
         return String.format(Locale.ROOT, "%016x/%d/%016x", incarnation.directoryId(), incarnation.startCount(), incarnation.startId());
     }
 
     private static Incarnation incarnation(HttpHeaders headers, String name) {
-        Matcher parts = INCARNATION.matcher(single(headers, name));
+        Matcher parts = INCARNATION.matcher(singleValue(headers, name));
         if (!parts.matches()) {
             throw new IllegalArgumentException(name);
         }
@@ -95,7 +96,7 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
                 Long.parseUnsignedLong(parts.group(3), 16));
     }
 
-    private static String single(HttpHeaders headers, String name) {
+    private static String singleValue(HttpHeaders headers, String name) {
         List<String> values = headers.getAll(name);
         if (values.size() != 1) {
             throw new IllegalArgumentException(name);
@@ -126,7 +127,7 @@ record Handshake(int version, String clusterId, long from, long to, IncarnationH
                     sender + " sent a request for " + MemberIds.member(to) + "; " + receiver);
         }
         if (from == self.id()) {
-            return new HandshakeRefusal(PeerRejection.OWN_ID, "the sender also has the id of this member, " + Long.toUnsignedString(from));
+            return new HandshakeRefusal(PeerRejection.OWN_ID, "the sender has the same id as this member, " + Long.toUnsignedString(from));
         }
         if (peers.isMember(from)) {
             return null;

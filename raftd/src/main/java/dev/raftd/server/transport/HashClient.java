@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Requests the hashes of other members' stores from their peer ports.
 public final class HashClient implements PeerHashes {
-    private static final ObjectReader ANSWERS = ApiJson.lenient().readerFor(HashResponse.class);
+    private static final ObjectReader RESPONSES = ApiJson.lenient().readerFor(HashResponse.class);
     private static final long TIMEOUT_MILLIS = 1_000;
     private static final Pattern TARGET = Pattern.compile(PeerPaths.HASHES + "\\?to=(\\d{1,18})&step=(\\d{1,14})&count=(\\d{1,3})");
 
@@ -30,7 +30,7 @@ public final class HashClient implements PeerHashes {
     @Override
     public HashResponse request(String peerUrl, HashRequest request) throws IOException {
         String query = "to=" + request.to() + "&step=" + request.step() + "&count=" + request.count();
-        return PeerClient.get(client, peerUrl, PeerPaths.HASHES, query, ANSWERS);
+        return PeerClient.get(client, peerUrl, PeerPaths.HASHES, query, RESPONSES);
     }
 
     /// Parses the path and query of a request; null if it is invalid.

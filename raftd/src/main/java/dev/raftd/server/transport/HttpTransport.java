@@ -36,9 +36,10 @@ public final class HttpTransport implements Transport, AutoCloseable {
     private final PartialSnapshots partials = new PartialSnapshots();
     private final PeerNotices notices = new PeerNotices();
     private final AtomicLong handshakes = new AtomicLong();
-    /// URLs of the members in this member's own list, and of those that only other members have reported.
-    private Map<Long, String> ownList = Map.of();
-    private final Map<Long, String> reportedByPeers = new HashMap<>();
+    /// URLs of the members in this member's own list.
+    private Map<Long, String> configuredUrls = Map.of();
+    /// URLs of the members that only other members have reported.
+    private final Map<Long, String> reportedUrls = new HashMap<>();
     /// Replaced as a whole; only [#updateLinks] writes it.
     private volatile Map<Long, PeerLink> links = Map.of();
     private volatile PeerUrls peers;
@@ -81,17 +82,17 @@ public final class HttpTransport implements Transport, AutoCloseable {
 
     @Override
     public synchronized void members(Map<Long, String> peerUrls) {
-        ownList = Map.copyOf(peerUrls);
-        reportedByPeers.keySet().removeIf(id -> ownList.containsKey(id) || view.isRemoved(id));
+        configuredUrls = Map.copyOf(peerUrls);
+        reportedUrls.keySet().removeIf(id -> configuredUrls.containsKey(id) || view.isRemoved(id));
         updateLinks();
     }
 
     /// Adds a member that this member's own list does not contain yet; see [UnknownPeerLookup].
     private synchronized void addReported(long id, String url) {
-        if (ownList.containsKey(id) || view.isRemoved(id) || HttpUrl.parse(url) == null) {
+        if (configuredUrls.containsKey(id) || view.isRemoved(id) || HttpUrl.parse(url) == null) {
             return;
         }
-        reportedByPeers.put(id, url);
+        reportedUrls.put(id, url);
         updateLinks();
     }
 
@@ -101,8 +102,8 @@ public final class HttpTransport implements Transport, AutoCloseable {
         if (closed) {
             return;
         }
-        Map<Long, String> all = new HashMap<>(reportedByPeers);
-        all.putAll(ownList);
+        Map<Long, String> all = new HashMap<>(reportedUrls);
+        all.putAll(configuredUrls);
         peers = new PeerUrls(config.id(), all);
         Map<Long, PeerLink> next = new HashMap<>();
         all.forEach((id, text) -> {

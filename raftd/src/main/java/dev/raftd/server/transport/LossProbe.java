@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 /// Estimates the packet loss between this member and a peer. Thread-safe.
 ///
 /// TCP hides lost packets, but it retransmits a lost SYN only after a second. So when messages arrive irregularly, this class
-/// opens connections for a few seconds and counts those that take that long.
+/// opens connections for a few seconds and counts how many take a second or more.
 final class LossProbe {
     /// Linux waits at least this long before it retransmits lost data.
     private static final long GAP_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(200);
@@ -30,7 +30,7 @@ final class LossProbe {
     private long heardNanos;
     private long lastGapNanos;
     private long seriesEndNanos;
-    private long nextNanos;
+    private long nextProbeNanos;
 
     /// @param connectMillis opens a connection and returns how long that took
     LossProbe(LongSupplier connectMillis, Executor background, long nowNanos) {
@@ -51,10 +51,10 @@ final class LossProbe {
                 return;
             }
             seriesEndNanos = nowNanos + SERIES_NANOS;
-            nextNanos = nowNanos;
+            nextProbeNanos = nowNanos;
         }
-        for (int i = 0; i < BURST_MAX && nowNanos - nextNanos >= 0; i++) {
-            nextNanos += INTERVAL_NANOS;
+        for (int i = 0; i < BURST_MAX && nowNanos - nextProbeNanos >= 0; i++) {
+            nextProbeNanos += INTERVAL_NANOS;
             background.execute(() -> count(connectMillis.getAsLong(), nowNanos));
         }
     }

@@ -110,9 +110,9 @@ public final class MemoryPort {
         void run() throws IOException;
     }
 
-    private byte[] frame(FrameSource writing) {
+    private byte[] frame(FrameSource source) {
         try {
-            writing.run();
+            source.run();
         } catch (IOException e) {
             throw new UncheckedIOException("writing to memory cannot fail", e);
         }
@@ -154,9 +154,9 @@ public final class MemoryPort {
         private final PeerStream stream;
         private final FrameReader frames = new FrameReader(config.limits().frameBytesMax());
         private final long sizeBytes;
-        private @Nullable Message announced;
+        private @Nullable Message snapshotMessage;
         private Snapshots.@Nullable Sink sink;
-        private long arrivedBytes;
+        private long receivedBytes;
 
         private Inbound(PeerStream stream, long sizeBytes) {
             this.stream = stream;
@@ -201,14 +201,14 @@ public final class MemoryPort {
         }
 
         private void snapshotFrame(byte[] array, int offset, int length) throws BadFrameException {
-            if (announced == null) {
+            if (snapshotMessage == null) {
                 Message m = PeerConnection.decode(array, offset, length);
                 PeerMessageCheck.snapshot(m, stream.peer(), peers);
-                announced = m;
+                snapshotMessage = m;
                 begin(m);
             } else {
-                arrivedBytes += length;
-                if (arrivedBytes > sizeBytes) {
+                receivedBytes += length;
+                if (receivedBytes > sizeBytes) {
                     throw new BadFrameException(FrameFault.SNAPSHOT_SIZE,
                             "a snapshot exceeds its announced size of " + sizeBytes + " bytes");
                 }
@@ -237,8 +237,8 @@ public final class MemoryPort {
         /// @return whether it was accepted
         public boolean finish() {
             Snapshots.Sink to = sink;
-            Message m = announced;
-            if (to == null || m == null || arrivedBytes != sizeBytes || stream.isSuperseded()) {
+            Message m = snapshotMessage;
+            if (to == null || m == null || receivedBytes != sizeBytes || stream.isSuperseded()) {
                 abort();
                 return false;
             }

@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
 ///     claim ──> nothing, or the existing part ──> receiving ──> release (complete or invalid) or keep ──> claim or expire
 final class PartialSnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(PartialSnapshots.class);
-    /// Two leaders send snapshots at the same time only if one of them does not know yet that it was replaced.
+    /// Two are enough: two leaders send snapshots at the same time only if one of them does not know yet that it was replaced.
     private static final int KEPT_MAX = 2;
-    /// How long to wait for a connection that was just replaced to release its part.
+    /// How long to wait for a connection that was just replaced to release its partial snapshot.
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /// A partially received snapshot. Confined to the thread that claimed it.
@@ -67,7 +67,7 @@ final class PartialSnapshots {
     private final Map<SnapshotName, Partial> kept = new LinkedHashMap<>();
     private boolean closed;
 
-    /// Claims a snapshot and returns its existing part, null if there is none. The caller must release it.
+    /// Claims a snapshot and returns the part received so far, or null if there is none. The caller must release the claim.
     synchronized @Nullable Partial claim(SnapshotName name) throws InterruptedException {
         long deadline = System.nanoTime() + WAIT_NANOS;
         for (long left = WAIT_NANOS; claimed.contains(name) && left > 0; left = deadline - System.nanoTime()) {
@@ -92,7 +92,7 @@ final class PartialSnapshots {
         }
     }
 
-    /// Keeps the part after its connection broke.
+    /// Keeps a partial snapshot after its connection broke.
     synchronized void keep(SnapshotName name, Partial partial) {
         release(name);
         Partial before = closed ? partial : kept.put(name, partial);
@@ -104,7 +104,7 @@ final class PartialSnapshots {
         }
     }
 
-    /// Deletes a part that no sender has resumed in time.
+    /// Deletes a partial snapshot whose transfer was not resumed in time.
     synchronized void expire(SnapshotName name, Partial partial) {
         if (kept.get(name) == partial) {
             LOG.info("deleted {} bytes of the snapshot of index {}, because no member resumed the transfer", partial.receivedBytes(),

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 ///
 ///     pending ── request received ──> unidentified ── handshake accepted ──> identified
 ///
-/// Connections from outside cannot lock out members: a new connection replaces the oldest unidentified one from the address with the most
-/// unidentified connections.
+/// Outsiders cannot lock out members: at the limit, a new connection evicts the oldest unidentified connection from the address that has
+/// the most of them.
 final class PeerAdmission {
     private enum AdmissionState {
         /// No request received yet.
@@ -37,26 +37,26 @@ final class PeerAdmission {
 
     /// Admits a new connection.
     ///
-    /// @return the connection to close to make room, null if there is room; the new one itself if all others belong to members
+    /// @return the connection to evict, or null if there is room. If all others belong to members, this is the new connection.
     synchronized @Nullable Channel admit(Channel channel) {
         connections.put(channel, AdmissionState.PENDING);
-        Channel replaced = null;
+        Channel evicted = null;
         if (connections.size() > limits.admission().connectionsMax()) {
-            replaced = oldest(false);
+            evicted = chooseEviction(false);
         } else if (count(AdmissionState.PENDING) > limits.admission().pendingHandshakesMax()) {
-            replaced = oldest(true);
+            evicted = chooseEviction(true);
         }
-        if (replaced != null) {
-            connections.remove(replaced);
+        if (evicted != null) {
+            connections.remove(evicted);
         }
-        return replaced;
+        return evicted;
     }
 
     private long count(AdmissionState state) {
         return connections.values().stream().filter(s -> s == state).count();
     }
 
-    private Channel oldest(boolean pendingOnly) {
+    private Channel chooseEviction(boolean pendingOnly) {
         Map<Object, List<Channel>> unidentified = new HashMap<>();
         connections.forEach((channel, state) -> {
             if (state == AdmissionState.PENDING || !pendingOnly && state == AdmissionState.UNIDENTIFIED) {
@@ -64,8 +64,8 @@ final class PeerAdmission {
             }
         });
         List<Channel> largestGroup = List.of();
-        for (List<Channel> ofAddress : unidentified.values()) {
-            largestGroup = ofAddress.size() > largestGroup.size() ? ofAddress : largestGroup;
+        for (List<Channel> group : unidentified.values()) {
+            largestGroup = group.size() > largestGroup.size() ? group : largestGroup;
         }
         return largestGroup.getFirst();
     }

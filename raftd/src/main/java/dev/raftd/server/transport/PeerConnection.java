@@ -150,12 +150,12 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     private void request(ChannelHandlerContext ctx, HttpRequest request) {
         admission.requestReceived(ctx.channel());
-        boolean post = HttpMethod.POST.equals(request.method());
+        boolean isPost = HttpMethod.POST.equals(request.method());
         if (BrowserCheck.isFromPage(request.headers())) {
             refuse(ctx, PeerRejection.ORIGIN_REFUSED, "the request comes from a web page");
-        } else if (post && request.uri().equals(PeerPaths.STREAM)) {
+        } else if (isPost && request.uri().equals(PeerPaths.STREAM)) {
             open(ctx, request, server.streams().messages(), PeerConnectionState.STREAM);
-        } else if (post && request.uri().equals(PeerPaths.SNAPSHOT)) {
+        } else if (isPost && request.uri().equals(PeerPaths.SNAPSHOT)) {
             open(ctx, request, server.streams().snapshots(), PeerConnectionState.SNAPSHOT);
         } else if (!BrowserCheck.isKnownHost(request.headers(), server.config().listenHost(), server.peers().get().urls().values())) {
             // streams do not need this check, because no browser sends Expect
@@ -164,7 +164,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             members(ctx);
         } else if (HttpMethod.GET.equals(request.method()) && request.uri().startsWith(PeerPaths.HASHES + "?")) {
             hashes(ctx, HashClient.parse(request.uri()));
-        } else if (post && request.uri().equals(PeerPaths.NOTICE)) {
+        } else if (isPost && request.uri().equals(PeerPaths.NOTICE)) {
             notice(ctx, request);
         } else {
             refuse(ctx, PeerRejection.NOT_FOUND,
@@ -229,7 +229,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
                 T result = work.call();
                 ctx.executor().execute(() -> (state == PeerConnectionState.PREPARING ? done : onAbandoned).accept(result));
             } catch (RejectedExecutionException e) {
-                LOG.debug("the peer port was closed before a peer was answered");
+                LOG.debug("the peer port was closed before it could respond to a peer");
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } catch (Throwable e) {
@@ -248,8 +248,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             case SENDER_DATA_ROLLED_BACK -> refuse(ctx, PeerRejection.DATA_ROLLED_BACK,
                     "the data directory of " + MemberIds.member(h.from()) + " is older than it was when " + MemberIds.member(h.to())
                             + " last heard from it");
-            // Any client could claim this, so this member does not stop because of it. It stops only if the other member rejects its
-            // connection for this reason.
+            // Any client could make this claim, so this member keeps running. It stops only if the peer rejects one of its outgoing
+            // connections for this reason.
             case OWN_DATA_MISSING, OWN_DATA_ROLLED_BACK -> refuse(ctx, PeerRejection.RECEIVER_LOST_DATA,
                     MemberIds.member(h.from()) + " remembers a different data directory for " + MemberIds.member(h.to())
                             + ", or a newer state of it");
@@ -303,7 +303,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         ctx.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER));
     }
 
-    /// The snapshot and the offset that a request sends.
+    /// Which snapshot a request sends, and from which offset.
     private record SnapshotOffset(SnapshotName name, long offset) {
         /// For a stream of messages.
         static final SnapshotOffset NONE = new SnapshotOffset(new SnapshotName(0, 0, 0, 0), 0);
@@ -376,7 +376,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void end(ChannelHandlerContext ctx, FrameReader reader) throws BadFrameException {
-        if (reader.midFrame()) {
+        if (reader.isMidFrame()) {
             throw new BadFrameException(FrameFault.TRUNCATED, "the stream ends in the middle of a frame");
         }
         if (snapshot != null) {
@@ -456,8 +456,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         ctx.writeAndFlush(response).addListener(written -> linger(ctx));
     }
 
-    /// Closing a socket with unread data would reset the connection and could discard the response. Therefore the peer gets time to read it
-    /// and close first.
+    /// Closing a socket with unread data would reset the connection and could discard the response. So give the peer time to read the
+    /// response and close first.
     private static void linger(ChannelHandlerContext ctx) {
         if (ctx.channel() instanceof DuplexChannel duplex) {
             duplex.shutdownOutput();

@@ -24,13 +24,13 @@ import org.slf4j.LoggerFactory;
 ///     connecting ── accepted ──> up ── write fails, peer closes, silence ──> down ── pause ──> connecting
 ///         └───────────────── refused, failed ──────────────────────────────────┘
 ///
-/// Messages are queued while connecting and dropped while down. When the connection goes down, the peer is reported as unreachable once,
+/// Messages are queued while connecting and dropped while down. The peer is reported as unreachable once when the connection goes down,
 /// and again for each dropped message.
 final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
     private static final String CONNECTING = "connecting";
     /// The period over which broken connections are counted.
-    private static final int BREAKS_SECONDS = 60;
+    private static final int BREAKS_WINDOW_SECONDS = 60;
 
     private final PeerLinkContext context;
     private final PeerClient client;
@@ -43,15 +43,15 @@ final class PeerLink {
     /// When a message from the peer last arrived, by System.nanoTime.
     private volatile long heardNanos = System.nanoTime();
     /// Confined to the link's thread.
-    private boolean up;
+    private boolean wasConnected;
     private boolean reportedUnreachable;
     /// For diagnostics: the last change between up and down, and the last dropped message.
     private volatile LinkStatus status = new LinkStatus(System.nanoTime(), CONNECTING, "");
     private volatile long droppedNanos;
     private volatile boolean hasDropped;
-    private final RecentValues breaks = new RecentValues(Long::sum, BREAKS_SECONDS);
+    private final RecentValues breaks = new RecentValues(Long::sum, BREAKS_WINDOW_SECONDS);
 
-    /// @param cause why it is disconnected, empty if it is connected
+    /// @param cause why the link is down; empty if it is up
     private record LinkStatus(long sinceNanos, String cause, String detail) {}
 
     PeerLink(PeerLinkContext context) {
@@ -66,7 +66,7 @@ final class PeerLink {
         Thread.ofPlatform().daemon().name("peer-" + context.name()).start(this::run);
     }
 
-    /// Starts to measure how long it takes to connect to the peer.
+    /// Starts measuring how long it takes to connect to the peer.
     void startTimer() {
         timer.start(context.name());
     }
@@ -144,15 +144,15 @@ final class PeerLink {
         try {
             while (!isClosed()) {
                 queue.accept();
-                up = false;
-                Ending ending = attempt();
+                wasConnected = false;
+                DisconnectReason reason = attempt();
                 if (isClosed()) {
                     return;
                 }
-                markDisconnected(ending);
-                dropQueueAndReport(ending.detail);
+                markDisconnected(reason);
+                dropQueueAndReport(reason.detail);
                 closed.await(pauseMillis, TimeUnit.MILLISECONDS);
-                pauseMillis = up
+                pauseMillis = wasConnected
                         ? context.limits().link().backoffMillisMin()
                         : Math.min(2 * pauseMillis, context.limits().link().backoffMillisMax());
             }
@@ -162,21 +162,21 @@ final class PeerLink {
     }
 
     /// Why a connection ended.
-    private record Ending(String cause, String detail) {}
+    private record DisconnectReason(String cause, String detail) {}
 
     /// Marks the link as down; keeps the original time if it was down before.
-    private void markDisconnected(Ending ending) {
+    private void markDisconnected(DisconnectReason reason) {
         LinkStatus before = status;
-        boolean wasUp = before.cause.isEmpty() || before.cause.equals(CONNECTING);
-        if (up) {
+        boolean isNewOutage = before.cause.isEmpty() || before.cause.equals(CONNECTING);
+        if (wasConnected) {
             breaks.add(1, System.nanoTime());
         }
-        status = new LinkStatus(wasUp ? System.nanoTime() : before.sinceNanos, ending.cause, ending.detail);
+        status = new LinkStatus(isNewOutage ? System.nanoTime() : before.sinceNanos, reason.cause, reason.detail);
     }
 
     private void dropQueueAndReport(String why) {
         context.metrics().droppedOut(queue.refuse());
-        if (reportedUnreachable && !up) {
+        if (reportedUnreachable && !wasConnected) {
             return;
         }
         reportedUnreachable = true;
@@ -185,26 +185,26 @@ final class PeerLink {
     }
 
     /// Opens a connection and uses it until it ends. An unexpected error ends only the connection, not the link.
-    private Ending attempt() {
+    private DisconnectReason attempt() {
         try {
             return stream();
         } catch (RuntimeException | Error e) {
             LOG.error("the connection to peer {} failed", context.name(), e);
-            return new Ending("internal_error", e.toString());
+            return new DisconnectReason("internal_error", e.toString());
         }
     }
 
     /// Returns why the connection ended.
-    private Ending stream() {
+    private DisconnectReason stream() {
         Call current = client.http().newCall(context.request(PeerPaths.STREAM, new StreamBody()));
         call = current;
         if (isClosed()) {
-            return new Ending("closed", "closed");
+            return new DisconnectReason("closed", "closed");
         }
         try (Response response = current.execute()) {
-            return new Ending(PeerLinkContext.cause(response), context.refusal(response));
+            return new DisconnectReason(PeerLinkContext.cause(response), context.refusal(response));
         } catch (IOException e) {
-            return new Ending(cause(e), String.valueOf(e.getMessage()));
+            return new DisconnectReason(cause(e), String.valueOf(e.getMessage()));
         }
     }
 
@@ -218,8 +218,8 @@ final class PeerLink {
         };
     }
 
-    private void becameConnected() {
-        up = true;
+    private void markConnected() {
+        wasConnected = true;
         status = new LinkStatus(System.nanoTime(), "", "");
         reportedUnreachable = false;
         heardNanos = System.nanoTime();
@@ -232,7 +232,7 @@ final class PeerLink {
         public void writeTo(BufferedSink sink) throws IOException {
             SocketChannel channel = Objects.requireNonNull(client.socket()).getChannel();
             try (StreamWriter opened = new StreamWriter(channel, queue, context, () -> heardNanos)) {
-                becameConnected();
+                markConnected();
                 writer = opened;
                 opened.run();
             } finally {

@@ -25,8 +25,8 @@ record PeerLinkContext(long peer, HttpUrl url, TransportLimits limits, LongFunct
                 .build();
     }
 
-    /// Why the peer rejected the request, for the log. Also notifies the member of rejections that make it stop. These are taken from
-    /// raftd's own header and not from the HTTP status, because an unrelated server may listen on that address.
+    /// Why the peer rejected the request, for the log. Also notifies the local member if the rejection requires it to stop. The reason
+    /// comes from raftd's own header and not from the HTTP status, because an unrelated server may be listening on that address.
     String refusal(Response response) {
         String cause = response.header(PeerPaths.REFUSAL, "");
         if (PeerRejection.MEMBER_REMOVED.code().equals(cause)) {
@@ -36,16 +36,16 @@ record PeerLinkContext(long peer, HttpUrl url, TransportLimits limits, LongFunct
         } else if (PeerRejection.DATA_ROLLED_BACK.code().equals(cause)) {
             view.dataRolledBack(peer);
         }
-        return "HTTP status " + response.code() + (isReadable(cause) ? " " + cause + PeerRejection.next(cause) : "");
+        return "HTTP status " + response.code() + (isValidCode(cause) ? " " + cause + PeerRejection.next(cause) : "");
     }
 
     /// The error code of a rejected request.
     static String cause(Response response) {
         String cause = response.header(PeerPaths.REFUSAL, "");
-        return isReadable(cause) ? cause : "http_" + response.code();
+        return isValidCode(cause) ? cause : "http_" + response.code();
     }
 
-    private static boolean isReadable(@Nullable String cause) {
+    private static boolean isValidCode(@Nullable String cause) {
         return cause != null && cause.matches("[a-z_]{1,40}");
     }
 

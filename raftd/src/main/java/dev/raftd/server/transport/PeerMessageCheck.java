@@ -9,11 +9,11 @@ import dev.raftd.raftpb.Snapshot;
 import dev.raftd.server.transport.BadFrameException.FrameFault;
 import java.io.IOException;
 
-/// Validates messages from peers. Messages of a correct member always pass; the core relies on these properties.
+/// Validates messages from peers. Messages from a correct member always pass. The Raft core relies on these checks.
 final class PeerMessageCheck {
     /// Upper bound for terms and indexes, so that adding to them never overflows. The codec rejects negative values.
     private static final long TERM_AND_INDEX_LIMIT = 1L << 62;
-    /// The elements of smaller frames are not counted, because they cannot decode to much data.
+    /// Smaller frames skip the element count, because decoding them cannot allocate much memory.
     private static final int COUNTED_BYTES_MIN = 4 << 10;
     /// Minimum size of an encoded entry: tag and length, and the fields type, term and index, which are always written.
     private static final int ENTRY_BYTES_MIN = 8;
@@ -25,7 +25,7 @@ final class PeerMessageCheck {
 
     /// How a message type may be transferred.
     private enum MessageRoute {
-        /// On the stream, sent by its original sender.
+        /// On the stream, directly from the original sender.
         STREAM,
         /// On the stream, possibly forwarded by a follower with the original sender's id: proposals, reads and leadership transfers from
         /// members that mistook the follower for the leader.

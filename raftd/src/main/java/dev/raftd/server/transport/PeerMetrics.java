@@ -13,10 +13,10 @@ import java.util.function.DoubleConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts events of the peer port, and rate-limits the logging of each kind of error. Thread-safe.
+/// Counts peer port events, and rate-limits the logging of each kind of error. Thread-safe.
 final class PeerMetrics {
     private static final Logger LOG = LoggerFactory.getLogger(PeerMetrics.class);
-    static final long LOG_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
+    static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final double ROUND_TRIP_SECONDS_MIN = 0.000_031_25;
     private static final int ROUND_TRIP_BUCKETS = 16;
 
@@ -29,9 +29,9 @@ final class PeerMetrics {
     private final CounterDataPoint sentBytes;
     private final CounterDataPoint receivedMessages;
     private final CounterDataPoint receivedBytes;
-    private final Map<PeerRejection, AtomicLong> refusalsLogged = new EnumMap<>(PeerRejection.class);
-    private final AtomicLong notStoredLogged = new AtomicLong(System.nanoTime() - LOG_NANOS_MIN);
-    private final Map<BadFrameException.FrameFault, AtomicLong> badFramesLogged = new EnumMap<>(BadFrameException.FrameFault.class);
+    private final Map<PeerRejection, AtomicLong> refusalLoggedNanos = new EnumMap<>(PeerRejection.class);
+    private final AtomicLong notStoredLoggedNanos = new AtomicLong(System.nanoTime() - LOG_INTERVAL_NANOS);
+    private final Map<BadFrameException.FrameFault, AtomicLong> badFrameLoggedNanos = new EnumMap<>(BadFrameException.FrameFault.class);
 
     PeerMetrics(PrometheusRegistry registry) {
         refused = counter(registry, "raftd_peer_refused", "Connections and requests rejected on the peer port", "cause");
@@ -49,12 +49,12 @@ final class PeerMetrics {
         receivedMessages = messages.labelValues("in");
         sentBytes = bytes.labelValues("out");
         receivedBytes = bytes.labelValues("in");
-        long longAgo = System.nanoTime() - LOG_NANOS_MIN;
+        long longAgo = System.nanoTime() - LOG_INTERVAL_NANOS;
         for (PeerRejection r : PeerRejection.values()) {
-            refusalsLogged.put(r, new AtomicLong(longAgo));
+            refusalLoggedNanos.put(r, new AtomicLong(longAgo));
         }
         for (BadFrameException.FrameFault c : BadFrameException.FrameFault.values()) {
-            badFramesLogged.put(c, new AtomicLong(longAgo));
+            badFrameLoggedNanos.put(c, new AtomicLong(longAgo));
         }
     }
 
@@ -68,7 +68,7 @@ final class PeerMetrics {
 
     void refused(PeerRejection cause, Object remote, String detail) {
         refused.labelValues(cause.code()).inc();
-        if (mayLog(refusalsLogged.get(cause))) {
+        if (mayLog(refusalLoggedNanos.get(cause))) {
             LOG.warn("rejected a request to the peer port from {}: {}: {}", remote, cause.code(), detail);
         }
     }
@@ -80,7 +80,7 @@ final class PeerMetrics {
 
     void badFrame(BadFrameException e, Object remote) {
         badFrames.labelValues(e.reason().name().toLowerCase(Locale.ROOT)).inc();
-        if (mayLog(badFramesLogged.get(e.reason()))) {
+        if (mayLog(badFrameLoggedNanos.get(e.reason()))) {
             LOG.warn("closed a connection to the peer port from {}: {}", remote, e.getMessage());
         }
     }
@@ -109,7 +109,7 @@ final class PeerMetrics {
 
     /// A received snapshot is invalid, or its file could not be written.
     void notStored(long peer, String why) {
-        if (mayLog(notStoredLogged)) {
+        if (mayLog(notStoredLoggedNanos)) {
             LOG.warn("cannot store the snapshot from peer {}: {}", Long.toUnsignedString(peer), why);
         }
     }
@@ -122,6 +122,6 @@ final class PeerMetrics {
     private static boolean mayLog(AtomicLong last) {
         long now = System.nanoTime();
         long then = last.get();
-        return now - then >= LOG_NANOS_MIN && last.compareAndSet(then, now);
+        return now - then >= LOG_INTERVAL_NANOS && last.compareAndSet(then, now);
     }
 }

@@ -9,7 +9,7 @@ final class PeerPaths {
     static final String MEMBER = "Raftd-Member";
     /// `?to=INDEX&step=N&count=N`
     static final String HASHES = "/raft/v1/hashes";
-    /// The file and the offset that a snapshot request sends. If the offset is wrong, the response contains the right one.
+    /// Which file a snapshot request sends, and from which offset. If the offset is wrong, the response contains the right one.
     static final String SNAPSHOT_NAME = "Raftd-Snapshot";
     static final String OFFSET = "Raftd-Offset";
     /// The reason for a rejection, in lower case.

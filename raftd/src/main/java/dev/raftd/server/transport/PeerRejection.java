@@ -23,8 +23,8 @@ enum PeerRejection {
     MEMBER_REMOVED(ErrorCode.MEMBER_REMOVED.httpStatus(), "stop this member, which was removed from the cluster"),
     /// The sender uses a different data directory than before.
     DATA_MISSING(409,
-            "restore this member's original data directory; if it never had another one, another program has connected under its id: block "
-                    + "that program and replace the member: raftctl members replace"),
+            "restore this member's original data directory; if the directory never changed, another program has connected under this "
+                    + "member's id: block that program and replace the member: raftctl members replace"),
     /// The sender's data directory is an older copy.
     DATA_ROLLED_BACK(409, "do not restore data directories from a copy; replace this member: raftctl members replace"),
     /// The sender remembers a different data directory for this member, or a newer state of it.

@@ -29,7 +29,7 @@ final class PeerServer {
     record PeerServerContext(TransportConfig config, Supplier<PeerUrls> peers, LocalReplica member, PeerMetrics metrics,
             PeerStreams streams, SenderChecks senders) {}
 
-    /// The interfaces of the member behind the port.
+    /// The interfaces through which the port reaches the local member.
     record LocalReplica(MessageReceiver receiver, Snapshots files, ClusterView view) {}
 
     /// The active streams and transfers.
@@ -88,7 +88,7 @@ final class PeerServer {
     }
 
     /// Parses HTTP/1.1 strictly, so that line endings, header names and body lengths are unambiguous.
-    private static HttpDecoderConfig decoding() {
+    private static HttpDecoderConfig decoderConfig() {
         return new HttpDecoderConfig().setMaxInitialLineLength(LINE_BYTES_MAX)
                 .setMaxHeaderSize(HEADERS_BYTES_MAX)
                 .setMaxChunkSize(CHUNK_BYTES_MAX)
@@ -99,7 +99,7 @@ final class PeerServer {
     private final class PeerChannelInitializer extends ChannelInitializer<Channel> {
         @Override
         protected void initChannel(Channel channel) {
-            HttpRequestDecoder decoder = new HttpRequestDecoder(decoding());
+            HttpRequestDecoder decoder = new HttpRequestDecoder(decoderConfig());
             HttpResponseEncoder encoder = new HttpResponseEncoder();
             PeerConnection connection = new PeerConnection(context, admission);
             channel.pipeline().addLast(new ForwardingSockets.ForwardingDetector(ctx -> {

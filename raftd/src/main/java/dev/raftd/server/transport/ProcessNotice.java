@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// they use it only for `raftctl why`.
 ///
 /// @param status  the exit status; null while the process runs
-/// @param code    the code of the reason, in lower case
+/// @param code    the reason code, in lower case
 /// @param message one sentence and the next step
 public record ProcessNotice(@Nullable Integer status, String code, String message) {
     private static final int CONNECT_MILLIS = 200;
@@ -28,15 +28,15 @@ public record ProcessNotice(@Nullable Integer status, String code, String messag
     private static final String RUNNING = "running";
     private static final String CODE = "Raftd-Notice-Code";
     private static final String MESSAGE = "Raftd-Notice-Message";
-    private static final Pattern CODE_TEXT = Pattern.compile("[a-z_]{1,40}");
+    private static final Pattern CODE_PATTERN = Pattern.compile("[a-z_]{1,40}");
     private static final Pattern NUMBER = Pattern.compile("\\d{1,20}");
 
-    /// Sends the notice to all peers concurrently. Returns after the deadline at the latest.
+    /// Sends the notice to all peers concurrently. Blocks no longer than `timeout`.
     ///
-    /// @param from this member
-    public void send(long from, Collection<String> peerUrls, Duration deadline) {
+    /// @param from this member's id
+    public void send(long from, Collection<String> peerUrls, Duration timeout) {
         List<Thread> senders = peerUrls.stream().map(url -> Thread.ofVirtual().start(() -> send(from, URI.create(url)))).toList();
-        long endNanos = System.nanoTime() + deadline.toNanos();
+        long endNanos = System.nanoTime() + timeout.toNanos();
         try {
             for (Thread sender : senders) {
                 sender.join(Duration.ofNanos(Math.max(1, endNanos - System.nanoTime())));
@@ -76,7 +76,7 @@ public record ProcessNotice(@Nullable Integer status, String code, String messag
         String status = headers.get(STATUS, "");
         String code = headers.get(CODE, "");
         boolean isRunning = status.equals(RUNNING);
-        if (!CODE_TEXT.matcher(code).matches() || !isRunning && (!NUMBER.matcher(status).matches() || status.length() > 3)) {
+        if (!CODE_PATTERN.matcher(code).matches() || !isRunning && (!NUMBER.matcher(status).matches() || status.length() > 3)) {
             return null;
         }
         try {

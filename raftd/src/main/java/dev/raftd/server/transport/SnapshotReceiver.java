@@ -30,30 +30,30 @@ final class SnapshotReceiver {
     private final PeerStream stream;
     private final Channel channel;
     private final SnapshotName name;
-    private final Consumer<Boolean> answer;
+    private final Consumer<Boolean> onResult;
     private final ChunkQueue chunks;
     /// Owned by the event loop at first. A virtual thread takes ownership when the transfer starts or is aborted.
     private final @Nullable Partial existing;
-    private boolean opened;
+    private boolean threadStarted;
     /// Confined to the event loop.
     private long arrivedBytes;
 
     /// @param existing the part that was received before, null if there is none; the sender continues after it
-    /// @param answer   receives the result, on the event loop
+    /// @param onResult receives the result, on the event loop
     SnapshotReceiver(PeerServerContext server, PeerStream stream, Channel channel, SnapshotName name, @Nullable Partial existing,
-            Consumer<Boolean> answer) {
+            Consumer<Boolean> onResult) {
         this.server = server;
         this.stream = stream;
         this.channel = channel;
         this.name = name;
         this.existing = existing;
-        this.answer = answer;
+        this.onResult = onResult;
         chunks = new ChunkQueue(CHUNKS_MAX, channel.config()::setAutoRead);
         arrivedBytes = existing == null ? 0 : existing.receivedBytes();
     }
 
     void frame(byte[] array, int offset, int length) throws BadFrameException {
-        if (!opened) {
+        if (!threadStarted) {
             startWriting(PeerConnection.decode(array, offset, length));
         } else {
             addChunk(Arrays.copyOfRange(array, offset, offset + length));
@@ -67,7 +67,7 @@ final class SnapshotReceiver {
                 || existing != null && !existing.metadata().equals(metadata)) {
             throw new BadFrameException(FrameFault.SHAPE, "the snapshot of index " + metadata.index() + " differs from the announced one");
         }
-        opened = true;
+        threadStarted = true;
         Thread.ofVirtual().name("snapshot-from-" + Long.toUnsignedString(stream.peer())).start(() -> run(m, metadata));
     }
 
@@ -91,8 +91,8 @@ final class SnapshotReceiver {
     /// May be called at any time; has no effect after the end.
     void abort() {
         chunks.end(ABORT);
-        if (!opened) {
-            opened = true;
+        if (!threadStarted) {
+            threadStarted = true;
             Thread.ofVirtual().start(() -> release(existing, true));
         }
     }
@@ -118,7 +118,7 @@ final class SnapshotReceiver {
             release(partial, broken);
             server.metrics().snapshot("in", accepted);
             boolean ok = accepted;
-            later(() -> answer.accept(ok), 0);
+            runLater(() -> onResult.accept(ok), 0);
         }
     }
 
@@ -149,14 +149,15 @@ final class SnapshotReceiver {
         }
         server.streams().partials().keep(name, partial);
         Runnable expire = () -> Thread.ofVirtual().start(() -> server.streams().partials().expire(name, partial));
-        later(expire, server.config().limits().snapshots().resumeMillis());
+        runLater(expire, server.config().limits().snapshots().resumeMillis());
     }
 
-    private void later(Runnable task, long millis) {
+    private void runLater(Runnable task, long millis) {
         try {
             channel.eventLoop().schedule(task, millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
-            LOG.debug("the peer port was closed before the snapshot of peer {} was answered", Long.toUnsignedString(stream.peer()));
+            LOG.debug("the peer port was closed before it could respond to the snapshot from peer {}",
+                    Long.toUnsignedString(stream.peer()));
         }
     }
 }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// Sends snapshots to one peer, one at a time, each on its own virtual thread and connection. Holds one chunk in memory.
 final class SnapshotSender {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
-    /// Maximum number of requests per snapshot, including those to which the receiver replies with a different offset to start at.
+    /// Maximum number of requests per snapshot, including those that the receiver redirects to another offset.
     private static final int ATTEMPTS_MAX = 10;
     /// Limits the kernel's send buffer. With megabytes in the buffer, a transfer over a slow link would appear to be stuck.
     private static final int SEND_BUFFER_BYTES = 256 << 10;

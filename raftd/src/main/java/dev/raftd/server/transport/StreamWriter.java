@@ -50,8 +50,8 @@ final class StreamWriter implements Closeable {
     private final ByteBuffer reusableChunk = ByteBuffer.allocate(2 * CHUNK_BYTES);
     /// The part of the current chunk that is not written yet.
     private ByteBuffer chunk = ByteBuffer.allocate(0);
-    private long progressNanos = System.nanoTime();
-    private long silentSinceNanos = progressNanos;
+    private long lastProgressNanos = System.nanoTime();
+    private long silentSinceNanos = lastProgressNanos;
     private @Nullable IOException failure;
 
     /// @param heardNanos supplies the time at which data from the peer last arrived on any connection
@@ -91,8 +91,8 @@ final class StreamWriter implements Closeable {
         }
     }
 
-    /// Writes the messages that senders did not write themselves. Returns when the socket is closed or the peer sends anything: the peer
-    /// only sends to end the connection. If we did not watch for incoming data, we would not notice that the connection has ended until a
+    /// Writes the messages that senders did not write themselves. Returns when the socket is closed or the peer sends anything, which it
+    /// does only to end the connection. If we did not watch for incoming data, we would not notice that the connection had ended until a
     /// write failed, and messages would already be lost.
     void run() throws IOException {
         try {
@@ -126,11 +126,11 @@ final class StreamWriter implements Closeable {
                 return true;
             }
             chunk = nextChunk();
-            progressNanos = nowNanos;
+            lastProgressNanos = nowNanos;
         }
         if (channel.write(chunk) > 0) {
-            progressNanos = nowNanos;
-        } else if (nowNanos - progressNanos >= TimeUnit.MILLISECONDS.toNanos(limits.writeTimeoutMillis())) {
+            lastProgressNanos = nowNanos;
+        } else if (nowNanos - lastProgressNanos >= TimeUnit.MILLISECONDS.toNanos(limits.writeTimeoutMillis())) {
             throw new InterruptedIOException("the peer accepted no data for " + limits.writeTimeoutMillis() + " ms");
         }
         if (chunk.hasRemaining()) {

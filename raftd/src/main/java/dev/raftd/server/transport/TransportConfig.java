@@ -40,7 +40,7 @@ public record TransportConfig(long id, String clusterId, String listenHost, int 
         public TransportLimits {
             requirePositive(frameBytesMax);
             if (frameBytesMax > FrameReader.PAYLOAD_BYTES_MAX) {
-                throw new IllegalArgumentException("frameBytesMax must fit into three bytes");
+                throw new IllegalArgumentException("frameBytesMax must fit in three bytes");
             }
             if (snapshots.chunkBytes > frameBytesMax) {
                 throw new IllegalArgumentException("a snapshot chunk must not exceed frameBytesMax");
@@ -73,10 +73,10 @@ public record TransportConfig(long id, String clusterId, String listenHost, int 
         }
     }
 
-    /// When the connection to a peer is replaced.
+    /// Timeouts that end the connection to a peer, and the backoff before reconnecting.
     ///
     /// @param writeTimeoutMillis timeout for a write
-    /// @param silenceMillis      time without any data from the peer while sending
+    /// @param silenceMillis      how long the peer may stay silent while this member is sending
     /// @param backoffMillisMin   pause after the first failed attempt; doubles each time
     /// @param backoffMillisMax   maximum pause
     public record LinkLimits(int writeTimeoutMillis, int silenceMillis, int backoffMillisMin, int backoffMillisMax) {
@@ -88,10 +88,10 @@ public record TransportConfig(long id, String clusterId, String listenHost, int 
         }
     }
 
-    /// The transfer of snapshot files.
+    /// Limits for snapshot transfers.
     ///
     /// @param bytesMax       maximum size of a received file
-    /// @param chunkBytes     size of the chunks of a sent file
+    /// @param chunkBytes     chunk size for sending a file
     /// @param bytesPerSecond maximum rate for sending a file
     /// @param timeoutMillis  timeout for the next chunk, and for the receiver to make the snapshot durable
     /// @param resumeMillis   how long to keep a partially received snapshot for its sender to resume

@@ -14,11 +14,11 @@ import org.slf4j.LoggerFactory;
 
 /// Looks up unknown senders by asking the known members.
 ///
-/// A member that is far behind does not know recently added members, one of which may be the leader and the only one that can send it the
-/// missing entries. The member does not trust the unknown sender, but it trusts a known member that lists the sender. Thread-safe.
+/// A member that is far behind does not know the recently added members. One of them may be the leader, and only the leader can send the
+/// missing entries. An unknown sender is not trusted until a known member lists it. Thread-safe.
 final class UnknownPeerLookup {
     private static final Logger LOG = LoggerFactory.getLogger(UnknownPeerLookup.class);
-    private static final int ANSWER_MILLIS_MAX = 2_000;
+    private static final int RESPONSE_TIMEOUT_MILLIS = 2_000;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     /// Maximum number of unknown senders to look up; far more than a cluster has members.
     private static final int UNKNOWN_MAX = 64;
@@ -27,7 +27,7 @@ final class UnknownPeerLookup {
     private final BiConsumer<Long, String> found;
     private final Set<Long> unknownIds = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean running = new AtomicBoolean();
-    private volatile long lastNanos = System.nanoTime() - PAUSE_NANOS;
+    private volatile long lastLookupNanos = System.nanoTime() - PAUSE_NANOS;
 
     /// @param found receives the id and peer URL of a sender that a known member lists
     UnknownPeerLookup(TransportConfig config, BiConsumer<Long, String> found) {
@@ -35,12 +35,12 @@ final class UnknownPeerLookup {
         this.found = found;
     }
 
-    /// An unknown sender was rejected. Starts the lookup, whose result applies to the sender's next attempt.
+    /// Called when an unknown sender was rejected. Starts the lookup, whose result applies to the sender's next attempt.
     void unknown(long id, Map<Long, String> known) {
         if (unknownIds.size() < UNKNOWN_MAX) {
             unknownIds.add(id);
         }
-        if (System.nanoTime() - lastNanos >= PAUSE_NANOS && !running.getAndSet(true)) {
+        if (System.nanoTime() - lastLookupNanos >= PAUSE_NANOS && !running.getAndSet(true)) {
             Thread.ofVirtual().name("peer-lookup").start(() -> ask(known));
         }
     }
@@ -53,7 +53,7 @@ final class UnknownPeerLookup {
                 }
             });
         } finally {
-            lastNanos = System.nanoTime();
+            lastLookupNanos = System.nanoTime();
             unknownIds.clear();
             running.set(false);
         }
@@ -61,7 +61,7 @@ final class UnknownPeerLookup {
 
     private void ask(String url) {
         try {
-            MembersResponse members = ClusterClient.members(url, ANSWER_MILLIS_MAX);
+            MembersResponse members = ClusterClient.members(url, RESPONSE_TIMEOUT_MILLIS);
             if (!members.clusterId().equals(config.clusterId())) {
                 return;
             }

@@ -18,18 +18,18 @@ import org.jspecify.annotations.Nullable;
 /// Finds out what responds at a URL by requesting the list of members, as a joining member does.
 public final class UrlProbe implements PeerProbe {
     private static final ObjectReader MEMBERS = ApiJson.lenient().readerFor(MembersResponse.class);
-    private static final long ANSWER_BYTES_MAX = 1 << 20;
+    private static final long RESPONSE_BYTES_MAX = 1 << 20;
     private static final int CONNECT_MILLIS_MAX = 500;
-    private static final int ANSWER_MILLIS_MAX = 1_000;
+    private static final int RESPONSE_TIMEOUT_MILLIS = 1_000;
 
-    private final int answerMillisMax;
+    private final int responseTimeoutMillis;
 
     public UrlProbe() {
-        this(ANSWER_MILLIS_MAX);
+        this(RESPONSE_TIMEOUT_MILLIS);
     }
 
-    UrlProbe(int answerMillisMax) {
-        this.answerMillisMax = answerMillisMax;
+    UrlProbe(int responseTimeoutMillis) {
+        this.responseTimeoutMillis = responseTimeoutMillis;
     }
 
     @Override
@@ -40,7 +40,7 @@ public final class UrlProbe implements PeerProbe {
         }
         try {
             InetAddress host = InetAddress.getByName(url.host());
-            if (!listens(new InetSocketAddress(host, url.port()))) {
+            if (!isListening(new InetSocketAddress(host, url.port()))) {
                 return new ProbeResult.NoResponse();
             }
         } catch (UnknownHostException e) {
@@ -49,7 +49,7 @@ public final class UrlProbe implements PeerProbe {
         return ask(url);
     }
 
-    private static boolean listens(InetSocketAddress address) {
+    private static boolean isListening(InetSocketAddress address) {
         try (Socket socket = new Socket()) {
             socket.connect(address, CONNECT_MILLIS_MAX);
             return true;
@@ -60,16 +60,16 @@ public final class UrlProbe implements PeerProbe {
 
     private ProbeResult ask(HttpUrl url) {
         Request request = new Request.Builder().url(url.newBuilder().encodedPath(PeerPaths.CLUSTER).build()).build();
-        try (Response response = PeerClient.withTimeout(answerMillisMax).newCall(request).execute()) {
-            return response.code() == 200 ? answered(response) : new ProbeResult.Other("it answered " + response.code());
+        try (Response response = PeerClient.withTimeout(responseTimeoutMillis).newCall(request).execute()) {
+            return response.code() == 200 ? parseResponse(response) : new ProbeResult.Other("it answered " + response.code());
         } catch (IOException e) {
             return new ProbeResult.Other("it does not respond over HTTP");
         }
     }
 
-    private static ProbeResult answered(Response response) throws IOException {
+    private static ProbeResult parseResponse(Response response) throws IOException {
         try {
-            MembersResponse members = MEMBERS.readValue(response.peekBody(ANSWER_BYTES_MAX).bytes());
+            MembersResponse members = MEMBERS.readValue(response.peekBody(RESPONSE_BYTES_MAX).bytes());
             long id = id(response.header(PeerPaths.MEMBER));
             if (id != 0 && members != null) {
                 return new ProbeResult.ClusterMember(members.clusterId(), id);

@@ -12,14 +12,14 @@
 ///     snapshot  = frame(raftpb.Message: MsgSnap without data) frame(chunk)*
 ///                 its headers identify the file (index, term, size, checksum) and the offset of the first chunk
 ///
-/// 1. The request headers contain the cluster, sender, receiver, protocol version, the sender's incarnation, a request number, and the
+/// 1. The request headers contain the cluster, sender, receiver, protocol version, the sender's incarnation, a sequence number, and the
 ///    receiver's incarnation as known to the sender. They are checked, and a new incarnation is stored, before the server responds with
 ///    `100 Continue` and the first frame is sent. A request is rejected if it is for another cluster or receiver, if the sender is unknown
 ///    or removed, or if a data directory was lost (see [dev.raftd.server.incarnation]).
 /// 2. A frame's length is validated before memory is allocated, its checksum before it is decoded, and the message's type, sender and
 ///    fields before it is passed to [dev.raftd.server.replica.Transport.MessageReceiver#received]. The first invalid frame closes the
 ///    connection.
-/// 3. A sender's new stream replaces its previous one, from which nothing more is received. Repeated handshakes are rejected.
+/// 3. A sender's new stream replaces its previous one; further data on the old one is ignored. Repeated handshakes are rejected.
 /// 4. Queues, frames, connections, pending handshakes and running snapshot transfers are limited. Messages that exceed a limit are dropped
 ///    and counted, and their receiver is reported as unreachable.
 /// 5. A partially received snapshot is kept for a while, so that a sender of the same file can resume. A file is verified completely before
@@ -38,9 +38,9 @@
 /// - *HTTP/1.1 chunked streams.* One long POST per direction carries length-prefixed frames. It handles over a million small frames per
 ///   second, and `curl` can talk to it.
 /// - *New connections replace old unidentified ones.* A limit that rejected new connections would let idle ones keep a restarting member
-///   out. So the port closes the oldest unidentified connection of the address that has the most.
-/// - *A partial snapshot is identified by its file name.* Snapshot files are the same on all members, so the part received from one
-///   leader is useful to the next. Only the receiver decides where a transfer continues.
+///   out. So the port closes the oldest unidentified connection from the address that has the most of them.
+/// - *A partial snapshot is identified by its index, term, size and checksum.* Snapshot files are the same on all members, so a new leader
+///   can resume the old leader's transfer. Only the receiver decides where a transfer continues.
 @NullMarked
 package dev.raftd.server.transport;
 

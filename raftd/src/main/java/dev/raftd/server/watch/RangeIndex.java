@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 
 /// Finds the watched ranges that contain a key. Confined to one thread.
 ///
-/// Single keys are found by hash. The bounds of all other ranges cut the keys into segments, and each segment knows the ranges that cover
-/// it:
+/// Single keys are found by hash. The bounds of all other ranges split the key space into segments, and each segment lists the ranges that
+/// cover it:
 ///
 ///     ranges    a────────m        segments   a: {1}   f: {1, 2}   m: {2}   t: {}
 ///                    f───────t

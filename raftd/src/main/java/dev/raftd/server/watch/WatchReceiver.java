@@ -2,7 +2,7 @@ package dev.raftd.server.watch;
 
 import java.util.List;
 
-/// Receives the changes of one watch. Called by one thread at a time, which it must not block.
+/// Receives the changes of one watch. Called by one thread at a time. Must not block.
 public interface WatchReceiver {
     /// The watch has started. Called first.
     ///
@@ -14,7 +14,7 @@ public interface WatchReceiver {
     /// @param revision all changes up to this revision have now been reported
     void changed(long revision, List<WatchEvent> events);
 
-    /// The watch ended: changes that it had not reported yet were compacted.
+    /// The watch has ended because changes were compacted before it could report them.
     ///
     /// @param compacted the oldest revision that can still be read
     void compacted(long compacted);

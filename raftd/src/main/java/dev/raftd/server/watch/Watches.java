@@ -34,26 +34,26 @@ public final class Watches implements StoreListener {
     private final Executor executor;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicInteger count = new AtomicInteger();
-    /// States before pending compactions, from which unreported changes can still be read.
+    /// Views of the store from just before each pending compaction. Unreported changes can still be read from them.
     private final Queue<StoreView> beforeCompactions = new ConcurrentLinkedQueue<>();
 
-    private final Reports reports;
+    private final ReportListener listener;
     private final Set<Cursor> behind = ConcurrentHashMap.newKeySet();
     /// Number of watches that ended because of a compaction.
-    private final AtomicLong compacted = new AtomicLong();
+    private final AtomicLong compactedCount = new AtomicLong();
 
     // Confined to the executor.
     private final RangeIndex<Cursor> current = new RangeIndex<>();
-    /// The revision up to which changes were reported to the watches that are up to date.
+    /// The up-to-date watches have received all changes through this revision.
     private long revision = -1;
     /// The last entry whose changes were reported.
-    private long index;
-    /// Whether any watch has reported a change of an entry after `index`.
+    private long reportedIndex;
+    /// Whether any watch has reported a change of an entry after `reportedIndex`.
     private boolean reportedAny;
 
     /// Notified when changes were reported.
     @FunctionalInterface
-    public interface Reports {
+    public interface ReportListener {
         /// Watches have reported the changes of all entries from `afterIndex + 1` to `upToIndex`.
         void reported(long afterIndex, long upToIndex);
     }
@@ -62,12 +62,12 @@ public final class Watches implements StoreListener {
         this(store, executor, (_, _) -> {});
     }
 
-    /// @param store    opens the state that was published last
-    /// @param executor runs one task after the other
-    public Watches(Supplier<StoreView> store, Executor executor, Reports reports) {
+    /// @param store    opens a view of the most recently published state
+    /// @param executor runs tasks sequentially
+    public Watches(Supplier<StoreView> store, Executor executor, ReportListener listener) {
         this.store = store;
         this.executor = executor;
-        this.reports = reports;
+        this.listener = listener;
     }
 
     public Watch watch(WatchRequest request, WatchReceiver receiver) {
@@ -77,7 +77,7 @@ public final class Watches implements StoreListener {
         return cursor;
     }
 
-    /// Runs a task on the executor, so that it never overlaps with a call of a receiver.
+    /// Runs a task on the executor, so that it never overlaps with a call to a receiver.
     public void execute(Runnable task) {
         executor.execute(task);
     }
@@ -102,13 +102,13 @@ public final class Watches implements StoreListener {
 
     @Override
     public WatchStatus status() {
-        Cursor last = behind.stream().min(Comparator.comparingLong(cursor -> cursor.next)).orElse(null);
-        return last == null
-                ? new WatchStatus(count(), 0, 0, "", compacted.get())
-                : new WatchStatus(count(), behind.size(), last.next, text(last.request.keys()), compacted.get());
+        Cursor slowest = behind.stream().min(Comparator.comparingLong(cursor -> cursor.next)).orElse(null);
+        return slowest == null
+                ? new WatchStatus(count(), 0, 0, "", compactedCount.get())
+                : new WatchStatus(count(), behind.size(), slowest.next, describe(slowest.request.keys()), compactedCount.get());
     }
 
-    private static String text(KeyRange keys) {
+    private static String describe(KeyRange keys) {
         return keys.isSingle() ? keys.from().toString() : keys.equals(KeyRange.ALL) ? "*" : keys.from() + "*";
     }
 
@@ -138,7 +138,7 @@ public final class Watches implements StoreListener {
         executor.execute(() -> progressNow(watches, reached));
     }
 
-    /// Like [#progress], but reports before it returns. To be called in a task of [#execute] only.
+    /// Like [#progress], but reports before it returns. Call it only from a task passed to [#execute].
     public void progressNow(Collection<? extends Watch> watches, LongConsumer reached) {
         reportAll();
         if (watches.stream().allMatch(w -> ((Cursor) w).hasReached(revision))) {
@@ -161,17 +161,17 @@ public final class Watches implements StoreListener {
 
     /// Reports the next changes to the watches that are up to date.
     ///
-    /// @return whether none are left
+    /// @return whether all changes have been reported
     private boolean reportSome() {
         // open the view first: if it contains a compaction, the state before that compaction is already in the queue
         try (StoreView view = store.get()) {
-            StoreView earlier = beforeCompactions.peek();
-            if (earlier == null) {
+            StoreView beforeCompaction = beforeCompactions.peek();
+            if (beforeCompaction == null) {
                 return report(view);
             }
-            if (report(earlier)) {
+            if (report(beforeCompaction)) {
                 beforeCompactions.remove();
-                earlier.close();
+                beforeCompaction.close();
             }
             return false;
         }
@@ -187,7 +187,7 @@ public final class Watches implements StoreListener {
         }
         if (current.isEmpty()) {
             revision = view.revision();
-            index = view.appliedIndex();
+            reportedIndex = view.appliedIndex();
             return true;
         }
         Map<Cursor, List<WatchEvent>> events = new LinkedHashMap<>();
@@ -200,9 +200,9 @@ public final class Watches implements StoreListener {
             return false;
         }
         if (reportedAny) {
-            reports.reported(index, view.appliedIndex());
+            listener.reported(reportedIndex, view.appliedIndex());
         }
-        index = view.appliedIndex();
+        reportedIndex = view.appliedIndex();
         reportedAny = false;
         return true;
     }
@@ -214,13 +214,13 @@ public final class Watches implements StoreListener {
         return largest[0];
     }
 
-    /// Visits changes up to a limited number and size, but never only a part of a revision.
+    /// Visits changes until a count or size limit is reached, but never splits a revision.
     private static final class ChangeBatch {
         private final long last;
         private final ToIntFunction<KeyVersion> visitor;
         private int left = TASK_CHANGES_MAX;
         private long bytes;
-        private long at;
+        private long visitedRevision;
         private boolean truncated;
 
         /// @param last    the last revision to visit
@@ -234,11 +234,11 @@ public final class Watches implements StoreListener {
             if (version.modRevision() > last) {
                 return false;
             }
-            if (left <= 0 && version.modRevision() != at) {
+            if (left <= 0 && version.modRevision() != visitedRevision) {
                 truncated = true;
                 return false;
             }
-            at = version.modRevision();
+            visitedRevision = version.modRevision();
             bytes += visitor.applyAsInt(version);
             left = bytes < BATCH_BYTES ? left - 1 : 0;
             return true;
@@ -246,14 +246,14 @@ public final class Watches implements StoreListener {
 
         /// The revision up to which every change was visited.
         long reached() {
-            return truncated ? at : last;
+            return truncated ? visitedRevision : last;
         }
     }
 
     private enum WatchState {
         /// Changes are reported as soon as they are applied.
         CURRENT,
-        /// It still reads earlier changes from the store.
+        /// The watch is still reading earlier changes from the store.
         BEHIND,
         ENDED
     }
@@ -342,7 +342,7 @@ public final class Watches implements StoreListener {
             try (StoreView view = store.get()) {
                 if (next < view.compactedRevision()) {
                     end();
-                    compacted.incrementAndGet();
+                    compactedCount.incrementAndGet();
                     receiver.compacted(view.compactedRevision());
                     return;
                 }

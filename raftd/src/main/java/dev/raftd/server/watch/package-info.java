@@ -9,11 +9,11 @@
 ///
 /// 1. A watch is a position in the store's changes and a filter. It has no buffer, so a slow watcher costs nothing and delays no others.
 /// 2. A watcher receives every change of its keys once, in the order of revisions, and all changes of one revision together.
-/// 3. A revision is reported as reached only after all changes up to it.
-/// 4. Matching a change costs a search among the watched ranges, not a visit to every watch.
-/// 5. A batch of events exceeds 1 MiB only by its last revision.
+/// 3. Progress to a revision is reported only after all changes up to that revision have been reported.
+/// 4. Matching a change takes one lookup in the watched ranges, not a scan of all watches.
+/// 5. A batch of events exceeds 1 MiB by at most the size of its last revision.
 ///
-/// This package never waits for a watcher, keeps no view of the store open between turns, and reads no clock.
+/// This package never waits for a watcher, keeps no view of the store open between tasks, and reads no clock.
 ///
 /// Threads: everything runs on one sequential executor, receivers included. The methods of [Watches] and [Watch] may be called on any
 /// thread, except for [Watches#start] and [Watches#end].

@@ -51,8 +51,8 @@ class CheckersTest {
         history.write(1, put("a", "1"));
         history.write(1, put("a", "2"));
         int read = history.invoke(2, get("a"));
-        OperationOutcome.Got old = (OperationOutcome.Got) history.evaluate(get("a"), 1);
-        history.respond(read, new OperationOutcome.Got(2, 2, old.kv()));
+        OperationOutcome.GetOutcome old = (OperationOutcome.GetOutcome) history.evaluate(get("a"), 1);
+        history.respond(read, new OperationOutcome.GetOutcome(2, 2, old.kv()));
         assertIllegal();
     }
 
@@ -68,8 +68,8 @@ class CheckersTest {
     void aSerializableReadBeyondTheCommitIndexIsIllegal() {
         history.write(1, put("a", "1"));
         int read = history.invoke(2, serializableGet("a"));
-        OperationOutcome.Got got = (OperationOutcome.Got) history.evaluate(get("a"));
-        history.respond(read, new OperationOutcome.Got(7, 1, got.kv()));
+        OperationOutcome.GetOutcome got = (OperationOutcome.GetOutcome) history.evaluate(get("a"));
+        history.respond(read, new OperationOutcome.GetOutcome(7, 1, got.kv()));
         assertIllegalByLog();
     }
 
@@ -115,11 +115,11 @@ class CheckersTest {
     @Test
     void aDirtyReadIsIllegal() {
         history.write(1, put("a", "1"));
-        OperationOutcome.Got current = (OperationOutcome.Got) history.evaluate(get("a"));
+        OperationOutcome.GetOutcome current = (OperationOutcome.GetOutcome) history.evaluate(get("a"));
         history.respond(history.invoke(1, put("a", "2")), new OperationOutcome.NotApplied());
         int read = history.invoke(2, get("a"));
         var kv = current.kv();
-        history.respond(read, new OperationOutcome.Got(1, 1, new dev.raftd.api.KeyValue(kv.key(), Bytes.utf8("2"), 1, 2, 2)));
+        history.respond(read, new OperationOutcome.GetOutcome(1, 1, new dev.raftd.api.KeyValue(kv.key(), Bytes.utf8("2"), 1, 2, 2)));
         assertIllegal();
     }
 
@@ -291,11 +291,11 @@ class CheckersTest {
     void onlyTheIndexCheckRejectsARangeThatMixesTwoRevisions() {
         history.write(1, put("a1", "1"));
         int range = history.invoke(3, range("a", 10));
-        OperationOutcome.Ranged early = (OperationOutcome.Ranged) history.evaluate(range("a", 10));
+        OperationOutcome.RangeOutcome early = (OperationOutcome.RangeOutcome) history.evaluate(range("a", 10));
         history.write(1, put("a1", "2"));
         history.write(1, put("a2", "3"));
-        OperationOutcome.Ranged late = (OperationOutcome.Ranged) history.evaluate(range("a", 10));
-        history.respond(range, new OperationOutcome.Ranged(3, 4, List.of(early.kvs().getFirst(), late.kvs().getLast()), false));
+        OperationOutcome.RangeOutcome late = (OperationOutcome.RangeOutcome) history.evaluate(range("a", 10));
+        history.respond(range, new OperationOutcome.RangeOutcome(3, 4, List.of(early.kvs().getFirst(), late.kvs().getLast()), false));
         assertThat(Linearizability.check(history.build())).isEqualTo(CheckResult.OK);
         assertIllegalByIndex();
     }
@@ -304,9 +304,9 @@ class CheckersTest {
     void aRangeThatMissesAKeyIsIllegal() {
         history.write(1, put("a1", "1"));
         history.write(1, put("a2", "2"));
-        OperationOutcome.Ranged whole = (OperationOutcome.Ranged) history.evaluate(range("a", 10));
+        OperationOutcome.RangeOutcome whole = (OperationOutcome.RangeOutcome) history.evaluate(range("a", 10));
         int range = history.invoke(3, range("a", 10));
-        history.respond(range, new OperationOutcome.Ranged(2, 2, whole.kvs().subList(1, 2), false));
+        history.respond(range, new OperationOutcome.RangeOutcome(2, 2, whole.kvs().subList(1, 2), false));
         assertIllegal();
     }
 
@@ -326,11 +326,11 @@ class CheckersTest {
         history.write(1, put("a", "1"));
         history.write(1, delete("a"));
         history.respond(history.invoke(2, get("a")),
-                new OperationOutcome.Got(OperationOutcome.NO_INDEX, OperationOutcome.NO_REVISION, null));
+                new OperationOutcome.GetOutcome(OperationOutcome.NO_INDEX, OperationOutcome.NO_REVISION, null));
         assertLegal();
         history.write(1, put("a", "2"));
         history.respond(history.invoke(2, get("a")),
-                new OperationOutcome.Got(OperationOutcome.NO_INDEX, OperationOutcome.NO_REVISION, null));
+                new OperationOutcome.GetOutcome(OperationOutcome.NO_INDEX, OperationOutcome.NO_REVISION, null));
         assertIllegal();
     }
 

@@ -87,11 +87,11 @@ final class HistoryBuilder {
         StoreView view = views.get((int) index);
         return switch (request) {
             case OperationRequest.WriteRequest r -> throw new IllegalArgumentException("not a read: " + r);
-            case OperationRequest.Get r -> new OperationOutcome.Got(index, view.revision(), view.get(r.key()));
+            case OperationRequest.Get r -> new OperationOutcome.GetOutcome(index, view.revision(), view.get(r.key()));
             case OperationRequest.RangeRead r -> {
                 var found = view.range(r.prefix(), r.after(), r.limit() + 1);
                 int count = Math.min(found.size(), r.limit());
-                yield new OperationOutcome.Ranged(index, view.revision(), found.subList(0, count), count < found.size());
+                yield new OperationOutcome.RangeOutcome(index, view.revision(), found.subList(0, count), count < found.size());
             }
         };
     }

@@ -96,7 +96,7 @@ final class RandomHistory {
 
     /// The key's revision, or sometimes 0.
     private long revision(String key) {
-        OperationOutcome.Got got = (OperationOutcome.Got) history.evaluate(HistoryBuilder.get(key));
+        OperationOutcome.GetOutcome got = (OperationOutcome.GetOutcome) history.evaluate(HistoryBuilder.get(key));
         return got.kv() == null || random.nextInt(4) == 0 ? 0 : got.kv().modRevision();
     }
 }

@@ -34,8 +34,8 @@ class RandomHistoryTest {
 
     private static RecordedOperation withoutIndexes(RecordedOperation o) {
         OperationOutcome built = switch (o.outcome()) {
-            case OperationOutcome.Got t when t.kv() == null ->
-                new OperationOutcome.Got(OperationOutcome.NO_INDEX, OperationOutcome.NO_REVISION, null);
+            case OperationOutcome.GetOutcome t when t.kv() == null ->
+                new OperationOutcome.GetOutcome(OperationOutcome.NO_INDEX, OperationOutcome.NO_REVISION, null);
             case OperationOutcome.CompareFailed t -> new OperationOutcome.CompareFailed(OperationOutcome.NO_INDEX, t.modRevision());
             default -> o.outcome();
         };
@@ -64,17 +64,17 @@ class RandomHistoryTest {
             List<RecordedOperation> all = new ArrayList<>(built.build().operations());
             List<Integer> reads = new ArrayList<>();
             for (int i = 0; i < all.size(); i++) {
-                if (all.get(i).outcome() instanceof OperationOutcome.Got got && got.kv() != null && !all.get(i).isSerializable()) {
+                if (all.get(i).outcome() instanceof OperationOutcome.GetOutcome got && got.kv() != null && !all.get(i).isSerializable()) {
                     reads.add(i);
                 }
             }
             int wrong = reads.get(seed % reads.size());
             RecordedOperation o = all.get(wrong);
-            OperationOutcome.Got got = (OperationOutcome.Got) o.outcome();
+            OperationOutcome.GetOutcome got = (OperationOutcome.GetOutcome) o.outcome();
             KeyValue kv = got.kv();
             KeyValue falsified = new KeyValue(kv.key(), kv.value(), kv.createRevision(), kv.modRevision(), kv.version() + 1);
             all.set(wrong, new RecordedOperation(o.process(), o.request(), o.call(), o.ret(),
-                    new OperationOutcome.Got(got.index(), got.revision(), falsified)));
+                    new OperationOutcome.GetOutcome(got.index(), got.revision(), falsified)));
             History h = new History(all);
             assertThat(Linearizability.check(h)).as("search, seed " + seed).isInstanceOf(CheckResult.Illegal.class);
             assertThat(IndexCheck.check(h, built.log)).as("log, seed " + seed).isInstanceOf(CheckResult.Illegal.class);

@@ -68,11 +68,11 @@ class EtcdCommandTest {
         assertThat(config.name()).as("the last flag takes precedence").isEqualTo("two");
         assertThat(config.storage().dataDir()).isEqualTo(Path.of("d").toAbsolutePath());
         assertThat(config.addresses().listenPeer().port()).isZero();
-        assertThat(config.clients().etcd().syncs()).isFalse();
+        assertThat(config.clients().etcd().fsync()).isFalse();
         assertThat(config.clients().etcd().limits().progressInterval()).isEqualTo(Duration.ofSeconds(90));
         assertThat(config.clients().etcd().limits().operationsMax()).isEqualTo(1_000);
-        assertThat(config("--unsafe-no-fsync=true").clients().etcd().syncs()).isFalse();
-        assertThat(config("--unsafe-no-fsync=false").clients().etcd().syncs()).isTrue();
+        assertThat(config("--unsafe-no-fsync=true").clients().etcd().fsync()).isFalse();
+        assertThat(config("--unsafe-no-fsync=false").clients().etcd().fsync()).isTrue();
     }
 
     @Test
@@ -96,7 +96,7 @@ class EtcdCommandTest {
                 "true");
         assertThat(config(environment).name()).isEqualTo("variable");
         assertThat(config(environment).cluster().token()).isEqualTo("t");
-        assertThat(config(environment).clients().etcd().syncs()).isFalse();
+        assertThat(config(environment).clients().etcd().fsync()).isFalse();
         assertThat(config(environment, "--name=flag").name()).isEqualTo("flag");
     }
 
@@ -115,10 +115,10 @@ class EtcdCommandTest {
         RaftdConfig config = config("--listen-client-urls=http://0.0.0.0:2379,http://127.0.0.1:4001",
                 "--listen-metrics-urls=http://127.0.0.1:2381", "--advertise-client-urls=http://example.org:2379,http://10.0.0.1:4001");
         assertThat(config.addresses().listenClient()).isEqualTo(new Address("0.0.0.0", 2379));
-        assertThat(config.clients().etcd().further().clients()).containsExactly(new Address("127.0.0.1", 4001),
+        assertThat(config.clients().etcd().extra().clients()).containsExactly(new Address("127.0.0.1", 4001),
                 new Address("127.0.0.1", 2381));
         assertThat(config.addresses().advertiseClient()).isEqualTo(new Address("example.org", 2379));
-        assertThat(config.clients().etcd().further().advertised()).containsExactly("http://10.0.0.1:4001");
+        assertThat(config.clients().etcd().extra().advertised()).containsExactly("http://10.0.0.1:4001");
         assertThat(config.clients().etcd().hosts()).as("other machines connect by any name").containsExactly("*");
         assertThat(config().clients().etcd().hosts()).as("a local member rejects host names chosen by web pages").isEqualTo(Set.of());
     }
@@ -163,7 +163,7 @@ class EtcdCommandTest {
                 "--listen-peer-urls=http://127.0.0.1:20000,http://127.0.0.1:20003");
         assertThat(config.addresses()).isEqualTo(new RaftdConfig.Addresses(new Address("0.0.0.0", 0), new Address("0.0.0.0", 0),
                 new Address("127.0.0.1", 20_000)));
-        assertThat(config.clients().etcd().further().peers()).containsExactly(new Address("127.0.0.1", 20_003));
+        assertThat(config.clients().etcd().extra().peers()).containsExactly(new Address("127.0.0.1", 20_003));
     }
 
     @Test
@@ -172,7 +172,7 @@ class EtcdCommandTest {
                 "--advertise-client-urls=unix:///run/etcd.sock");
         assertThat(config.addresses().listenClient().isUnix()).isTrue();
         assertThat(config.addresses().advertiseClient().url()).isEqualTo("unix:///run/etcd.sock");
-        assertThat(config.clients().etcd().further().clients()).extracting(Address::url).containsExactly("unix://localhost:20001",
+        assertThat(config.clients().etcd().extra().clients()).extracting(Address::url).containsExactly("unix://localhost:20001",
                 "http://localhost:2379");
         assertThatThrownBy(() -> config("--listen-peer-urls=unix://p")).hasMessageContaining("does not start with http://");
     }
@@ -228,7 +228,7 @@ class EtcdCommandTest {
             assertThat(config.cluster().token()).isEqualTo("etcd-cluster");
             assertThat(config.cluster().peers()).hasSize(2);
             assertThat(config.clients().etcd().snapshotEntries()).isEqualTo(10_000);
-            assertThat(config.clients().etcd().further().clients()).containsExactly(new Address("localhost", 4001));
+            assertThat(config.clients().etcd().extra().clients()).containsExactly(new Address("localhost", 4001));
             assertThat(config.clients().etcd().hosts()).containsExactlyInAnyOrder("one.example", "two.example");
             assertThat(config.storage().history().time()).isEqualTo(Duration.ofHours(1));
         }

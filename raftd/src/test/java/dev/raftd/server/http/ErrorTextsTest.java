@@ -107,8 +107,8 @@ final class ErrorTextsTest extends ServerTest {
             Host: evil.example                   | host_not_allowed       | this member is not known as "evil.example"
             Host: localhost:x                    | invalid_argument       | Host is "localhost:x"; it must be a name or an address, with or without a port
             X: y                                 | invalid_argument       | header Host is missing
-            Host: localhost, Origin: http://evil | origin_refused         | web pages of "http://evil" may not send this request
-            Host: localhost, Sec-Fetch-Site: cross-site | origin_refused  | a web page of another site sent this request
+            Host: localhost, Origin: http://evil | origin_refused         | web pages from "http://evil" may not send this request
+            Host: localhost, Sec-Fetch-Site: cross-site | origin_refused  | a web page from another site sent this request
             Host: localhost, Expect: 200-ok      | invalid_argument       | Expect is "200-ok"; only 100-continue is supported
             Host: localhost, Content-Length: 5x  | invalid_argument       | Content-Length is "5x"; it must be a number
             Host: localhost, Transfer-Encoding: gzip | invalid_argument   | Transfer-Encoding is "gzip"; only chunked is supported

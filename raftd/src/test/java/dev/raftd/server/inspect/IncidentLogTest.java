@@ -41,7 +41,7 @@ class IncidentLogTest {
         log.add(new Incident(2, "leader_changed", 2, "member 2 leads term 3"));
         String text = Objects.requireNonNull(log.records().unsaved());
         assertThat(log.records().unsaved()).as("nothing is new").isNull();
-        log.records().notSaved();
+        log.records().markUnsaved();
         assertThat(log.records().unsaved()).as("the first text was not written").isEqualTo(text);
         IncidentLog next = new IncidentLog();
         next.records().restore(text.substring(0, text.length() - 5));

@@ -52,11 +52,11 @@ final class TrafficTest {
     void heartbeatsDoNotCountAsNews() {
         traffic.watch(true);
         traffic.sent(heartbeat(2));
-        assertThat(traffic.hasNews()).isFalse();
+        assertThat(traffic.hasNonHeartbeats()).isFalse();
         traffic.sent(app(2, 4, 1));
-        assertThat(traffic.hasNews()).isTrue();
+        assertThat(traffic.hasNonHeartbeats()).isTrue();
         traffic.take();
-        assertThat(traffic.hasNews()).isFalse();
+        assertThat(traffic.hasNonHeartbeats()).isFalse();
     }
 
     @Test

@@ -240,7 +240,7 @@ class JourneysTest {
         for (long peer = 2; peer < 200; peer++) {
             at(520).sent(app(SELF, peer, 1, entries(1, 1, 1)));
             assertThat(stages(1)).containsExactly("appended @510", "sent " + peer + " @520");
-            journeys.members(Set.of(SELF, peer + 1));
+            journeys.retainMembers(Set.of(SELF, peer + 1));
         }
     }
 
@@ -287,7 +287,7 @@ class JourneysTest {
         off.stepped(ack(2, 3), StepResult.DONE, off.now(), status(StateType.LEADER, 1, 3));
         off.applied(entries(1, 1, 3));
         off.answered(3);
-        off.members(Set.of());
+        off.retainMembers(Set.of());
         assertThat(off.entryTimes(3)).isNull();
         assertThat(off.lastCommand()).isZero();
     }

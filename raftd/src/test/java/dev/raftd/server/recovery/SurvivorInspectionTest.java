@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.server.recovery.Findings.EntryFate;
-import dev.raftd.server.recovery.Findings.RangeFound;
+import dev.raftd.server.recovery.Findings.InspectedRange;
 import dev.raftd.server.storage.StorageException;
 import java.util.ArrayList;
 import java.util.List;
@@ -210,10 +210,10 @@ final class SurvivorInspectionTest {
     @Test
     void listsAreLimitedAndKeysAreQuoted() throws RecoveryException {
         Findings found = inspect(2, TestDirectory.of(1, 1, 2, 3).put(1, "a", "b", "c", "\u001b[31m\n", "d", "e").write(1, 6));
-        RangeFound committed = found.ranges().getFirst();
+        InspectedRange committed = found.ranges().getFirst();
         assertThat(committed.entries()).extracting(t -> t.index()).as("the last ones").containsExactly(5L, 6L);
         assertThat(committed.entriesMore()).isEqualTo(4);
-        RangeFound possible = found.ranges().get(1);
+        InspectedRange possible = found.ranges().get(1);
         assertThat(possible.fate()).isEqualTo(EntryFate.POSSIBLE);
         assertThat(possible.entriesMore()).isEqualTo(1);
         assertThat(FindingsText.lines(found)).contains("  (4 before)", "  5  term 1  put \"b\"")

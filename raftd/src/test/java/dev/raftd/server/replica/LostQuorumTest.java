@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.server.recovery.ClusterRecovery;
 import dev.raftd.server.recovery.Findings.EntryFate;
-import dev.raftd.server.recovery.Findings.RangeFound;
+import dev.raftd.server.recovery.Findings.InspectedRange;
 import dev.raftd.server.recovery.Findings;
 import dev.raftd.server.recovery.Survivor;
 import dev.raftd.server.recovery.SurvivorInspection;
@@ -123,7 +123,7 @@ class LostQuorumTest {
     private static void check(TestCluster cluster, Truth truth, Findings found, String at) {
         long committed = 0;
         long possible = 0;
-        for (RangeFound range : found.ranges()) {
+        for (InspectedRange range : found.ranges()) {
             TreeMap<Long, Long> terms = termsOf(cluster, range.member());
             switch (range.fate()) {
                 case COMMITTED -> {

@@ -252,7 +252,7 @@ class StateDiffersTest {
         assertThat(offered.snapshot()).isNotNull();
         offered.withhold();
         assertThat(offered.snapshot()).isNull();
-        assertThat(offered.takeWanted()).isFalse();
+        assertThat(offered.takeSnapshotRequest()).isFalse();
     }
 
     @Test

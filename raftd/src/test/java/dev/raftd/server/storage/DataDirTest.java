@@ -106,11 +106,11 @@ class DataDirTest {
     @Test
     void theRemovalMarkSurvivesACrash() {
         Disk disk = SimDisks.fresh();
-        assertThat(DataDir.isOfRemoved(disk)).isFalse();
+        assertThat(DataDir.isMarkedRemoved(disk)).isFalse();
         try (DataDir dir = DataDir.open(disk, new Identity(1, 7))) {
             dir.markRemoved();
         }
-        assertThat(DataDir.isOfRemoved(SimDisks.crash(disk, 3))).isTrue();
+        assertThat(DataDir.isMarkedRemoved(SimDisks.crash(disk, 3))).isTrue();
     }
 
     @Test

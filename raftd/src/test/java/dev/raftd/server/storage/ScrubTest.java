@@ -94,7 +94,7 @@ class ScrubTest {
 
     private static StorageException flipped(StorageNode node, SimDisk directory, String file, int bit) {
         directory.file(file).flipBit(bit);
-        Scrub fresh = scrub(node).another();
+        Scrub fresh = scrub(node).freshCopy();
         StorageException found = catchThrowableOfType(StorageException.class, () -> fresh.step(COMPLETE_PASS));
         directory.file(file).flipBit(bit);
         return found;

@@ -418,7 +418,7 @@ class SpaceReserveTest {
     @Test
     void aSnapshotContinuesWithTheReserveWhenTheDiskBecomesFull() throws IOException {
         SpaceReserve reserve = SpaceReserve.open(disk, RESERVE_BYTES);
-        assertThat(reserve.take()).isTrue();
+        assertThat(reserve.allocate()).isTrue();
         SnapshotStore store = SnapshotStore.open(disk.directory("snap"), StorageNode.IDENTITY.clusterId(), reserve);
         disk.writeBytesMax(100).bytesMax(disk.usedBytes() + 1050);
         byte[] content = new byte[3000];

@@ -80,7 +80,7 @@ class PeerFuzzTest {
         // invalid messages are expected to raise alarms, which are logged as errors without a stack trace
         assertThat(events).as("log after %s", after).noneMatch(e -> e.getThrowableProxy() != null
                 || e.getLevel() == Level.ERROR && !e.getLoggerName().equals(Alarms.class.getName()));
-        long spans = 1 + (System.nanoTime() - beginNanos) / PeerMetrics.LOG_NANOS_MIN;
+        long spans = 1 + (System.nanoTime() - beginNanos) / PeerMetrics.LOG_INTERVAL_NANOS;
         assertThat((long) events.size()).as("log lines after %s", after).isLessThan(spans * LOG_LINES_MAX);
     }
 
@@ -154,7 +154,7 @@ class PeerFuzzTest {
             try {
                 reader.feed(Unpooled.wrappedBuffer(frame), (array, offset, length) -> PeerMessageCheck
                         .stream(PeerConnection.decode(array, offset, length), RealMembers.LEARNER, peers));
-                return !reader.midFrame();
+                return !reader.isMidFrame();
             } catch (BadFrameException e) {
                 return false;
             }

@@ -586,7 +586,7 @@ class PeerPortTest {
         root.detachAppender(appender);
         assertThat(peer.received).isEmpty();
         assertThat(events).noneMatch(e -> e.getThrowableProxy() != null || e.getLevel() == Level.ERROR);
-        long spans = 1 + (System.nanoTime() - beginNanos) / PeerMetrics.LOG_NANOS_MIN;
+        long spans = 1 + (System.nanoTime() - beginNanos) / PeerMetrics.LOG_INTERVAL_NANOS;
         assertThat((long) events.size()).as("each cause is logged once per interval").isLessThanOrEqualTo(spans * CAUSES);
     }
 
@@ -606,7 +606,7 @@ class PeerPortTest {
         FrameReader reader = new FrameReader(4 << 20);
         try {
             reader.feed(io.netty.buffer.Unpooled.wrappedBuffer(bytes), step);
-            return !reader.midFrame();
+            return !reader.isMidFrame();
         } catch (BadFrameException e) {
             return false;
         }

@@ -18,7 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /// Repeats a diagnosis every second, and prints a line when it changes.
-final class FollowedDiagnosis {
+final class DiagnosisWatcher {
     private static final int PAUSE_SECONDS = 1;
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 
@@ -33,7 +33,7 @@ final class FollowedDiagnosis {
         }
     }
 
-    FollowedDiagnosis(Invocation invocation, WhyQuestion question) {
+    DiagnosisWatcher(Invocation invocation, WhyQuestion question) {
         this.invocation = invocation;
         this.question = question;
     }
@@ -46,7 +46,7 @@ final class FollowedDiagnosis {
             do {
                 DiagnosisChange now = diagnose(cluster);
                 if (!now.isSameAs(last)) {
-                    invocation.show(now, FollowedDiagnosis::print);
+                    invocation.show(now, DiagnosisWatcher::print);
                     last = now;
                 }
             } while (!end.await(PAUSE_SECONDS, TimeUnit.SECONDS));

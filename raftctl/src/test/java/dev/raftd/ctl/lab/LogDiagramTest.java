@@ -6,22 +6,22 @@ import dev.raftd.lab.Lab.LineResult;
 import dev.raftd.lab.Lab;
 import org.junit.jupiter.api.Test;
 
-class LogPictureTest {
+class LogDiagramTest {
     private final Lab lab = new Lab();
 
     private void run(String... lines) {
         for (String line : lines) {
             LineResult answer = lab.run(line, "");
-            assertThat(answer.done()).as(line + ": " + answer.text()).isTrue();
+            assertThat(answer.executed()).as(line + ": " + answer.text()).isTrue();
         }
     }
 
     private String drawn() {
-        return drawn(PictureStyle.PLAIN);
+        return drawn(DiagramStyle.PLAIN);
     }
 
-    private String drawn(PictureStyle style) {
-        return new LogPicture(lab, style).draw();
+    private String drawn(DiagramStyle style) {
+        return new LogDiagram(lab, style).draw();
     }
 
     @Test
@@ -95,7 +95,7 @@ class LogPictureTest {
                    3 follower        2 |<1>  .. [1] [1] [1] [1] [1] [1] [1] [1] [1] [1] [1] [2]
                 .. stands for 3..22, identical on all members
                 """);
-        assertThat(picture.lines()).allMatch(line -> line.length() <= PictureStyle.COLUMNS);
+        assertThat(picture.lines()).allMatch(line -> line.length() <= DiagramStyle.COLUMNS);
     }
 
     @Test
@@ -106,7 +106,7 @@ class LogPictureTest {
         }
         assertThat(drawn()).contains(".. stands for 3..21\n").contains("   1 leader          1 |<1>  ..  1 + 1 +");
         assertThat(drawn()).contains("   2 follower        1 |<1>  ..\n");
-        assertThat(drawn().lines()).allMatch(line -> line.length() <= PictureStyle.COLUMNS);
+        assertThat(drawn().lines()).allMatch(line -> line.length() <= DiagramStyle.COLUMNS);
     }
 
     @Test
@@ -115,7 +115,7 @@ class LogPictureTest {
         for (int i = 0; i < 30; i++) {
             run("propose 1 x");
         }
-        assertThat(drawn().lines()).allMatch(line -> line.length() <= PictureStyle.COLUMNS);
+        assertThat(drawn().lines()).allMatch(line -> line.length() <= DiagramStyle.COLUMNS);
     }
 
     @Test
@@ -127,7 +127,7 @@ class LogPictureTest {
     @Test
     void usesColourAndUnicodeIfTheTerminalSupportsThem() {
         run("add-nodes 1 voters=(1) index=2");
-        assertThat(drawn(new PictureStyle(true, true, 80)))
+        assertThat(drawn(new DiagramStyle(true, true, 80)))
                 .startsWith("member            term │ 2\n   1 follower        0 │\u001b[32m<1>\u001b[0m\n");
     }
 }

@@ -5,7 +5,7 @@ import ch.qos.logback.classic.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Disables logging, because thousands of simulated members would log too much.
-final class SilentLog {
+final class SimulationLogging {
     static {
         for (String name : new String[]{"dev.raftd.server.storage", "dev.raftd.server.replica", "dev.raftd.server.transport",
                 "dev.raftd.server.inspect"}) {
@@ -15,7 +15,7 @@ final class SilentLog {
         }
     }
 
-    private SilentLog() {}
+    private SimulationLogging() {}
 
     static void disable() {
         // loading the class is sufficient

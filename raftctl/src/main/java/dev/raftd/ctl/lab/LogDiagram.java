@@ -14,23 +14,23 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/// Draws all logs side by side, with one row per node and one column per index, followed by the leaders' Progress of their peers.
+/// Draws all logs side by side, with one row per node and one column per index, followed by each leader's Progress for its peers.
 ///
 ///     member        term | 2    3    4    5
 ///        1 leader      3 |<1>  [1]  (3)   3+      <snapshot>  [applied]  (committed)   3 uncommitted   + not stored
-final class LogPicture {
+final class LogDiagram {
     private static final String ROW = "%4s %-12s %4s %s";
     private static final String HEADER = "%-17s %4s %s";
-    private static final int CELLS_FROM = 24;
+    private static final int FIRST_CELL_COLUMN = 24;
     /// Maximum number of indexes to draw. Older ones are omitted.
     private static final long INDEXES_MAX = 10_000;
 
     private final Lab lab;
-    private final PictureStyle style;
+    private final DiagramStyle style;
     private final List<NodeState> nodes;
     private final int width;
 
-    LogPicture(Lab lab, PictureStyle style) {
+    LogDiagram(Lab lab, DiagramStyle style) {
         this.lab = lab;
         this.style = style;
         this.nodes = lab.nodes();
@@ -46,7 +46,7 @@ final class LogPicture {
         line(text, header(columns));
         nodes.forEach(node -> text.append(row(node, columns)).append('\n'));
         if (columns.isElided()) {
-            line(text, columns.elision(style.pick("..", "…")));
+            line(text, columns.elisionNote(style.pick("..", "…")));
         }
         if (!columns.indexes().isEmpty() && columns.indexes().getFirst() > firstIndex()) {
             line(text, "indexes before " + columns.indexes().getFirst() + " are not drawn");
@@ -84,7 +84,7 @@ final class LogPicture {
         long last = nodes.stream().mapToLong(n -> n.log().lastIndex()).max().orElse(0);
         long first = Math.max(firstIndex(), last - INDEXES_MAX);
         List<Boolean> shared = LongStream.rangeClosed(first, last).mapToObj(this::isShared).toList();
-        return IndexColumns.fit(first, shared, (style.columns() - CELLS_FROM) / width);
+        return IndexColumns.fit(first, shared, (style.columns() - FIRST_CELL_COLUMN) / width);
     }
 
     private long firstIndex() {
@@ -117,7 +117,7 @@ final class LogPicture {
                 spaces += width;
                 continue;
             }
-            row.append(" ".repeat(spaces)).append(index == IndexColumns.GAP ? cell : style.inTerm(term(node, index), cell));
+            row.append(" ".repeat(spaces)).append(index == IndexColumns.GAP ? cell : style.inTermColour(term(node, index), cell));
             spaces = width - cell.length();
         }
         return row.toString();

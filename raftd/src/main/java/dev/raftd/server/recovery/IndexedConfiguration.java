@@ -12,12 +12,12 @@ import dev.raftd.raftpb.ConfState;
 import java.util.function.LongPredicate;
 
 /// A configuration and the index of the entry that created it.
-record ConfigurationAt(long index, ConfState state) {
+record IndexedConfiguration(long index, ConfState state) {
     /// The configuration after applying the change at index `at`.
     ///
     /// @throws ConfChangeException if the change is invalid, which never happens in a member's log
-    ConfigurationAt after(long at, ConfChangeV2 change) throws ConfChangeException {
-        return new ConfigurationAt(at, Restore.after(state, change));
+    IndexedConfiguration after(long at, ConfChangeV2 change) throws ConfChangeException {
+        return new IndexedConfiguration(at, Restore.after(state, change));
     }
 
     JointConfig voters() {

@@ -6,9 +6,9 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Limits the rate of repeated log lines: in each period, only the first few lines of a kind are logged. The first line after the period
+/// Limits the rate of repeated log lines: in each window, only the first few lines of a kind are logged. The first line after the window
 /// also reports how many were suppressed. Lines that differ only in numbers are of the same kind. Confined to one thread.
-final class LineLimit {
+final class LogRateLimiter {
     static final int LINES_MAX = 10;
     static final long WINDOW_NANOS = 30_000_000_000L;
     private static final int KINDS_MAX = 256;
@@ -26,26 +26,26 @@ final class LineLimit {
     private final LongSupplier nanoTime;
     private final Map<String, LineWindow> windows = new HashMap<>();
 
-    LineLimit(LongSupplier nanoTime) {
+    LogRateLimiter(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
     /// Returns the line to log, null if it is suppressed.
     @Nullable
-    String pass(String line) {
+    String filter(String line) {
         long now = nanoTime.getAsLong();
         String kind = NUMBERS.matcher(line).replaceAll("#");
         LineWindow window = windows.get(kind);
         if (window == null || now - window.startNanos >= WINDOW_NANOS) {
             int suppressed = window == null ? 0 : Math.max(0, window.lines - LINES_MAX);
-            begin(kind, now);
+            startWindow(kind, now);
             return suppressed == 0 ? line : line + " (" + suppressed + " similar lines were suppressed)";
         }
         window.lines++;
         return window.lines <= LINES_MAX ? line : null;
     }
 
-    private void begin(String kind, long now) {
+    private void startWindow(String kind, long now) {
         if (windows.size() >= KINDS_MAX) {
             windows.clear();
         }

@@ -6,10 +6,10 @@ import dev.raftd.server.inspect.Alarms;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-final class SilentLogTest {
+final class SimulationLoggingTest {
     @Test
     void alarmsOfSimulatedMembersAreNotLogged() {
-        SilentLog.disable();
+        SimulationLogging.disable();
         assertThat(LoggerFactory.getLogger(Alarms.class).isErrorEnabled()).isFalse();
     }
 }

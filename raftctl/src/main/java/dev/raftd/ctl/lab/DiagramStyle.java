@@ -3,26 +3,26 @@ package dev.raftd.ctl.lab;
 import java.util.Locale;
 import java.util.Map;
 
-/// Capabilities of the terminal, for drawing.
+/// The terminal capabilities that affect drawing.
 ///
-/// @param unicode whether to draw with characters beyond ASCII
+/// @param unicode whether to draw with non-ASCII characters
 /// @param colour  whether to colour terms
 /// @param columns maximum width
-public record PictureStyle(boolean unicode, boolean colour, int columns) {
+public record DiagramStyle(boolean unicode, boolean colour, int columns) {
     public static final int COLUMNS = 80;
     private static final int[] TERM_COLOURS = {36, 32, 33, 35, 34, 31};
 
     /// For files and pipes.
-    public static final PictureStyle PLAIN = new PictureStyle(false, false, COLUMNS);
+    public static final DiagramStyle PLAIN = new DiagramStyle(false, false, COLUMNS);
 
     /// Style for a terminal with this environment: ASCII if its type is `dumb` or the locale is not UTF-8.
-    public static PictureStyle forTerminal(Map<String, String> environment, boolean colour) {
+    public static DiagramStyle forTerminal(Map<String, String> environment, boolean colour) {
         String locale = locale(environment).toUpperCase(Locale.ROOT);
         boolean utf8 = locale.contains("UTF-8") || locale.contains("UTF8");
-        return new PictureStyle(utf8 && !environment.getOrDefault("TERM", "dumb").equals("dumb"), colour, COLUMNS);
+        return new DiagramStyle(utf8 && !environment.getOrDefault("TERM", "dumb").equals("dumb"), colour, COLUMNS);
     }
 
-    /// The locale, chosen as in the C library: the first of the variables that is not empty.
+    /// Determines the locale as the C library does: the first non-empty variable wins.
     private static String locale(Map<String, String> environment) {
         for (String name : new String[]{"LC_ALL", "LC_CTYPE", "LANG"}) {
             String value = environment.getOrDefault(name, "");
@@ -37,11 +37,11 @@ public record PictureStyle(boolean unicode, boolean colour, int columns) {
         return unicode ? nonAscii : ascii;
     }
 
-    String inTerm(long term, String text) {
+    String inTermColour(long term, String text) {
         return colour ? "\u001b[" + TERM_COLOURS[(int) Long.remainderUnsigned(term, TERM_COLOURS.length)] + "m" + text + "\u001b[0m" : text;
     }
 
-    /// Cuts the text to the maximum width.
+    /// Truncates the text to the maximum width.
     String cut(String text) {
         if (text.length() <= columns) {
             return text;

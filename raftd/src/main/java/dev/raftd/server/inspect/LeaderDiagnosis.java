@@ -21,42 +21,42 @@ import org.jspecify.annotations.Nullable;
 
 /// Diagnoses the cluster once a second with the leader's own evidence, and records an incident when the first cause of `raftctl why`
 /// changes. Confined to one thread.
-final class OwnDiagnosis {
+final class LeaderDiagnosis {
     static final String CODE = "why";
     /// Under load, the followers always lack the newest entries. That is a problem only if they still lack them a second later.
-    private static final Set<CauseCode> LAGS = EnumSet.of(CauseCode.BEHIND, CauseCode.WINDOW_FULL);
+    private static final Set<CauseCode> LAG_CODES = EnumSet.of(CauseCode.BEHIND, CauseCode.WINDOW_FULL);
 
     private final IncidentLog log;
-    /// The cause of the previous second, null if nothing was waiting.
+    /// The cause found a second ago, null if nothing was waiting.
     private @Nullable Cause previous;
     private @Nullable Cause recorded;
-    private @Nullable Incident open;
-    /// The newest entry of the previous second.
+    private @Nullable Incident openIncident;
+    /// The log's last index a second ago.
     private long previousIndex;
 
-    OwnDiagnosis(IncidentLog log) {
+    LeaderDiagnosis(IncidentLog log) {
         this.log = log;
     }
 
     /// Called once a second. A cause is recorded if it lasts for two calls.
     ///
-    /// @param own this member's evidence, null if there is none yet
-    void sample(@Nullable Evidence own, long nowMillis) {
-        Cause cause = own == null || !own.role().equals(StateName.LEADER) ? null : firstCause(own);
+    /// @param evidence this member's evidence, null if there is none yet
+    void sample(@Nullable Evidence evidence, long nowMillis) {
+        Cause cause = evidence == null || !evidence.role().equals(StateName.LEADER) ? null : firstCause(evidence);
         if (isSame(cause, previous) && !isSame(cause, recorded)) {
             change(cause, nowMillis);
         }
         previous = cause;
-        previousIndex = own == null || own.status() == null ? 0 : own.status().log().lastIndex();
+        previousIndex = evidence == null || evidence.status() == null ? 0 : evidence.status().log().lastIndex();
     }
 
     private void change(@Nullable Cause next, long nowMillis) {
-        if (open != null) {
-            log.add(open.ended(nowMillis));
+        if (openIncident != null) {
+            log.add(openIncident.ended(nowMillis));
         }
-        open = next == null ? null : new Incident(nowMillis, CODE, next.member(), next.code() + ": " + next.sentence());
-        if (open != null) {
-            log.add(open);
+        openIncident = next == null ? null : new Incident(nowMillis, CODE, next.member(), next.code() + ": " + next.sentence());
+        if (openIncident != null) {
+            log.add(openIncident);
         }
         recorded = next;
     }
@@ -67,9 +67,9 @@ final class OwnDiagnosis {
 
     private @Nullable Cause firstCause(Evidence leader) {
         Diagnosis diagnosis = Why.diagnose(new ClusterEvidence(List.of(leader), silent(leader)), new WhyQuestion.Newest());
-        // the codes from IN_FLIGHT on are no problems
+        // IN_FLIGHT and the codes after it do not indicate a problem
         return diagnosis.causes().stream().filter(cause -> cause.code().compareTo(CauseCode.IN_FLIGHT) < 0)
-                .filter(cause -> !LAGS.contains(cause.code()) || !hasPreviousEntry(leader, cause.member())).findFirst().orElse(null);
+                .filter(cause -> !LAG_CODES.contains(cause.code()) || !hasPreviousEntry(leader, cause.member())).findFirst().orElse(null);
     }
 
     private boolean hasPreviousEntry(Evidence leader, long member) {
@@ -85,7 +85,7 @@ final class OwnDiagnosis {
                     .anyMatch(heard -> heard.peer() == link.peer() && heard.agoMillis() <= leader.electionMillis());
             if (!isHeard) {
                 silent.add(
-                        new SilentMember(link.peer(), clientUrl(leader, link.peer()), failure(link), "the leader hears nothing from it"));
+                        new SilentMember(link.peer(), clientUrl(leader, link.peer()), failure(link), "the leader has not heard from it"));
             }
         }
         return silent;
