@@ -9,11 +9,31 @@ import java.util.function.LongSupplier;
 ///
 /// G1's own trigger is a share of the current heap, and G1 resizes the heap while it still contains the garbage. Depending on its options,
 /// the heap then either grows with every collection, or shrinks until collections never stop. So the launcher turns that trigger off.
+///
+/// G1 also keeps a fixed share of the heap free, which would be gigabytes for a large store. This class lowers that share as the store grows.
 final class CollectionTrigger implements Runnable {
     static final long PERIOD_MILLIS = 250;
     /// The old generation may grow by this size, or by 1/GROWTH_DIVISOR of the live data if that is more.
     private static final long GROWTH_BYTES = 128L << 20;
     private static final int GROWTH_DIVISOR = 12;
+    /// Limits on the free part of the heap after a collection. With less, G1 would constantly release memory and request it again.
+    private static final long FREE_BYTES_LOW = 128L << 20;
+    private static final long FREE_BYTES_HIGH = 320L << 20;
+    private static final String FREE_MIN_OPTION = "MinHeapFreeRatio";
+    private static final String FREE_MAX_OPTION = "MaxHeapFreeRatio";
+
+    /// The range in which G1 keeps the free share of the heap.
+    record FreeShare(int minPercent, int maxPercent) {
+        /// This range, lowered if it would leave too much free space next to the given amount of data.
+        FreeShare limitedFor(long usedBytes) {
+            return new FreeShare(Math.min(minPercent, percent(FREE_BYTES_LOW, usedBytes)),
+                    Math.min(maxPercent, percent(FREE_BYTES_HIGH, usedBytes)));
+        }
+
+        private static int percent(long freeBytes, long usedBytes) {
+            return (int) Math.ceilDiv(100 * freeBytes, freeBytes + usedBytes);
+        }
+    }
 
     private final LongSupplier oldBytes;
     private final long heapBytesMax;
@@ -33,8 +53,19 @@ final class CollectionTrigger implements Runnable {
     static Optional<CollectionTrigger> forThisProcess() {
         HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         boolean isConcurrent = Boolean.parseBoolean(jvm.getVMOption("ExplicitGCInvokesConcurrent").getValue());
+        FreeShare configured = new FreeShare(Integer.parseInt(jvm.getVMOption(FREE_MIN_OPTION).getValue()),
+                Integer.parseInt(jvm.getVMOption(FREE_MAX_OPTION).getValue()));
         return ManagementFactory.getMemoryPoolMXBeans().stream().filter(pool -> isConcurrent && pool.getName().equals("G1 Old Gen"))
-                .findAny().map(old -> new CollectionTrigger(() -> old.getUsage().getUsed(), Runtime.getRuntime().maxMemory(), System::gc));
+                .findAny().map(old -> new CollectionTrigger(() -> old.getUsage().getUsed(), Runtime.getRuntime().maxMemory(),
+                        () -> collect(jvm, configured.limitedFor(old.getUsage().getUsed()))));
+    }
+
+    private static void collect(HotSpotDiagnosticMXBean jvm, FreeShare free) {
+        // the JVM rejects a maximum below the current minimum
+        jvm.setVMOption(FREE_MIN_OPTION, "0");
+        jvm.setVMOption(FREE_MAX_OPTION, Integer.toString(free.maxPercent));
+        jvm.setVMOption(FREE_MIN_OPTION, Integer.toString(free.minPercent));
+        System.gc();
     }
 
     @Override

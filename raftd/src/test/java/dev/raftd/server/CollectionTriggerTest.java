@@ -34,4 +34,11 @@ class CollectionTriggerTest {
     void aSmallHeapIsCollectedBeforeItIsFull() {
         assertThat(collections(96, 30, 36, 50, 60)).containsExactly(36L, 60L);
     }
+
+    @Test
+    void onlyALargeHeapKeepsASmallerShareFree() {
+        CollectionTrigger.FreeShare configured = new CollectionTrigger.FreeShare(25, 45);
+        assertThat(configured.limitedFor(200L << 20)).isEqualTo(configured);
+        assertThat(configured.limitedFor(2_000L << 20)).isEqualTo(new CollectionTrigger.FreeShare(7, 14));
+    }
 }

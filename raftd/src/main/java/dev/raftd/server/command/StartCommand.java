@@ -119,7 +119,7 @@ final class StartCommand implements Callable<Integer> {
     private @Nullable String compactionRetention;
 
     @Option(names = "--snapshot-log-size", paramLabel = "SIZE", defaultValue = "64MiB", converter = Units.SizeConverter.class, description = {
-            "Take a snapshot when the log since the last one is larger than this and larger than the last snapshot (default: ${DEFAULT-VALUE})."})
+            "Take a snapshot when the log has grown by this size; a large store waits longer, to limit disk writes (default: ${DEFAULT-VALUE})."})
     private long snapshotLogBytes;
 
     @Option(names = "--retain", paramLabel = "N", defaultValue = "5000", description = {

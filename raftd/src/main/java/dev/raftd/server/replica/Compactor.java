@@ -15,8 +15,9 @@ import java.util.function.Consumer;
 /// Takes snapshots so that the log can be truncated.
 ///
 /// A snapshot is due when the log has grown by both the last snapshot's size and a minimum number of bytes or entries. The cost per
-/// write is therefore independent of the store's size, and replaying the log takes no longer than loading the snapshot. Backups, lagging
-/// members and a full disk also trigger snapshots.
+/// write is therefore independent of the store's size. Replaying that much log would slow down a restart, so the minimum number of bytes
+/// alone is enough as long as snapshots write less than 8 MiB per second on average. Backups, lagging members and a full disk also trigger
+/// snapshots.
 ///
 ///     enough applied ─> immutable view ── background ──> file, durable ── log writer ──> marker, log released
 ///                    ── background ──> older files deleted ── loop ──> done
@@ -28,6 +29,9 @@ final class Compactor {
     private static final int SNAPSHOTS_KEPT = 2;
     private static final long RETRY_MILLIS = 1_000;
     private static final long RETRY_MILLIS_MAX = 60_000;
+    /// Limits on early snapshots, which are taken before the log is as large as the last snapshot.
+    private static final long EARLY_BYTES_PER_SECOND_MAX = 8 << 20;
+    private static final long EARLY_INTERVAL_MILLIS_MIN = 30_000;
 
     private final ReplicaConfig.Compaction limits;
     private final SnapshotFiles files;
@@ -38,6 +42,7 @@ final class Compactor {
     private final Counters counters;
     private long lastIndex;
     private long lastSizeBytes;
+    private long millisSinceLast;
     /// Size of the log applied since the last snapshot, and the part of it that the running snapshot covers.
     private long logBytes;
     private long coveredBytes;
@@ -74,20 +79,28 @@ final class Compactor {
         snapshotCompleted(index);
     }
 
-    /// Retries a snapshot that failed for lack of space, if the retry is due.
+    /// Takes an early snapshot, or retries one that failed for lack of space, if either is due.
     ///
     /// @param term term of the entry at the store's applied index
     void ticked(long tickMillis, MemberView view, long term) {
         millisUntilRetry -= tickMillis;
+        millisSinceLast += tickMillis;
         if (keepOnRetry > 0 && millisUntilRetry <= 0) {
             snapshot(view, term, keepOnRetry);
+        } else if (logBytes >= limits.logBytes() && millisSinceLast >= earlyIntervalMillis(lastSizeBytes)) {
+            maybeSnapshot(view, term, true);
         }
+    }
+
+    /// Minimum time between a snapshot of the given size and an early one.
+    static long earlyIntervalMillis(long sizeBytes) {
+        return Math.max(EARLY_INTERVAL_MILLIS_MIN, sizeBytes * 1_000 / EARLY_BYTES_PER_SECOND_MAX);
     }
 
     /// Takes a snapshot if one is due, unless a failed snapshot is waiting for disk space.
     ///
     /// @param term   term of the entry at the store's applied index
-    /// @param needed whether a member needs a newer snapshot
+    /// @param needed whether a snapshot is needed regardless of the log's size
     void maybeSnapshot(MemberView view, long term, boolean needed) {
         boolean tooManyEntries = limits.entries() > 0 && view.store().appliedIndex() - lastIndex >= limits.entries();
         boolean due = needed || logBytes >= lastSizeBytes && (tooManyEntries || logBytes >= limits.logBytes());
@@ -175,6 +188,7 @@ final class Compactor {
     private void snapshotCompleted(long index) {
         if (index > lastIndex) {
             lastIndex = index;
+            millisSinceLast = 0;
             lastSizeBytes = files.sizeBytes(index);
         }
         keepOnRetry = 0;

@@ -91,7 +91,7 @@ public record ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming ti
 
     /// When to take snapshots, and how much of the log to keep.
     ///
-    /// @param logBytes      log growth that triggers the next snapshot; the size of the last snapshot is used instead if it is larger
+    /// @param logBytes      log growth that triggers the next snapshot; a large store waits longer, see [Compactor]
     /// @param retainEntries number of entries before a snapshot to keep for members that lag a little
     /// @param entries       number of entries after which the next snapshot is taken even if the log is smaller; 0 to disable
     public record Compaction(long logBytes, long retainEntries, long entries) {

@@ -2,6 +2,12 @@ package dev.raftd.server.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.Bytes;
+import dev.raftd.server.kv.CommandCodec;
+import dev.raftd.server.kv.Operation;
+import dev.raftd.server.kv.Proposal;
+import dev.raftd.server.kv.ProposalOrigin;
+import dev.raftd.server.kv.Write;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -96,7 +102,12 @@ class CompactorTest implements LogWriter.LogWriterListener {
     /// Writes and applies entries one by one, and lets the compactor run after each.
     private void apply(Compactor compactor, int count) {
         for (int i = 0; i < count; i++) {
-            List<Entry> entries = List.of(new Entry(1, store.appliedIndex() + 1, EntryType.NORMAL, new byte[0]));
+            apply(compactor, new byte[0]);
+        }
+    }
+
+    private void apply(Compactor compactor, byte[] data) {
+            List<Entry> entries = List.of(new Entry(1, store.appliedIndex() + 1, EntryType.NORMAL, data));
             writer.enqueue(
                     Message.builder(MessageType.MSG_STORAGE_APPEND).from(SELF).to(LocalNodes.APPEND_THREAD).entries(entries).build());
             writer.idle();
@@ -106,7 +117,6 @@ class CompactorTest implements LogWriter.LogWriterListener {
             compactor.applied(entries);
             compactor.maybeSnapshot(view(), 1, false);
             writer.runOnce();
-        }
         assertThat(failures).isEmpty();
     }
 
@@ -125,6 +135,31 @@ class CompactorTest implements LogWriter.LogWriterListener {
         assertThat(newest()).isEqualTo(SNAPSHOT_ENTRIES);
         apply(compactor, 1);
         assertThat(newest()).isEqualTo(2 * SNAPSHOT_ENTRIES);
+    }
+
+    @Test
+    void aLargeStoreTakesAnEarlySnapshotAfterAWhile() {
+        Compactor compactor = compactor(new ReplicaConfig.Compaction(ENTRY_BYTES, 0));
+        Write large = new Write(List.of(), List.of(new Operation.Put(Bytes.utf8("k"), Bytes.of(new byte[20 * ENTRY_BYTES]), 0L, false)),
+                List.of());
+        apply(compactor, CommandCodec.encode(new Proposal(new ProposalOrigin(SELF, 1, 1), null, large)));
+        apply(compactor, 2);
+        compactor.ticked(29_999, view(), 1);
+        writer.runOnce();
+        assertThat(newest()).isEqualTo(1);
+        compactor.ticked(1, view(), 1);
+        writer.runOnce();
+        assertThat(newest()).isEqualTo(3);
+
+        apply(compactor, 2);
+        compactor.ticked(29_999, view(), 1);
+        writer.runOnce();
+        assertThat(newest()).as("the interval starts again").isEqualTo(3);
+    }
+
+    @Test
+    void earlySnapshotsWriteAtMostEightMebibytesPerSecond() {
+        assertThat(Compactor.earlyIntervalMillis(800L << 20)).isEqualTo(100_000);
     }
 
     @Test
