@@ -144,6 +144,9 @@ final class DiagnosisSite implements AutoCloseable {
                     && (member == 0 || first.get("member").asLong() == member);
             if (reported.isEmpty()) {
                 firstDiagnoses.add(new FirstDiagnosis(fault.name(), cause, isRight, load.isBusy() ? load.toString() : null));
+                if (!isRight) {
+                    System.out.println("wrong first diagnosis of '" + fault.name() + "': " + diagnosis.get("causes"));
+                }
             }
             if (reported.isEmpty() || !reported.getLast().equals(cause)) {
                 reported.add(cause);
