@@ -65,7 +65,7 @@ final class OperatorFaults {
 
     static Stream<OperatorFault> all() {
         return Stream.of(processes(), networks(), disks(), machines(), StartFaults.all(), SiteFaults.all(), MemberChangeFaults.all(),
-                ProductionFaults.all())
+                ProductionFaults.all(), FieldFaults.all())
                 .flatMap(List::stream);
     }
 
@@ -181,7 +181,7 @@ final class OperatorFaults {
                         scene -> degrade(scene, List.of(scene.victim), 0, 50)));
     }
 
-    private static ActiveFault port(Scene scene, int port, Rule rule) throws IOException {
+    static ActiveFault port(Scene scene, int port, Rule rule) throws IOException {
         scene.network.port(scene.victim.id, port, rule);
         return () -> scene.network.port(scene.victim.id, port, null);
     }

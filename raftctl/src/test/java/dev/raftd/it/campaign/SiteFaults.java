@@ -189,7 +189,7 @@ final class SiteFaults {
                         scene -> clock(scene.withVictim(scene.cluster().awaitLeader(), scene.other()), -HOUR_MILLIS)));
     }
 
-    private static ActiveFault clock(Scene scene, long offsetMillis) {
+    static ActiveFault clock(Scene scene, long offsetMillis) {
         scene.victim().clock(offsetMillis, 100);
         return () -> scene.victim().clock(0, 100);
     }

@@ -146,7 +146,7 @@ final class StartFaults {
         return changed;
     }
 
-    private static String fresh(Scene scene) {
+    static String fresh(Scene scene) {
         return data(scene.victim()).resolveSibling(scene.workspace().uniqueName("other")).toString();
     }
 
@@ -160,7 +160,7 @@ final class StartFaults {
                 command -> with(with(command, "--listen-client", location.listenPeerUrl()), "--listen-peer", location.clientUrl()));
     }
 
-    private static void copy(Path from, Path to) throws IOException {
+    static void copy(Path from, Path to) throws IOException {
         Machine.run("cp", "-a", from.toString(), to.toString());
     }
 
