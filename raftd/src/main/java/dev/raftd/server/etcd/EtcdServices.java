@@ -21,6 +21,7 @@ public final class EtcdServices {
     private final Map<String, GrpcMethod> methods = new HashMap<>();
     private final CallGuard guard;
     private final KvService kvService;
+    private final MaintenanceService maintenanceService;
     private final WatchService watchService;
     private final HealthService healthService;
     private final Watches watches;
@@ -54,7 +55,8 @@ public final class EtcdServices {
         kvService = new KvService(requests, headers, limits, background);
         methods.putAll(kvService.methods());
         methods.putAll(new ClusterService(requests, headers, limits.learnersMax()).methods());
-        methods.putAll(new MaintenanceService(requests, headers, compactionHash, background).methods());
+        maintenanceService = new MaintenanceService(requests, headers, compactionHash, background);
+        methods.putAll(maintenanceService.methods());
         methods.putAll(new AuthService(headers).methods());
         healthService = new HealthService(requests);
         methods.putAll(healthService.methods());
@@ -76,6 +78,7 @@ public final class EtcdServices {
     public void tick() {
         guard.tick();
         kvService.tick();
+        maintenanceService.tick();
         watchService.tick();
         healthService.tick();
     }

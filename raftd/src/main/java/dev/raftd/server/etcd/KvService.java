@@ -27,7 +27,7 @@ final class KvService {
     private final Headers headers;
     private final EtcdServices.Limits limits;
     private final Executor background;
-    private final Set<RangeStreamCall> rangeStreams = ConcurrentHashMap.newKeySet();
+    private final Set<ChunkedCall> rangeStreams = ConcurrentHashMap.newKeySet();
 
     KvService(Requests requests, Headers headers, EtcdServices.Limits limits, Executor background) {
         this.requests = requests;
@@ -86,7 +86,7 @@ final class KvService {
 
     /// Must be called every [EtcdServices#TICK].
     void tick() {
-        rangeStreams.forEach(RangeStreamCall::tick);
+        rangeStreams.forEach(ChunkedCall::tick);
     }
 
     private void put(EtcdApi.PutRequest request, GrpcCall call) {

@@ -20,6 +20,8 @@ import dev.raftd.server.reply.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;
@@ -38,6 +40,7 @@ final class MaintenanceService {
     private final Headers headers;
     private final Executor background;
     private final Semaphore snapshots = new Semaphore(SNAPSHOTS_MAX);
+    private final Set<ChunkedCall> snapshotCalls = ConcurrentHashMap.newKeySet();
     /// Only one hash is computed at a time, because each computation builds a list of all versions of all keys.
     private final ReentrantLock hashing = new ReentrantLock();
     private final CompactionHash compactionHash;
@@ -62,9 +65,14 @@ final class MaintenanceService {
                 "/etcdserverpb.Maintenance/Hash", GrpcMethod.unary(EtcdApi.HashRequest.parser(), this::hash),
                 "/etcdserverpb.Maintenance/HashKV", GrpcMethod.unary(EtcdApi.HashKVRequest.parser(), this::hashKv),
                 "/etcdserverpb.Maintenance/Snapshot",
-                GrpcMethod.oneRequest(call -> new SnapshotCall(call, requests, background, snapshots)),
+                GrpcMethod.oneRequest(call -> new SnapshotCall(call, requests, background, snapshots, snapshotCalls)),
                 "/etcdserverpb.Maintenance/MoveLeader",
                 GrpcMethod.unary(EtcdApi.MoveLeaderRequest.parser(), this::moveLeader));
+    }
+
+    /// Must be called every [EtcdServices#TICK].
+    void tick() {
+        snapshotCalls.forEach(ChunkedCall::tick);
     }
 
     private void status(EtcdApi.StatusRequest request, GrpcCall call) {

@@ -405,6 +405,31 @@ final class EtcdServicesTest {
     }
 
     @Test
+    void snapshotsThatAreNotReadEndAndAllowNewOnes() throws InterruptedException {
+        List<TestCall> stalled = List.of(open("etcdserverpb.Maintenance/Snapshot"), open("etcdserverpb.Maintenance/Snapshot"));
+        for (TestCall call : stalled) {
+            call.pause().request(EtcdApi.SnapshotRequest.newBuilder());
+            assertThat(call.pending() + call.pending() + call.pending()).isZero();
+        }
+        assertThat(requests.openViews()).isEqualTo(2);
+        for (long i = 0; i <= Duration.ofMinutes(1).dividedBy(EtcdServices.TICK); i++) {
+            services.tick();
+        }
+        for (TestCall call : stalled) {
+            assertThat(call.pending()).isOne();
+            assertThat(call.end().code()).isEqualTo(GrpcStatus.GrpcCode.DEADLINE_EXCEEDED);
+        }
+        assertThat(requests.openViews()).isZero();
+        TestCall next = open("etcdserverpb.Maintenance/Snapshot").request(EtcdApi.SnapshotRequest.newBuilder());
+        while (next.next(EtcdApi.SnapshotResponse.class).getRemainingBytes() > 0) {
+            // skip to the checksum
+        }
+        assertThat(next.next(EtcdApi.SnapshotResponse.class).getBlob().size()).isEqualTo(32);
+        assertThat(next.end()).isEqualTo(GrpcStatus.OK);
+        assertThat(requests.openViews()).isZero();
+    }
+
+    @Test
     void theHashChangesWithTheStore() throws InterruptedException {
         int before = hash();
         put("a", "1");
