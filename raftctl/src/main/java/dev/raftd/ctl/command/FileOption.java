@@ -4,9 +4,13 @@ import dev.raftd.ctl.output.Format;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 
 /// Accepts `-o FILE` for the output file of `record save` and `bundle`, as other programs do. Otherwise, `-o` selects the output format.
 final class FileOption {
+    /// The options of [RootCommand] that take a value. They can precede the command.
+    private static final Set<String> OPTIONS_WITH_VALUE = Set.of("-e", "--endpoints", "-o", "--output", "--timeout");
+
     private FileOption() {}
 
     /// Removes the `-o` before a file name, so that the name becomes a positional argument.
@@ -20,13 +24,15 @@ final class FileOption {
         return line.toArray(String[]::new);
     }
 
-    /// Position of `record save` or `bundle` in the line, or -1.
+    /// Position of the command if it is `record save` or `bundle`, otherwise -1.
     private static int indexOfSaveCommand(List<String> line) {
-        int save = line.indexOf("save");
-        if (save > 0 && line.get(save - 1).equals("record")) {
-            return save;
+        int command = 0;
+        while (command < line.size() && line.get(command).startsWith("-")) {
+            command += OPTIONS_WITH_VALUE.contains(line.get(command)) ? 2 : 1;
         }
-        return line.contains("open") ? -1 : line.indexOf("bundle");
+        boolean savesRecording = line.indexOf("record") == command && line.indexOf("save") == command + 1;
+        boolean savesBundle = line.indexOf("bundle") == command && !line.contains("open");
+        return savesRecording || savesBundle ? command : -1;
     }
 
     private static boolean isFormat(String word) {

@@ -115,6 +115,14 @@ class BundleCommandTest {
     }
 
     @Test
+    void argumentsOfOtherCommandsAreNotMistakenForTheCommand() {
+        assertThat(FileOption.asArgument("put", "bundle", "-o", "yaml")).containsExactly("put", "bundle", "-o", "yaml");
+        assertThat(FileOption.asArgument("put", "record", "save", "-o", "yaml")).containsExactly("put", "record", "save", "-o", "yaml");
+        assertThat(FileOption.asArgument("-e", "host:1", "--timeout=1s", "bundle", "-o", "x.zip"))
+                .containsExactly("-e", "host:1", "--timeout=1s", "bundle", "x.zip");
+    }
+
+    @Test
     void otherFilesAreRefused() throws IOException {
         Path file = Files.writeString(dir.resolve("text"), "no bundle");
         assertThat(open(file, "why", "").status()).isEqualTo(ExitCode.DAMAGED);
