@@ -130,17 +130,7 @@ final class ImportCommand implements Callable<Integer> {
         if (batch.isEmpty()) {
             return;
         }
-        TxnResponse done;
-        try {
-            done = putBatch(cluster);
-        } catch (RequestException e) {
-            if (!hasCode(e, ErrorCode.LEASE_NOT_FOUND)) {
-                throw e;
-            }
-            // a lease that was granted for an earlier batch has ended in the meantime
-            grantedLeases.clear();
-            done = putBatch(cluster);
-        }
+        TxnResponse done = retryIfLeaseEnded(() -> putBatch(cluster));
         long skipped = done.results().stream().filter(result -> result.txn() != null && result.txn().succeeded()).count();
         unchanged += skipped;
         written += batch.size() - skipped;
@@ -158,9 +148,30 @@ final class ImportCommand implements Callable<Integer> {
             unchanged++;
             return;
         }
-        grant(cluster, line);
-        revision = cluster.put(line.key(), line.value(), null, line.lease()).revision();
+        revision = retryIfLeaseEnded(() -> {
+            grant(cluster, line);
+            return cluster.put(line.key(), line.value(), null, line.lease()).revision();
+        });
         written++;
+    }
+
+    /// Grants the missing leases and writes keys.
+    @FunctionalInterface
+    private interface LeasedWrite<T> {
+        T run() throws RequestException;
+    }
+
+    private <T> T retryIfLeaseEnded(LeasedWrite<T> write) throws RequestException {
+        try {
+            return write.run();
+        } catch (RequestException e) {
+            if (!hasCode(e, ErrorCode.LEASE_NOT_FOUND)) {
+                throw e;
+            }
+            // a lease that was granted for an earlier write has ended in the meantime
+            grantedLeases.clear();
+            return write.run();
+        }
     }
 
     private void grant(Cluster cluster, ExportedKey line) throws RequestException {

@@ -156,6 +156,18 @@ class CommandsTest {
     }
 
     @Test
+    void importGrantsAnExpiredLeaseAgainForALargeValue() {
+        String line = "{\"key\":\"big\",\"value\":\"" + "x".repeat(100_000) + "\",\"lease\":\"a\",\"ttlSeconds\":5}";
+        member.on("GET /v1/kv", new RangeResponse(1, 7, List.of(), null))
+                .refuse("POST /v1/leases", ErrorCode.LEASE_EXISTS, Outcome.NOT_APPLIED)
+                .refuse("PUT /v1/kv/big", ErrorCode.LEASE_NOT_FOUND, Outcome.NOT_APPLIED)
+                .on("PUT /v1/kv/big", Samples.WRITTEN);
+        Run run = Ctl.at(member.url()).input(line).run("import");
+        assertThat(run.out()).as(run.err()).startsWith("wrote 1 keys");
+        assertThat(member.requests()).extracting(request -> request.getMethod()).containsExactly("GET", "POST", "PUT", "POST", "PUT");
+    }
+
+    @Test
     void importWritesLargeValuesOutsideATransaction() {
         String value = "x".repeat(1 << 20);
         String line = "{\"key\":\"big\",\"value\":\"" + value + "\"}";
