@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class TxnParser {
     private static final Pattern CONDITION = Pattern
             .compile(
-                    "\\s*([a-z]+)\\s*\\(\\s*(\"(?:[^\"\\\\]|\\\\.)*\"|[^\")]+)\\s*\\)\\s*(=|!=|<|>)\\s*(\"(?:[^\"\\\\]|\\\\.)*\"|\\S+)\\s*");
+                    "\\s*([a-z]+)\\s*\\(\\s*(\"(?:[^\"\\\\]|\\\\.)*\"|[^\")]+)\\s*\\)\\s*(=|!=|<|>)"
+                            + "\\s*(\"(?:[^\"\\\\]|\\\\.)*\"|[^\"\\s]\\S*)\\s*");
 
     /// A line that is neither a condition nor an operation.
     private static final class TxnSyntaxException extends Exception {
@@ -163,7 +164,11 @@ final class TxnParser {
     }
 
     private static TxnOperation operation(String line) throws TxnSyntaxException {
-        List<String> words = new ArrayList<>(ShellWords.of(line).texts());
+        ShellWords parsed = ShellWords.of(line);
+        if (parsed.unclosed() != null) {
+            throw new TxnSyntaxException("'" + line.strip() + "' has an unclosed quote or ends with a backslash");
+        }
+        List<String> words = new ArrayList<>(parsed.texts());
         boolean prefix = words.remove("--prefix");
         String lease = removeLeaseOption(words);
         String command = words.isEmpty() ? "" : words.removeFirst();

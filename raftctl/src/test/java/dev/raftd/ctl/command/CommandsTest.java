@@ -588,6 +588,14 @@ class CommandsTest {
         assertThat(run.err()).startsWith("raftctl: malformed_transaction: line 7: 'put c 3' comes after the third part; ");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"\nput k \"abc", "\nput k 'abc", "\nput k abc\\", "value(\"k\") = \"abc", "value(\"k\") = \""})
+    void txnRejectsAnUnclosedQuote(String input) {
+        Run run = Ctl.at(member.url()).input(input).run("txn");
+        assertThat(member.requests()).isEmpty();
+        assertThat(run.err()).startsWith("raftctl: malformed_transaction: line ");
+    }
+
     @Test
     void importRejectsALineThatIsNull() {
         Run run = Ctl.at(member.url()).input("null\n").run("import");
