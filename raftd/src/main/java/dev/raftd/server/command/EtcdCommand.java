@@ -483,7 +483,7 @@ final class EtcdCommand implements Callable<Integer> {
 
     private String retention() throws UsageException {
         boolean isNumber = !compactionRetention.isEmpty() && compactionRetention.chars().allMatch(c -> c >= '0' && c <= '9');
-        if (compactionMode == StartCommand.CompactionMode.revision || isNumber && Long.parseLong(compactionRetention) == 0) {
+        if (compactionMode == StartCommand.CompactionMode.revision || compactionRetention.matches("0+")) {
             return compactionRetention;
         }
         Duration time = duration("--auto-compaction-retention", isNumber ? compactionRetention + "h" : compactionRetention);

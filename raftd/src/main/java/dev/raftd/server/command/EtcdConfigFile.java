@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 final class EtcdConfigFile {
     private static final Pattern ENTRY = Pattern.compile("( *)([a-z0-9-]+):(?: +(.*))?");
     private static final Pattern ITEM = Pattern.compile(" *- +(.*)");
+    private static final Pattern UNCLOSED_LIST = Pattern.compile(" *[a-z0-9-]+: +\\[[^\\]]*");
     /// Maps each section to the prefix of its flags.
     private static final Map<String, String> SECTIONS = Map.of("client-transport-security", "", "peer-transport-security", "peer-");
 
@@ -32,8 +33,11 @@ final class EtcdConfigFile {
         for (int i = 0; i < lines.size(); i++) {
             String line = withoutComment(lines.get(i));
             int firstLine = i;
-            while (line.indexOf('[') >= 0 && line.indexOf(']') < 0 && i + 1 < lines.size()) {
+            while (UNCLOSED_LIST.matcher(line).matches()) {
                 i++;
+                if (i == lines.size() || ENTRY.matcher(withoutComment(lines.get(i))).matches()) {
+                    throw new UsageException("--config-file: the list in line " + (firstLine + 1) + " is not closed; end it with ]");
+                }
                 line += withoutComment(lines.get(i)).strip();
             }
             if (!line.isBlank() && !line.equals("---")) {

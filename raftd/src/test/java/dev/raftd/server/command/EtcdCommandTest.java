@@ -132,6 +132,23 @@ class EtcdCommandTest {
     }
 
     @Test
+    void aRetentionThatOverflowsIsRejected() {
+        assertThatThrownBy(() -> config("--auto-compaction-retention=99999999999999999999")).isInstanceOf(UsageException.class)
+                .hasMessageContaining("--auto-compaction-retention");
+        assertThatThrownBy(() -> config("--auto-compaction-mode=revision", "--auto-compaction-retention=99999999999999999999"))
+                .isInstanceOfAny(UsageException.class, ParameterException.class).hasMessageContaining("--auto-compaction-retention");
+    }
+
+    @Test
+    void anUnclosedListInTheConfigFileIsRejected() throws UsageException {
+        for (String next : List.of("  A,", "name: a", "log-outputs: [stderr]")) {
+            assertThatThrownBy(() -> EtcdConfigFile.flags(List.of("cipher-suites: [", next))).as(next).isInstanceOf(UsageException.class)
+                    .hasMessageContaining("line 1");
+        }
+        assertThat(EtcdConfigFile.flags(List.of("name: 'a[b'", "data-dir: d"))).isEqualTo(Map.of("name", "a[b", "data-dir", "d"));
+    }
+
+    @Test
     void aQuotaOfAnySizeIsAccepted() throws Exception {
         assertThat(config("--quota-backend-bytes=53248").clients().etcd().quotaBytes()).isEqualTo(53_248);
         assertThat(config().clients().etcd().quotaBytes()).as("raftd's own quota").isZero();
@@ -237,7 +254,7 @@ class EtcdCommandTest {
         Path broken = Files.writeString(dir.resolve("broken.yml"), "name: x\nnonsense\n");
         assertThatThrownBy(() -> config("--config-file=" + broken)).hasMessageContaining("line 2 is 'nonsense'");
         Path open = Files.writeString(dir.resolve("open.yml"), "listen-client-urls: [http\n");
-        assertThatThrownBy(() -> config("--config-file=" + open)).hasMessageContaining("--listen-client-urls: '[http'");
+        assertThatThrownBy(() -> config("--config-file=" + open)).hasMessageContaining("the list in line 1 is not closed");
         assertThatThrownBy(() -> config("--config-file=" + dir.resolve("none"))).hasMessageContaining("cannot read");
     }
 
