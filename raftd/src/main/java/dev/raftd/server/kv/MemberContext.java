@@ -1,6 +1,7 @@
 package dev.raftd.server.kv;
 
 import dev.raftd.api.Bytes;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 
 /// Information about the added member in the context of a configuration change: `URL`, `URL becomes-voter` or `URL replaces ID`.
@@ -34,8 +35,9 @@ public record MemberContext(String peerUrl, PlannedRole plannedRole) {
     }
 
     private static PlannedRole plannedRole(String text) {
-        if (text.matches(REPLACES + "[1-9][0-9]{0,18}")) {
-            return PlannedRole.replaces(Long.parseUnsignedLong(text.substring(REPLACES.length())));
+        if (text.matches(REPLACES + "[1-9][0-9]{0,19}")) {
+            BigInteger id = new BigInteger(text.substring(REPLACES.length()));
+            return id.bitLength() <= Long.SIZE ? PlannedRole.replaces(id.longValue()) : PlannedRole.STAYS;
         }
         return text.equals(BECOMES_VOTER) ? PlannedRole.BECOMES_VOTER : PlannedRole.STAYS;
     }

@@ -93,7 +93,7 @@ public final class ClusterRecovery {
                 kept(EntryFate.NOT_COMMITTED, lastPossiblyCommitted + 1, from.lastIndex()), true);
         addDropped(lines);
         if (analysis.missingMayHoldMore()) {
-            lines.add("unknown: entries that the missing members " + analysis.missing()
+            lines.add("unknown: entries that the missing " + MemberIds.members(analysis.missing())
                     + " may have acknowledged after the end of this log are lost; "
                     + "clients may have seen higher revisions than this store's");
         }

@@ -93,7 +93,7 @@ final class RecoveredStore {
         if (state.wasRemoved(id)) {
             throw new RecoveryException(RecoveryFault.UNUSABLE, "--id: " + MemberIds.member(id)
                     + " was removed from the cluster; choose an id that was never used; removed ids are "
-                    + state.membership().removed().keySet());
+                    + MemberIds.list(state.membership().removed().keySet()));
         }
         MemberInfo before = state.members().get(id);
         return new MemberInfo(id, peerUrl != null ? peerUrl : before != null ? before.peerUrl() : DEFAULT_PEER_URL, null);

@@ -1,5 +1,6 @@
 package dev.raftd.server.recovery;
 
+import dev.raftd.MemberIds;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.Identity;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record TargetDirectory(Disk parent, String name, Identity identity, @Nullable String peerUrl, long revisions, String time) {
     /// The complete report, with `details` between the common header and footer.
     List<String> report(String source, long formerCluster, ClusterSeed seed, List<String> details) {
-        String id = Long.toUnsignedString(identity.memberId());
+        String id = MemberIds.text(identity.memberId());
         String url = seed.state().members().firstEntry().getValue().peerUrl();
         List<String> lines = new ArrayList<>();
         lines.add("raftd recovery report, " + time);
@@ -29,7 +30,7 @@ public record TargetDirectory(Disk parent, String name, Identity identity, @Null
                 + seed.state().usage().keys() + " keys");
         lines.addAll(details);
         if (!seed.state().membership().removed().keySet().isEmpty()) {
-            lines.add("removed member ids, which must not be reused: " + seed.state().membership().removed().keySet());
+            lines.add("removed member ids, which must not be reused: " + MemberIds.list(seed.state().membership().removed().keySet()));
         }
         lines.add("next: raftd start --id " + id + " --data-dir " + parent.path(name) + " --listen-peer " + url
                 + "; then add members with 'raftctl members add ID=URL', using new ids, and start them with --join " + url);

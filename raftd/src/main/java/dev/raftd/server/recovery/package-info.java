@@ -8,7 +8,8 @@
 /// 2. An entry is `certainly committed` if a commit index or a quorum of the present logs proves it, and `possibly committed` if the
 ///    missing members could have completed a quorum. An entry that is not in the most up-to-date log was never committed (leader
 ///    completeness).
-/// 3. A new cluster has a new id and a single voter, and keeps everything else in the store. It never reuses the ids of former members.
+/// 3. A new cluster has a new id and a single voter, and keeps everything else in the store. The voter may keep the id of a
+///    current member, but cannot take the id of a removed one.
 /// 4. A new directory gets its final name only when it is complete and durable, so a crash never leaves an incomplete one.
 ///
 /// This package never decides that a cluster is lost; the operator does, based on the findings.
@@ -17,8 +18,8 @@
 ///
 /// ## Decisions
 ///
-/// - *A new cluster never reuses the member ids of the old one.* After `recover` or `restore`, the former members count as removed. The new
-///   cluster id keeps them out.
+/// - *A new cluster never reuses the id of a removed member.* After `recover` or `restore`, all former members count as removed, except
+///   one whose id the new voter keeps. The new cluster id keeps them out.
 @NullMarked
 package dev.raftd.server.recovery;
 

@@ -103,10 +103,19 @@ final class ClusterRecoveryTest {
         assertThat(report).contains(
                 "old cluster 000000000000002a, new cluster 000000000000004d; members of the old cluster cannot join the new one",
                 "certainly committed, kept: indexes 1 to 5", "possibly committed, now treated as committed: indexes 6 to 7",
-                "  6  term 2  put \"c\"", "  7  term 2  config remove 3", "removed member ids, which must not be reused: [1, 2, 3]");
+                "  6  term 2  put \"c\"", "  7  term 2  config remove 3", "removed member ids, which must not be reused: 1, 2, 3");
         assertThat(report.getLast()).startsWith("next: raftd start --id 9 --data-dir /sim/new --listen-peer http://new");
         assertThat(new String(parent.subdirectory("new").contents().get("recovery.txt"), StandardCharsets.UTF_8))
                 .isEqualTo(String.join("\n", report) + "\n");
+    }
+
+    @Test
+    void memberIdsArePrintedUnsigned() throws RecoveryException {
+        List<String> report = salvage(NONE, TestDirectory.of(1, 1, -2, -1).put(2, "a").write(2, 3));
+        assertThat(report).filteredOn(line -> line.startsWith("unknown: ") || line.startsWith("removed member ids")).hasSize(2)
+                .allMatch(line -> line.contains("18446744073709551615"));
+        assertThatThrownBy(() -> RecoveredStore.onlyMember(store(parent.subdirectory("new")), 1, null))
+                .hasMessageContaining("18446744073709551615");
     }
 
     private static TestDirectory survivorWithAllCommands() {
