@@ -119,11 +119,17 @@ public final class StatusView {
         out.line("");
         List<Long> voters = status.members().stream().max(Comparator.comparingLong(m -> m.log().applied()))
                 .map(m -> m.config().voters()).orElse(List.of());
-        long answering = status.members().stream().filter(m -> voters.contains(m.self().id())).count();
+        if (voters.isEmpty()) {
+            out.line(Style.BAD, "no leader is known, and no member reported the voters; run 'raftctl why' for the reason");
+            return;
+        }
+        long busy = status.busy().stream().filter(m -> voters.contains(m.id())).count();
+        long ready = status.members().stream().filter(m -> voters.contains(m.self().id())).count();
+        long answering = ready + busy;
         int needed = MajorityConfig.quorum(voters.size());
         out.line(Style.BAD, "no leader is known: " + answering + " of " + voters.size() + " voters "
                 + (answering == 1 ? "answers" : "answer") + ", an election needs " + needed + "; "
-                + (answering < needed ? "run 'raftctl why' for the reason" : "try again in a few seconds"));
+                + (ready < needed ? "run 'raftctl why' for the reason" : "try again in a few seconds"));
     }
 
     private static Object[] cells(StatusResponse member, long leaderCommitted) {

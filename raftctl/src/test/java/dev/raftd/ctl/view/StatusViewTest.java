@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.ctl.client.Samples;
 import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.view.ClusterStatus.BusyMember;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -23,5 +24,15 @@ class StatusViewTest {
         List<String> lines = bytes.toString(StandardCharsets.UTF_8).lines().toList();
         assertThat(lines).hasSizeGreaterThan(10).allMatch(line -> line.length() <= 80);
         assertThat(lines.getFirst()).contains("ID", "ROLE", "TERM", "COMMITTED", "APPLIED", "LAG");
+    }
+
+    @Test
+    void busyVotersCountAsAnswering() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        LineOutput out = new LineOutput(new PrintStream(bytes, false, StandardCharsets.UTF_8), false, () -> 200);
+        List<BusyMember> busy = List.of(new BusyMember(2, "StateFollower", 3, 0), new BusyMember(9, "StateFollower", 3, 0));
+        StatusView.print(new ClusterStatus(List.of(Samples.status(1, 0, 5, 5)), List.of(), busy, List.of(), null), out);
+        assertThat(bytes.toString(StandardCharsets.UTF_8))
+                .contains("no leader is known: 2 of 2 voters answer, an election needs 2; run 'raftctl why' for the reason");
     }
 }
