@@ -23,7 +23,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
                 "69:an address cannot be bound, or a joining member cannot reach the cluster", "70:bug: an invariant is broken",
                 "73:the data directory is in use, missing, or cannot be created", "74:reading, writing or syncing a file failed",
                 "75:a disk write did not complete in time",
-                "76:the data directory belongs to another member or cluster, was emptied, or was restored from an older copy",
+                "76:the data directory belongs to another member or cluster, has a newer format, was emptied, "
+                        + "or was restored from an older copy",
                 "77:no permission to write to the data directory",
                 "78:durable data is damaged", "79:the member was removed from its cluster"})
 public final class Main {

@@ -109,7 +109,16 @@ public final class Watches implements StoreListener {
     }
 
     private static String describe(KeyRange keys) {
-        return keys.isSingle() ? keys.from().toString() : keys.equals(KeyRange.ALL) ? "*" : keys.from() + "*";
+        if (keys.isSingle()) {
+            return keys.from().toString();
+        }
+        if (keys.equals(KeyRange.ALL)) {
+            return "*";
+        }
+        if (keys.equals(KeyRange.prefix(keys.from()))) {
+            return keys.from() + "*";
+        }
+        return "[" + keys.from() + ", " + (keys.to().isEmpty() ? "..." : keys.to()) + ")";
     }
 
     /// Does nothing if there are no watches. A new watch cannot miss the change, because it is counted before it reads the store.

@@ -147,6 +147,19 @@ final class WatchesTest {
     }
 
     @Test
+    void theStatusShowsTheBoundsOfARangeThatIsNotAPrefix() {
+        ChangeLog slow = new ChangeLog();
+        slow.ready = false;
+        Watch bounded = watch(new KeyRange(bytes("a"), bytes("c")), 0, slow);
+        run();
+        assertThat(watches.status().oldestKeys()).isEqualTo("[a, c)");
+        bounded.cancel();
+        watch(KeyRange.from(bytes("a")), 0, slow);
+        run();
+        assertThat(watches.status().oldestKeys()).isEqualTo("[a, ...)");
+    }
+
+    @Test
     void aWatchReportsLaterChanges() {
         put("a", "1");
         ChangeLog log = new ChangeLog();
