@@ -282,6 +282,50 @@ final class EtcdctlIT {
     }
 
     @Test
+    void passwordsCannotBeChanged() throws Exception {
+        Result result = Dist.run("secret\n", command("user", "passwd", "u", "--interactive=false"));
+        assertThat(result.status()).as(result.out()).isNotZero();
+        assertThat(result.err()).contains("Unimplemented").contains("unknown method UserChangePassword");
+    }
+
+    /// Uses its own cluster, because the other tests expect three members.
+    @Test
+    void aLearnerIsPromotedAfterItCatchesUp(@TempDir Path ownDir) throws Exception {
+        try (RealCluster single = new RealCluster(ownDir, 1)) {
+            Member leader = single.awaitLeader();
+            endpoints = leader.clientUrl;
+            List<Integer> ports = Dist.freePorts(2);
+            String url = "http://127.0.0.1:" + ports.getFirst();
+            String id = etcdctl("member", "add", "new", "--learner", "--peer-urls=" + url).split(" +")[1];
+            try (Member learner = new Member(Long.parseUnsignedLong(id, 16), url, ports.getLast(), ownDir, "--join",
+                    single.peerUrl(leader))) {
+                learner.start();
+                RealCluster.await("the promotion", () -> Dist.run("", command("member", "promote", id)).out().contains("promoted"),
+                        learner::output);
+                assertThat(etcdctl("member", "list").lines()).hasSize(2).allMatch(line -> line.endsWith(", false"));
+            }
+        }
+    }
+
+    @Test
+    void disarmingAnAlarmAllowsWritesAgain() throws Exception {
+        Member member = cluster.awaitLeader();
+        endpoints = member.clientUrl;
+        String alarm = "memberID:" + member.id + " alarm:NOSPACE";
+        // etcdctl cannot raise an alarm
+        String request = "{\"action\":\"ACTIVATE\",\"memberID\":\"" + member.id + "\",\"alarm\":\"NOSPACE\"}";
+        assertThat(member.post("/v3/maintenance/alarm", request).statusCode()).isEqualTo(200);
+        try {
+            assertThat(etcdctl("alarm", "list")).contains(alarm);
+            assertThat(refusal("put", "alarmed", "1")).contains("etcdserver: mvcc: database space exceeded");
+        } finally {
+            assertThat(etcdctl("alarm", "disarm")).contains(alarm);
+        }
+        assertThat(etcdctl("alarm", "list")).isEmpty();
+        assertThat(etcdctl("put", "alarmed", "1")).isEqualTo("OK\n");
+    }
+
+    @Test
     void mirrorsToAndFromEtcd() throws Exception {
         assumeTrue(isInstalled("etcd"), "etcd is not installed (Debian: etcd-server)");
         try (Member etcd = etcd("etcd", "http://127.0.0.1:" + Dist.freePorts(1).getFirst())) {
