@@ -20,7 +20,7 @@ final class LinkTrouble {
         Optional<Cause> between = between(one, other);
         // heavy packet loss looks like a partition or a closed port from time to time
         boolean isLossy = ClusterState.link(one, other.id()).filter(link -> losesPackets(one, link)).isPresent();
-        return between.isEmpty() || isLossy
+        return between.isEmpty() || isLossy || isCongested(one, other.id())
                 ? slow(one, other.id())
                 : ProcessTrouble.recentPause(other).or(() -> ProcessTrouble.recentPause(one)).or(() -> between);
     }
@@ -123,6 +123,13 @@ final class LinkTrouble {
         return observer.leading() != null && observer.leading().lags().stream().noneMatch(lag -> lag.peer() == other && lag.millis() > 0)
                 && state.heardAgoMillis(observer, other).filter(ago -> ago <= ClusterState.SILENT_TICKS * observer.tickMillis())
                         .isPresent();
+    }
+
+    /// Whether new connections succeed, but slowly. Packets then pass in both directions, even if heartbeats are stuck behind large
+    /// messages.
+    static boolean isCongested(Evidence observer, long other) {
+        return ClusterState.link(observer, other).filter(link -> !isRefused(link) && link.connectMillis() >= observer.tickMillis()
+                && link.connectMillis() < Link.CONNECT_MILLIS_MAX).isPresent();
     }
 
     private static boolean isSlow(Evidence observer, Link link) {

@@ -130,10 +130,11 @@ final class MemberTrouble {
             return shortage;
         }
         // a slow network also delays the answer to raftctl
-        Optional<Cause> slow = observer != null && link != null && link.connected()
-                && state.heardAgoMillis(observer, id).filter(ago -> ago <= state.recentMillis(observer)).isPresent()
-                        ? links.slow(observer, id)
-                        : Optional.empty();
+        boolean isHeard = observer != null && link != null && link.connected()
+                && state.heardAgoMillis(observer, id).filter(ago -> ago <= state.recentMillis(observer)).isPresent();
+        Optional<Cause> slow = observer != null && (isHeard || LinkTrouble.isCongested(observer, id))
+                ? links.slow(observer, id)
+                : Optional.empty();
         if (slow.isPresent()) {
             return slow;
         }

@@ -58,11 +58,12 @@ record ReadQuestion(ClusterState state, MemberTrouble trouble, ReplicationReason
 
     private void addUnconfirmedReads(List<Cause> causes) {
         int waiting = leader.leading().readsUnconfirmed();
-        if (!state.hasQuorum(this::isHeard)) {
+        Majority failedHalf = state.halves().stream().filter(half -> !half.isReached(this::isHeard)).findFirst().orElse(null);
+        if (failedHalf != null) {
             causes.add(Cause.of(CauseCode.READ_UNCONFIRMED, leader.id(),
                     (waiting == 0 ? "the next read will wait" : Phrases.reads(waiting)) + " for a majority to confirm that "
                             + MemberIds.member(leader.id())
-                            + " is still the leader: " + state.halves().getFirst().arithmetic(this::isHeard),
+                            + " is still the leader: " + failedHalf.arithmetic(this::isHeard),
                     state.voters().stream().filter(id -> id != leader.id())
                             .map(id -> trouble.links().line(leader.evidence(), id))
                             .toList()));
