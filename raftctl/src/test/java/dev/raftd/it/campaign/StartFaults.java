@@ -72,9 +72,9 @@ final class StartFaults {
                     };
                 }),
                 // a process without free memory may exit before it can notify the others
-                slow("a follower has a heap of 48 MiB", Victim.FOLLOWER,
+                slow("a follower has a heap of 24 MiB", Victim.FOLLOWER,
                         Set.of(CauseCode.MEMORY_SHORT, CauseCode.EXITED, CauseCode.UNREACHABLE),
-                        scene -> started(scene, command -> command, Map.of("RAFTD_JAVA_OPTS", "-Xms24m -Xmx48m"))),
+                        scene -> started(scene, command -> command, Map.of("RAFTD_JAVA_OPTS", "-Xms16m -Xmx24m"))),
                 slow("the store reaches the quota of a follower", Victim.CLUSTER, Set.of(CauseCode.STORE_FULL), StartFaults::storeFull),
                 slow("a follower can open only 40 files", Victim.FOLLOWER,
                         Set.of(CauseCode.EXITED, CauseCode.UNREACHABLE, CauseCode.CLIENT_PORT_SILENT),
