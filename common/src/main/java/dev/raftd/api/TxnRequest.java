@@ -29,7 +29,7 @@ public record TxnRequest(@JsonProperty("if") @Nullable List<TxnCondition> condit
         }
     }
 
-    /// An operation. Exactly one of `put`, `get`, `delete` and `txn` is set. The first three contain the key.
+    /// An operation. Exactly one of `put`, `get`, `delete` and `txn` is set. For `put`, `get` and `delete`, the field's value is the key.
     ///
     /// @param value  the value for `put`
     /// @param lease  the lease for `put`, hexadecimal

@@ -32,7 +32,7 @@ public enum Stage {
     APPLIED,
     /// The request was answered.
     ANSWERED,
-    /// The member's watches have reported the changes.
+    /// The member has sent the events to its watchers.
     REPORTED;
 
     private final String text = name().toLowerCase(Locale.ROOT).replace('_', '-');

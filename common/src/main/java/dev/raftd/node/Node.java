@@ -101,7 +101,7 @@ public final class Node {
             case Event.Receive e -> receive(e);
             case Event.StorageDone e -> {
                 e.responses().forEach(raft::step);
-                handler.storageStepped();
+                handler.afterStorageResponses();
             }
             case Event.PeerUnreachable e -> raft.reportUnreachable(e.peer());
             case Event.SnapshotSent e -> raft.reportSnapshot(e.peer(), e.status());

@@ -66,7 +66,7 @@ final class ReadyCodec {
         messages(m.responses(), out);
     }
 
-    /// Writes 0 for no entries, otherwise the list's position among the Ready's lists, starting at 1. The entries follow only at the first
+    /// Writes 0 for an empty list, otherwise an id (from 1) shared by all equal lists in this Ready. The entries follow only at the first
     /// occurrence.
     private void entries(List<Entry> entries, ByteWriter out) {
         if (entries.isEmpty()) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 public interface RecordingSink {
     /// A piece of a recording. Pieces arrive in order.
     ///
-    /// @param preamble the start of a file, if a new file can start with this piece; null if the piece is not a checkpoint
+    /// @param preamble the file header if this piece is a checkpoint, otherwise null; a new file can only begin at a checkpoint
     /// @param body     a copy, to be framed by [RecordingFormat#frame]
     record Piece(byte @Nullable [] preamble, byte[] body, int events) {
         public boolean isCheckpoint() {

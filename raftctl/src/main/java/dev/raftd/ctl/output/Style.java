@@ -3,7 +3,7 @@ package dev.raftd.ctl.output;
 import java.util.List;
 import picocli.CommandLine.Help.Ansi;
 
-/// Meaning of a line, shown as a colour or font style.
+/// Semantic style of an output line, shown as a colour or font style.
 public enum Style {
     PLAIN,
     HEADING(Ansi.Style.bold),

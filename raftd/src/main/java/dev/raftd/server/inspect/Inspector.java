@@ -176,7 +176,7 @@ public final class Inspector implements Inspection {
 
     @Override
     public void watch(boolean enabled) {
-        instruments.traffic().watch(enabled);
+        instruments.traffic().setCounting(enabled);
     }
 
     @Override

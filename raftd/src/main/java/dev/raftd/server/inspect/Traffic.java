@@ -38,7 +38,7 @@ public final class Traffic {
     private volatile boolean isCounting;
 
     /// Starts or stops counting.
-    public synchronized void watch(boolean enabled) {
+    public synchronized void setCounting(boolean enabled) {
         isCounting = enabled;
         take();
     }

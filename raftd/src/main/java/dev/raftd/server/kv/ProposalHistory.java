@@ -5,10 +5,10 @@ import java.util.List;
 
 /// The last proposal from each recent incarnation of a member, oldest incarnation first.
 ///
-/// Several incarnations are needed because a slow leader may delay a proposal forwarded by an earlier incarnation, so that it arrives among
-/// the next incarnation's proposals.
+/// The history tracks several incarnations because a slow leader may delay a proposal that was forwarded before a restart. That proposal
+/// can then arrive among those of the next incarnation.
 record ProposalHistory(List<ProposalOrigin> last) {
-    /// Maximum number of incarnations per member. A repeated proposal of an older incarnation is not recognised.
+    /// Maximum number of incarnations per member. Duplicate proposals from evicted incarnations are not detected.
     static final int INCARNATIONS_MAX = 8;
 
     static final ProposalHistory NONE = new ProposalHistory(List.of());

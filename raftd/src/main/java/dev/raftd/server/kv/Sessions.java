@@ -10,12 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Client sessions (Raft thesis, section 6.3). Each session remembers its last [#COMMANDS_KEPT] commands.
 ///
-///     SESSIONS   session(8)   lastUse(8) [sequence(8) result]*, in the order of the sequence numbers
+///     table      id (bytes)   row (bytes)
+///     SESSIONS   session(8)    lastUse(8) [sequence(8) result]*, in the order of the sequence numbers
 ///
-/// A full session forgets its lowest sequence number, and rejects new commands whose sequence number is below all that it remembers. If
-/// there are too many sessions, the least recently used one is evicted.
+/// A full session drops the result with the lowest sequence number. It rejects a new command whose sequence number is lower than every
+/// stored one. If there are too many sessions, the least recently used one is evicted.
 public final class Sessions {
-    /// Maximum number of concurrent commands in one session.
+    /// Number of results kept per session. This also limits how many commands a client can have in flight.
     public static final int COMMANDS_KEPT = 32;
     public static final int SESSIONS_MAX = 10_000;
 

@@ -26,13 +26,13 @@ import java.util.stream.Collectors;
 final class EntryEffects {
     private EntryEffects() {}
 
-    /// @param listedMax maximum number of listed entries: the last ones if they are committed, otherwise the first ones
-    static InspectedRange range(EntryFate fate, Survivor survivor, long first, long last, int listedMax) {
+    /// @param entriesPerRangeMax maximum number of listed entries: the last ones if they are committed, otherwise the first ones
+    static InspectedRange range(EntryFate fate, Survivor survivor, long first, long last, int entriesPerRangeMax) {
         long start = Math.max(first, survivor.member().firstIndex());
         boolean listsLast = fate == EntryFate.COMMITTED;
         ArrayDeque<EntryEffect> listed = new ArrayDeque<>();
-        long from = listsLast ? Math.max(start, last - listedMax + 1) : start;
-        long to = listsLast ? last : Math.min(last, start + listedMax - 1);
+        long from = listsLast ? Math.max(start, last - entriesPerRangeMax + 1) : start;
+        long to = listsLast ? last : Math.min(last, start + entriesPerRangeMax - 1);
         survivor.member().entries(from, to, e -> listed.add(effect(e)));
         long compacted = Math.max(0, Math.min(start - 1, last) - first + 1);
         return new InspectedRange(fate, survivor.id(), first, last, compacted, new ArrayList<>(listed),

@@ -17,9 +17,9 @@ public final class SurvivorInspection {
     private SurvivorInspection() {}
 
     /// @param survivors at least one
-    /// @param listedMax maximum number of entries listed per range
+    /// @param entriesPerRangeMax maximum number of entries listed per range
     /// @throws RecoveryException MIXED, CONTRADICTION
-    public static Findings of(List<Survivor> survivors, int listedMax) throws RecoveryException {
+    public static Findings of(List<Survivor> survivors, int entriesPerRangeMax) throws RecoveryException {
         String cluster = Identity.hex(survivors.getFirst().identity().clusterId());
         List<InspectedMember> members = survivors.stream().map(s -> s.isUsable() ? usable(s) : damaged(s)).toList();
         if (survivors.stream().noneMatch(Survivor::isUsable)) {
@@ -28,7 +28,7 @@ public final class SurvivorInspection {
         }
         SurvivorAnalysis analysis = new SurvivorAnalysis(survivors);
         return new Findings(cluster, members, analysis.best().id(), analysis.isQuorumPresent(), analysis.missing(),
-                analysis.missingMayHoldMore(), ranges(analysis, listedMax), next(analysis));
+                analysis.missingMayHoldMore(), ranges(analysis, entriesPerRangeMax), next(analysis));
     }
 
     private static InspectedMember damaged(Survivor s) {
@@ -55,27 +55,27 @@ public final class SurvivorInspection {
         return new ConfigStatus(c.voters(), c.votersOutgoing(), c.learners(), c.learnersNext(), c.autoLeave());
     }
 
-    private static List<InspectedRange> ranges(SurvivorAnalysis analysis, int listedMax) {
+    private static List<InspectedRange> ranges(SurvivorAnalysis analysis, int entriesPerRangeMax) {
         List<InspectedRange> ranges = new ArrayList<>();
-        add(ranges, EntryFate.COMMITTED, analysis.best(), 1, analysis.committed(), listedMax);
-        add(ranges, EntryFate.POSSIBLE, analysis.best(), analysis.committed() + 1, analysis.possible(), listedMax);
-        add(ranges, EntryFate.NOT_COMMITTED, analysis.best(), analysis.possible() + 1, analysis.best().lastIndex(), listedMax);
-        ranges.addAll(dropped(analysis, listedMax));
+        add(ranges, EntryFate.COMMITTED, analysis.best(), 1, analysis.committed(), entriesPerRangeMax);
+        add(ranges, EntryFate.POSSIBLE, analysis.best(), analysis.committed() + 1, analysis.possible(), entriesPerRangeMax);
+        add(ranges, EntryFate.NOT_COMMITTED, analysis.best(), analysis.possible() + 1, analysis.best().lastIndex(), entriesPerRangeMax);
+        ranges.addAll(dropped(analysis, entriesPerRangeMax));
         return ranges;
     }
 
     /// Entries that only other survivors have.
-    static List<InspectedRange> dropped(SurvivorAnalysis analysis, int listedMax) {
+    static List<InspectedRange> dropped(SurvivorAnalysis analysis, int entriesPerRangeMax) {
         List<InspectedRange> ranges = new ArrayList<>();
         for (Survivor s : analysis.usable()) {
-            add(ranges, EntryFate.DROPPED, s, s.matched(analysis.best()) + 1, s.lastIndex(), listedMax);
+            add(ranges, EntryFate.DROPPED, s, s.matched(analysis.best()) + 1, s.lastIndex(), entriesPerRangeMax);
         }
         return ranges;
     }
 
-    static void add(List<InspectedRange> ranges, EntryFate fate, Survivor survivor, long first, long last, int listedMax) {
+    static void add(List<InspectedRange> ranges, EntryFate fate, Survivor survivor, long first, long last, int entriesPerRangeMax) {
         if (first <= last) {
-            ranges.add(EntryEffects.range(fate, survivor, first, last, listedMax));
+            ranges.add(EntryEffects.range(fate, survivor, first, last, entriesPerRangeMax));
         }
     }
 

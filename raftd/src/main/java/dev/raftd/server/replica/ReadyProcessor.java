@@ -510,7 +510,7 @@ final class ReadyProcessor implements ReadyHandler {
     }
 
     @Override
-    public void storageStepped() {
+    public void afterStorageResponses() {
         if (journeys.isEnabled()) {
             journeys.diskStepped(raft.basicStatus());
         }

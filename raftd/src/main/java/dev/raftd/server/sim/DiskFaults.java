@@ -54,9 +54,9 @@ final class DiskFaults {
             case 1 -> sector.file.zero(sector.offset, SimFile.SECTOR);
             case 2 -> {
                 Sector other = random.pick(sectors);
-                sector.file.misplace(other.file, other.offset, sector.offset, SimFile.SECTOR);
+                sector.file.misdirectWrite(other.file, other.offset, sector.offset, SimFile.SECTOR);
             }
-            default -> sector.file.misplace(random.pick(sectors).file, sector.offset, sector.offset, SimFile.SECTOR);
+            default -> sector.file.misdirectWrite(random.pick(sectors).file, sector.offset, sector.offset, SimFile.SECTOR);
         }
     }
 

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 /// Records the last events of each member, if tracing is enabled.
 final class EventTrace {
     private static final int LINES_PER_MEMBER = 25;
-    private static final int WIDTH_MAX = 44;
-    private static final int LINE_MAX = 180;
+    private static final int COLUMN_WIDTH_MAX = 44;
+    private static final int TABLE_WIDTH_MAX = 180;
 
     private record TraceLine(long sequence, long nanos, long node, String text) {}
 
@@ -41,7 +41,7 @@ final class EventTrace {
     /// The recorded events in time order, with one column per member.
     List<String> last() {
         List<Long> members = lines.keySet().stream().filter(id -> id != 0).toList();
-        int width = Math.max(12, Math.min(WIDTH_MAX, LINE_MAX / Math.max(1, members.size())));
+        int width = Math.max(12, Math.min(COLUMN_WIDTH_MAX, TABLE_WIDTH_MAX / Math.max(1, members.size())));
         List<String> rows = new ArrayList<>();
         StringBuilder head = new StringBuilder(String.format(Locale.ROOT, "%12s", "ms"));
         members.forEach(id -> head.append(" | ").append(cell("member " + id, width)));

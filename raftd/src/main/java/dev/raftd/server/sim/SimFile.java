@@ -130,7 +130,7 @@ public final class SimFile {
     }
 
     /// Replaces durable data with data from another file, padded with zeros beyond the end of that file.
-    void misplace(SimFile from, int fromOffset, int toOffset, int length) {
+    void misdirectWrite(SimFile from, int fromOffset, int toOffset, int length) {
         for (int i = 0; i < length && toOffset + i < durableSize; i++) {
             byte b = fromOffset + i < from.durableSize ? from.durable[fromOffset + i] : 0;
             durable[toOffset + i] = b;
@@ -173,11 +173,11 @@ public final class SimFile {
 
     private byte[] partiallyWritten(SplittableRandom random) {
         int size = durableSize;
-        int sizesKept = random.nextInt(pending.size() + 1);
+        int durableSizeChanges = random.nextInt(pending.size() + 1);
         byte[] content = durable;
         for (int i = 0; i < pending.size(); i++) {
             Pending p = pending.get(i);
-            size = i < sizesKept ? p.sizeAfter(size) : size;
+            size = i < durableSizeChanges ? p.sizeAfter(size) : size;
             if (p.bytes != null) {
                 content = tornWrite(content, p.offset, p.bytes, random);
             }

@@ -24,14 +24,15 @@ record HashGroups(List<SortedSet<Long>> groups, SortedSet<Long> majority) {
     }
 
     /// @param hashes the known hashes by member
-    static HashGroups of(SortedMap<Long, Long> hashes, LocalState.ComparedGroup group) {
+    static HashGroups of(SortedMap<Long, Long> hashes, LocalState.ComparedGroup config) {
         Map<Long, SortedSet<Long>> equal = new TreeMap<>();
         hashes.forEach((member, hash) -> equal.computeIfAbsent(hash, h -> new TreeSet<>(Long::compareUnsigned)).add(member));
         List<SortedSet<Long>> groups = new ArrayList<>(equal.values());
         groups.sort(Comparator.<SortedSet<Long>>comparingInt(SortedSet::size).reversed()
                 .thenComparing(SortedSet::first, Long::compareUnsigned));
         SortedSet<Long> majority = groups.stream()
-                .filter(g -> isMajority(g, group.voters()) && (group.votersOutgoing().isEmpty() || isMajority(g, group.votersOutgoing())))
+                .filter(g -> isMajority(g, config.voters()))
+                .filter(g -> config.votersOutgoing().isEmpty() || isMajority(g, config.votersOutgoing()))
                 .findFirst().orElse(new TreeSet<>(Long::compareUnsigned));
         return new HashGroups(groups, majority);
     }

@@ -36,9 +36,9 @@ public final class HttpTransport implements Transport, AutoCloseable {
     private final PartialSnapshots partials = new PartialSnapshots();
     private final PeerNotices notices = new PeerNotices();
     private final AtomicLong handshakes = new AtomicLong();
-    /// URLs of the members in this member's own list.
+    /// Peer URLs from the local configuration.
     private Map<Long, String> configuredUrls = Map.of();
-    /// URLs of the members that only other members have reported.
+    /// URLs of peers that other members reported, but that are not in the local configuration yet.
     private final Map<Long, String> reportedUrls = new HashMap<>();
     /// Replaced as a whole; only [#updateLinks] writes it.
     private volatile Map<Long, PeerLink> links = Map.of();
@@ -87,7 +87,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
         updateLinks();
     }
 
-    /// Adds a member that this member's own list does not contain yet; see [UnknownPeerLookup].
+    /// Adds a peer that is not in the local configuration yet; see [UnknownPeerLookup].
     private synchronized void addReported(long id, String url) {
         if (configuredUrls.containsKey(id) || view.isRemoved(id) || HttpUrl.parse(url) == null) {
             return;

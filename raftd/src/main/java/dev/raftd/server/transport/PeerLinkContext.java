@@ -25,7 +25,8 @@ record PeerLinkContext(long peer, HttpUrl url, TransportLimits limits, LongFunct
                 .build();
     }
 
-    /// Why the peer rejected the request, for the log. Also notifies the local member if the rejection requires it to stop. The reason
+    /// Returns a log message that explains why the peer rejected the request.
+    /// Also notifies the local member if the rejection requires it to stop. The reason
     /// comes from raftd's own header and not from the HTTP status, because an unrelated server may be listening on that address.
     String refusal(Response response) {
         String cause = response.header(PeerPaths.REFUSAL, "");
@@ -36,7 +37,7 @@ record PeerLinkContext(long peer, HttpUrl url, TransportLimits limits, LongFunct
         } else if (PeerRejection.DATA_ROLLED_BACK.code().equals(cause)) {
             view.dataRolledBack(peer);
         }
-        return "HTTP status " + response.code() + (isValidCode(cause) ? " " + cause + PeerRejection.next(cause) : "");
+        return "HTTP status " + response.code() + (isValidCode(cause) ? " " + cause + PeerRejection.advice(cause) : "");
     }
 
     /// The error code of a rejected request.

@@ -61,7 +61,7 @@ enum PeerRejection {
     }
 
     /// The next step for the sender, preceded by a semicolon; empty for an unknown code.
-    static String next(String code) {
+    static String advice(String code) {
         return Stream.of(values()).filter(r -> r.code().equals(code)).findFirst().map(r -> "; " + r.next).orElse("");
     }
 

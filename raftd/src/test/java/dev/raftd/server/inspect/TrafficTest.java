@@ -28,15 +28,15 @@ final class TrafficTest {
         traffic.sent(app(2, 4, 1));
         traffic.received(app(1, 4, 1));
         assertThat(traffic.take()).isEqualTo(new Traffic.TrafficSample(List.of(), List.of(), 0));
-        traffic.watch(true);
+        traffic.setCounting(true);
         traffic.sent(app(2, 4, 1));
-        traffic.watch(false);
+        traffic.setCounting(false);
         assertThat(traffic.take().sent()).isEmpty();
     }
 
     @Test
     void messagesOfTheSameKindAreAddedUp() {
-        traffic.watch(true);
+        traffic.setCounting(true);
         traffic.sent(app(2, 4, 1));
         traffic.sent(app(3, 4, 1));
         traffic.sent(app(2, 5, 3));
@@ -50,7 +50,7 @@ final class TrafficTest {
 
     @Test
     void heartbeatsDoNotCountAsNews() {
-        traffic.watch(true);
+        traffic.setCounting(true);
         traffic.sent(heartbeat(2));
         assertThat(traffic.hasNonHeartbeats()).isFalse();
         traffic.sent(app(2, 4, 1));
@@ -61,7 +61,7 @@ final class TrafficTest {
 
     @Test
     void kindsBeyondTheLimitAreOnlyCounted() {
-        traffic.watch(true);
+        traffic.setCounting(true);
         for (long to = 1; to <= 300; to++) {
             traffic.sent(heartbeat(to));
         }

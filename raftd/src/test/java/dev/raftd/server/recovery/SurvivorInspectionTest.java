@@ -19,7 +19,7 @@ final class SurvivorInspectionTest {
     }
 
     /// Inspects the directories and checks that no file has changed.
-    private static Findings inspect(int listedMax, TestDirectory... directories) throws RecoveryException {
+    private static Findings inspect(int entriesPerRangeMax, TestDirectory... directories) throws RecoveryException {
         Map<Long, Map<String, byte[]>> before = new TreeMap<>();
         List<Survivor> survivors = new ArrayList<>();
         for (TestDirectory d : directories) {
@@ -28,7 +28,7 @@ final class SurvivorInspectionTest {
         }
         Findings found;
         try {
-            found = SurvivorInspection.of(survivors, listedMax);
+            found = SurvivorInspection.of(survivors, entriesPerRangeMax);
         } finally {
             survivors.forEach(Survivor::close);
         }
