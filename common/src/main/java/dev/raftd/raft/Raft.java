@@ -151,8 +151,8 @@ final class Raft {
     }
 
     Diagnostics diagnostics() {
-        // after a restart, the unapplied entries may be most of the log
-        boolean changeUnapplied = raftLog.hasUnappliedConfChange(1);
+        // A pending snapshot has replaced the unapplied entries. After a restart, they may be most of the log, so only one page is read.
+        boolean changeUnapplied = promotable() && raftLog.hasUnappliedConfChange(1);
         return new Diagnostics(ticks, electionElapsed, randomizedElectionTimeout, inLease(), promotable(), changeUnapplied,
                 tracker.votes(), refusals.list(), role instanceof Leader leader ? leader.diagnostics() : null);
     }

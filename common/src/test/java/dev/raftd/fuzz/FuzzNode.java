@@ -120,7 +120,10 @@ final class FuzzNode {
 
     /// @param crashPoint 0: no crash; 1: before the Ready is stored; 2: after it is stored, before messages are sent
     void handleReady(int crashPoint) {
+        // a daemon reads the diagnostics at any time, so they must not fail in any state
+        raw().diagnostics();
         Ready ready = raw().ready();
+        raw().diagnostics();
         ready.readStates().forEach(reads);
         if (crashPoint == 1) {
             crash();

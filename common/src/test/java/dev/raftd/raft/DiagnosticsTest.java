@@ -125,4 +125,13 @@ class DiagnosticsTest {
         assertThat(new RawNode(config.applied(5).build()).diagnostics().changeUnapplied()).isFalse();
         assertThat(new RawNode(config.applied(8).build()).diagnostics().changeUnapplied()).isTrue();
     }
+
+    @Test
+    void diagnosticsAreAvailableWhileASnapshotIsInstalled() {
+        RawNode follower = TestGroup.led(3, b -> b).raw(2);
+        long term = follower.basicStatus().term();
+        follower.step(Message.builder(MessageType.MSG_SNAP).from(1).to(2).term(term).snapshot(Fixtures.snapshot(term, 99, 1, 2, 3)).build());
+        assertThat(follower.logState().committed()).isEqualTo(99);
+        assertThat(follower.diagnostics().changeUnapplied()).isFalse();
+    }
 }
