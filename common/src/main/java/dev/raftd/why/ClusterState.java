@@ -119,7 +119,7 @@ final class ClusterState {
         };
     }
 
-    private static boolean canConnect(Evidence.Link link) {
+    static boolean canConnect(Evidence.Link link) {
         return link.connectMillis() >= 0 && link.connectMillis() < Evidence.Link.CONNECT_MILLIS_MAX;
     }
 

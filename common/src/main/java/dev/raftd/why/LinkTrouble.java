@@ -50,11 +50,27 @@ final class LinkTrouble {
 
     /// A connection needs packets in both directions. So if only one of the two members can connect, the network works, and
     /// either a port is closed or a URL is wrong.
-    private static Optional<Cause> portSilent(Evidence one, Evidence other, @Nullable Link out, @Nullable Link in, List<String> lines) {
+    private Optional<Cause> portSilent(Evidence one, Evidence other, @Nullable Link out, @Nullable Link in, List<String> lines) {
+        Optional<Cause> blocked = blockedOutbound(one, other, lines).or(() -> blockedOutbound(other, one, lines));
+        if (blocked.isPresent()) {
+            return blocked;
+        }
         if (out != null && isFailing(out) && (isUp(in) || isRefused(out))) {
             return Optional.of(portSilent(one, out, lines));
         }
         return in != null && isFailing(in) && (isUp(out) || isRefused(in)) ? Optional.of(portSilent(other, in, lines)) : Optional.empty();
+    }
+
+    /// The caller cannot connect to any member, but a third member connects to the target. So the target's port is open.
+    private Optional<Cause> blockedOutbound(Evidence caller, Evidence target, List<String> lines) {
+        boolean isBlocked = caller.links().stream().allMatch(link -> isFailing(link) && !isRefused(link));
+        boolean isReached = isUp(ClusterState.link(target, caller.id()).orElse(null)) || state.hears(caller.id(), target.id());
+        boolean isTargetOpen = state.members().stream().anyMatch(third -> isUp(ClusterState.link(third, target.id()).orElse(null)));
+        return isBlocked && isReached && isTargetOpen
+                ? Optional.of(new Cause(CauseCode.ONE_WAY, caller.id(),
+                        MemberIds.member(caller.id()) + " cannot connect to any other member, although they can connect to it",
+                        "check that member's firewall rules for outgoing connections and their responses", lines, 0))
+                : Optional.empty();
     }
 
     /// Why two followers are disconnected. Uses only the state of their connections, because followers do not regularly send messages to
@@ -78,6 +94,11 @@ final class LinkTrouble {
     }
 
     private static Cause portSilent(Evidence caller, Link link, List<String> lines) {
+        // the port is open if it accepts connections; the network probably drops large packets
+        if (link.cause().equals("no_answer") && ClusterState.canConnect(link)) {
+            return Cause.of(CauseCode.ONE_WAY, link.peer(), MemberIds.member(caller.id()) + " can connect to "
+                    + MemberIds.member(link.peer()) + ", but its messages do not arrive", lines);
+        }
         return Cause.of(CauseCode.PEER_PORT_SILENT, link.peer(),
                 MemberIds.member(link.peer()) + " is running, but " + (isRefused(link) ? "refuses " : "does not answer ")
                         + MemberIds.member(caller.id())
@@ -128,17 +149,22 @@ final class LinkTrouble {
     /// Whether new connections succeed, but slowly. Packets then pass in both directions, even if heartbeats are stuck behind large
     /// messages.
     static boolean isCongested(Evidence observer, long other) {
-        return ClusterState.link(observer, other).filter(link -> !isRefused(link) && link.connectMillis() >= observer.tickMillis()
-                && link.connectMillis() < Link.CONNECT_MILLIS_MAX).isPresent();
+        return !wasPaused(observer) && ClusterState.link(observer, other)
+                .filter(link -> !isRefused(link) && ClusterState.canConnect(link) && link.connectMillis() >= observer.tickMillis())
+                .isPresent();
     }
 
     private static boolean isSlow(Evidence observer, Link link) {
         return link.connectMillis() >= observer.tickMillis() || losesPackets(observer, link);
     }
 
-    /// If the observer was paused, its delayed connection attempts only look like packet loss.
     private static boolean losesPackets(Evidence observer, Link link) {
-        return link.lossPercent() > 0 && ProcessTrouble.longestPauseMillis(observer) < observer.electionMillis() / 2;
+        return link.lossPercent() > 0 && !wasPaused(observer);
+    }
+
+    /// If the observer was paused, its delayed connection attempts only look like a network problem.
+    private static boolean wasPaused(Evidence observer) {
+        return ProcessTrouble.longestPauseMillis(observer) >= observer.electionMillis() / 2;
     }
 
     /// Whether all connections of this member are slow, while two other members have a good connection to each other.

@@ -159,7 +159,7 @@ final class MemberTrouble {
         if (silent.how() == SilentMember.FailureKind.NO_URL
                 && state.members().stream().allMatch(e -> state.heardAgoMillis(e, id).isEmpty())) {
             return Optional.of(new Cause(CauseCode.UNREACHABLE, id, "no member has heard from " + name + " yet",
-                    "start that member, or remove it: 'raftctl members remove'", lines, 0));
+                    "start that member and open its peer port in the firewall, or remove it: 'raftctl members remove'", lines, 0));
         }
         return Optional.of(Cause.of(CauseCode.UNREACHABLE, id, name + " is unreachable"
                 + (LinkTrouble.isDown(link) ? LinkTrouble.since(link) : ""), lines));

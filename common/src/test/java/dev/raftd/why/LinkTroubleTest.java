@@ -2,13 +2,14 @@ package dev.raftd.why;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.Evidence;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.Why.WhyQuestion;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Network problems that look like other problems at first.
+/// Members that do not hear from each other, for reasons that are easy to confuse.
 class LinkTroubleTest {
     private final EvidenceBuilder one = new EvidenceBuilder(1);
     private final EvidenceBuilder two = new EvidenceBuilder(2);
@@ -32,6 +33,37 @@ class LinkTroubleTest {
         one.link(3, "", "").lastHeard(3, 5_000).match(3, 0);
         List<SilentMember> silent = List.of(new SilentMember(3, null, SilentMember.FailureKind.NO_URL, "no URL"));
         assertThat(first(new WhyQuestion.Newest(), silent, one, two).code()).isEqualTo(CauseCode.SLOW_NETWORK);
+    }
+
+    @Test
+    void slowConnectionsOfAPausedMemberDoNotMeanASlowNetwork() {
+        one.connectMillis = 300;
+        one.cpu = new Evidence.Cpu(1, 900, 0, 0, 900, 0, 0, 0);
+        one.link(3, "", "").lastHeard(3, 5_000).match(3, 0);
+        List<SilentMember> silent = List.of(new SilentMember(3, "http://client3", SilentMember.FailureKind.NO_ANSWER, "no response"));
+        assertThat(first(new WhyQuestion.Newest(), silent, one, two).code()).isEqualTo(CauseCode.PAUSED);
+    }
+
+    @Test
+    void aPortThatAcceptsConnectionsButNoDataIsNotClosed() {
+        one.link(3, "no_answer", "the peer accepted no data for 5000 ms").lastHeard(3, 900);
+        three.lastHeard(1, 6_000);
+        Cause cause = first(new WhyQuestion.Newest(), List.of(), one, two, three);
+        assertThat(cause.code()).isEqualTo(CauseCode.ONE_WAY);
+        assertThat(cause.member()).isEqualTo(3);
+    }
+
+    @Test
+    void aMemberThatCannotConnectToAnyOtherIsBlamedInsteadOfTheirPorts() {
+        three.connectMillis = Evidence.Link.CONNECT_MILLIS_MAX;
+        three.link(1, "no_answer", "timed out").link(2, "no_answer", "timed out");
+        one.lastHeard(3, 50_000);
+        Cause cause = first(new WhyQuestion.Newest(), List.of(), one, two, three);
+        assertThat(cause.sentence()).isEqualTo("member 3 cannot connect to any other member, although they can connect to it");
+        assertThat(cause.member()).isEqualTo(3);
+        one.link(3, "silent", "");
+        assertThat(first(new WhyQuestion.Newest(), List.of(), one, two, three).sentence()).as("while the leader reconnects")
+                .isEqualTo(cause.sentence());
     }
 
     @Test

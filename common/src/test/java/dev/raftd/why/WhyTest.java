@@ -292,6 +292,7 @@ class WhyTest {
         three.lastHeard(1, 60_000);
         assertThat(newest().first().sentence())
                 .isEqualTo("messages from member 1 do not reach member 3, while messages in the other direction arrive");
+        one.connectMillis = Link.CONNECT_MILLIS_MAX;
         one.link(3, "no_answer", "");
         assertThat(newest().first().sentence())
                 .isEqualTo("member 3 is running, but does not answer member 1 at its peer URL http://peer3 for 9.0 s");

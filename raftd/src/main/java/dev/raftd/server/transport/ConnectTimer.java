@@ -3,6 +3,7 @@ package dev.raftd.server.transport;
 import dev.raftd.api.Evidence;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.net.Socket;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -67,6 +68,9 @@ final class ConnectTimer {
         long startNanos = System.nanoTime();
         try (Socket socket = new Socket()) {
             socket.connect(address, (int) Evidence.Link.CONNECT_MILLIS_MAX);
+        } catch (NoRouteToHostException e) {
+            // a machine that is turned off causes this error after an arbitrary time, which is not a round trip
+            return Evidence.Link.CONNECT_MILLIS_MAX;
         } catch (IOException e) {
             // a refused connection takes one round trip as well; a timeout counts as the maximum
         }
