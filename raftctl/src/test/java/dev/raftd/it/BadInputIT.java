@@ -55,6 +55,14 @@ final class BadInputIT {
     }
 
     @Test
+    void errorNamesAnAddressThatThisMachineDoesNotHave() throws Exception {
+        List<String> command = startCommand(1, dir.resolve("data"));
+        command.set(command.indexOf("--listen-client") + 1, "http://192.0.2.1:2379");
+        command.add("--i-accept-plaintext");
+        assertRefusal(Dist.run("", command), 69, "address_not_local", "192.0.2.1");
+    }
+
+    @Test
     void errorNamesThePortInUse() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int free = Dist.freePorts(1).getFirst();

@@ -44,8 +44,10 @@ import dev.raftd.server.watch.Watches;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -529,8 +531,22 @@ public final class Raftd {
         try {
             return binding.bind();
         } catch (IOException e) {
+            if (!address.isUnix() && !canListenOn(address.host())) {
+                throw new UnavailableException("address_not_local", option + ": cannot listen on " + address.url()
+                        + ", because this machine does not have that address; use one of its own addresses");
+            }
             throw new UnavailableException("address_in_use", option + ": cannot listen on " + address.url() + " (" + e.getMessage()
                     + "); stop the process that uses this port, or choose another port");
+        }
+    }
+
+    private static boolean canListenOn(String host) {
+        try (ServerSocket _ = new ServerSocket(0, 1, InetAddress.getByName(host))) {
+            return true;
+        } catch (BindException | UnknownHostException e) {
+            return false;
+        } catch (IOException e) {
+            return true; // the address is not the problem
         }
     }
 
