@@ -513,7 +513,11 @@ final class EtcdCommand implements Callable<Integer> {
                 case "ns" -> ChronoUnit.NANOS;
                 default -> ChronoUnit.MICROS;
             };
-            sum = sum.plusNanos(Math.round(Double.parseDouble(parts.group(1)) * unit.getDuration().toNanos()));
+            double nanos = Double.parseDouble(parts.group(1)) * unit.getDuration().toNanos();
+            if (nanos >= Long.MAX_VALUE) {
+                throw new UsageException(flag + ": '" + text + "' is too long; use less than 292 years");
+            }
+            sum = sum.plusNanos(Math.round(nanos));
             end = parts.end();
         }
         if (end != text.length() && !text.equals("0") || text.isEmpty()) {

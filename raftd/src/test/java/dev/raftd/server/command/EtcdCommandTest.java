@@ -134,7 +134,7 @@ class EtcdCommandTest {
     @Test
     void aRetentionThatOverflowsIsRejected() {
         assertThatThrownBy(() -> config("--auto-compaction-retention=99999999999999999999")).isInstanceOf(UsageException.class)
-                .hasMessageContaining("--auto-compaction-retention");
+                .hasMessageContainingAll("--auto-compaction-retention", "99999999999999999999");
         assertThatThrownBy(() -> config("--auto-compaction-mode=revision", "--auto-compaction-retention=99999999999999999999"))
                 .isInstanceOfAny(UsageException.class, ParameterException.class).hasMessageContaining("--auto-compaction-retention");
     }
