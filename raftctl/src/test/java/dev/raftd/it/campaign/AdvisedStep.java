@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.it.campaign.OperatorFaults.Scene;
 import java.io.IOException;
+import java.util.regex.Pattern;
 
 /// A step that `raftctl why` advises and that repairs the cluster without any other help.
 enum AdvisedStep {
@@ -42,7 +43,7 @@ enum AdvisedStep {
     /// @throws AssertionError if it does not
     void follow(Scene scene, JsonNode diagnosis, long member) throws IOException, InterruptedException {
         JsonNode causes = diagnosis.get("causes");
-        if (causes.findValuesAsText("next").stream().noneMatch(next -> next.contains(words))) {
+        if (causes.findValuesAsText("next").stream().noneMatch(Pattern.compile("\\b" + Pattern.quote(words) + "\\b").asPredicate())) {
             throw new AssertionError("no cause advises '" + words + "': " + causes);
         }
         action.run(scene, member);

@@ -9,6 +9,7 @@ import static dev.raftd.it.campaign.OperatorFaults.disk;
 import static dev.raftd.it.campaign.OperatorFaults.killed;
 import static dev.raftd.it.campaign.OperatorFaults.paused;
 import static dev.raftd.it.campaign.OperatorFaults.port;
+import static dev.raftd.it.campaign.OperatorFaults.quick;
 import static dev.raftd.it.campaign.OperatorFaults.slow;
 import static dev.raftd.it.campaign.SiteFaults.NONE;
 import static dev.raftd.it.campaign.SiteFaults.SLOW_DISK;
@@ -55,15 +56,15 @@ final class FieldFaults {
 
     private static List<OperatorFault> disks() {
         return List.of(
-                slow("the leader's disk is full", Victim.LEADER, Set.of(CauseCode.DISK_FULL),
+                quick("the leader's disk is full", Victim.LEADER, Set.of(CauseCode.DISK_FULL),
                         scene -> disk(scene.victim(), DiskFault.Kind.FULL, 0)),
                 slow("the disks of all members fill up at the same time", Victim.CLUSTER, Set.of(CauseCode.DISK_FULL),
                         scene -> allDisks(scene, DiskFault.Kind.FULL, 0)),
-                slow("the leader's disk fails", Victim.LEADER, Set.of(CauseCode.EXITED),
+                quick("the leader's disk fails", Victim.LEADER, Set.of(CauseCode.EXITED),
                         scene -> both(disk(scene.victim(), DiskFault.Kind.FAIL_SYNC, 0), () -> killed(List.of(scene.victim())).end())),
                 slow("the leader restarts before its data volume is mounted", Victim.LEADER, Set.of(CauseCode.LOST_DATA),
                         scene -> option(scene, "--data-dir", fresh(scene))),
-                slow("an operator deletes a follower's log files to free space", Victim.FOLLOWER,
+                quick("an operator deletes a follower's log files to free space", Victim.FOLLOWER,
                         Set.of(CauseCode.EXITED, CauseCode.LOST_DATA), FieldFaults::logDeleted));
     }
 
@@ -92,15 +93,15 @@ final class FieldFaults {
                     scene.other().startFully();
                     return outage;
                 }),
-                slow("the leader hangs and the operator knows only one follower's URL", Victim.LEADER, Set.of(CauseCode.PAUSED), scene -> {
+                quick("the leader hangs and the operator knows only one follower's URL", Victim.LEADER, Set.of(CauseCode.PAUSED), scene -> {
                     scene.endpoints().retainAll(List.of(scene.other().location.clientUrl()));
                     return paused(List.of(scene.victim()));
                 }),
-                slow("a follower is started with a --heartbeat of 1 s and an --election of 10 s", Victim.FOLLOWER,
+                quick("a follower is started with a --heartbeat of 1 s and an --election of 10 s", Victim.FOLLOWER,
                         Set.of(CauseCode.TIMING_DIFFERS), scene -> timing(scene, "1s", "10s")),
                 slow("a follower is tuned for fast failover with an --election of 150 ms", Victim.FOLLOWER,
                         Set.of(CauseCode.TIMING_DIFFERS), scene -> timing(scene, "15ms", "150ms")),
-                slow("a follower's --listen-client has an address that its machine no longer has", Victim.FOLLOWER,
+                quick("a follower's --listen-client has an address that its machine no longer has", Victim.FOLLOWER,
                         Set.of(CauseCode.EXITED),
                         scene -> option(scene, "--listen-client", "http://" + FOREIGN_ADDRESS + ":" + Namespaces.CLIENT_PORT)));
     }
@@ -116,11 +117,11 @@ final class FieldFaults {
                         scene -> firewall(scene, List.of(scene.victim()), "meta length > 1400 drop")),
                 slow("a congested link delays a follower's packets by 400 ms", Victim.FOLLOWER, Set.of(CauseCode.SLOW_NETWORK),
                         scene -> degrade(scene, List.of(scene.victim()), 400, 0)),
-                slow("a default firewall policy rejects all TCP packets to a follower with ICMP", Victim.FOLLOWER,
+                quick("a default firewall policy rejects all TCP packets to a follower with ICMP", Victim.FOLLOWER,
                         Set.of(CauseCode.UNREACHABLE),
                         scene -> firewall(scene, List.of(scene.victim()), "meta l4proto tcp reject with icmpx type admin-prohibited")),
                 // the others can connect to the follower, but the follower cannot connect to them
-                slow("a stateless firewall drops the replies to a follower's own peer connections", Victim.FOLLOWER,
+                quick("a stateless firewall drops the replies to a follower's own peer connections", Victim.FOLLOWER,
                         Set.of(CauseCode.ONE_WAY),
                         scene -> firewall(scene, List.of(scene.victim()), "tcp sport " + Namespaces.PEER_PORT + " drop")));
     }
@@ -134,11 +135,11 @@ final class FieldFaults {
                 slow("the link between two members is cut while the third is down", Victim.CLUSTER, Set.of(CauseCode.PARTITION),
                         scene -> both(killed(List.of(scene.other())),
                                 cut(scene, scene.others().stream().filter(host -> host != scene.other()).toList(), true, true))),
-                slow("a follower's disk takes 300 ms for a sync and its clock is ten minutes behind", Victim.FOLLOWER, SLOW_DISK,
+                quick("a follower's disk takes 300 ms for a sync and its clock is ten minutes behind", Victim.FOLLOWER, SLOW_DISK,
                         scene -> both(clock(scene, -Duration.ofMinutes(10).toMillis()),
                                 disk(scene.victim(), DiskFault.Kind.SLOW_SYNC, 300))),
                 // the blocked client port does not reduce the fault tolerance, so the disk matters more
-                slow("a follower's disk is full while the other follower's client port is blocked", Victim.FOLLOWER,
+                quick("a follower's disk is full while the other follower's client port is blocked", Victim.FOLLOWER,
                         Set.of(CauseCode.DISK_FULL), scene -> both(disk(scene.victim(), DiskFault.Kind.FULL, 0),
                                 port(scene.withVictim(scene.other(), scene.victim()), Namespaces.CLIENT_PORT, Rule.DROP))));
     }
@@ -170,7 +171,7 @@ final class FieldFaults {
 
     private static List<OperatorFault> harmlessEvents() {
         return List.of(
-                slow("an operator transfers the leadership once before maintenance", Victim.CLUSTER, NONE, scene -> {
+                quick("an operator transfers the leadership once before maintenance", Victim.CLUSTER, NONE, scene -> {
                     Raftctl.run(scene.endpoints(), "transfer", Long.toString(scene.other().id));
                     return () -> {};
                 }),

@@ -93,7 +93,7 @@ final class OperatorFaults {
                     scene.victim.member.stop();
                     return scene.victim::start;
                 }).repairedBy(AdvisedStep.START),
-                slow("two members are stopped with SIGTERM", Victim.CLUSTER, Set.of(CauseCode.QUORUM_LOST), scene -> {
+                quick("two members are stopped with SIGTERM", Victim.CLUSTER, Set.of(CauseCode.QUORUM_LOST), scene -> {
                     for (Host host : scene.others()) {
                         host.member.stop();
                     }
@@ -103,7 +103,7 @@ final class OperatorFaults {
                         .repairedBy(AdvisedStep.RESUME),
                 quick("the leader is paused", Victim.LEADER, CauseCode.PAUSED, scene -> paused(List.of(scene.victim)))
                         .repairedBy(AdvisedStep.RESUME),
-                slow("two members are paused", Victim.CLUSTER, Set.of(CauseCode.QUORUM_LOST), scene -> paused(scene.others()))
+                quick("two members are paused", Victim.CLUSTER, Set.of(CauseCode.QUORUM_LOST), scene -> paused(scene.others()))
                         .repairedBy(AdvisedStep.RESUME),
                 slow("a follower is started with another --listen-peer", Victim.FOLLOWER, Set.of(CauseCode.PEER_PORT_SILENT),
                         scene -> StartFaults.option(scene, "--listen-peer",
@@ -144,7 +144,7 @@ final class OperatorFaults {
                 quick("a firewall drops packets to a follower's peer port", Victim.FOLLOWER,
                         Set.of(CauseCode.PEER_PORT_SILENT, CauseCode.ONE_WAY),
                         scene -> port(scene, Namespaces.PEER_PORT, Rule.DROP)),
-                slow("a firewall refuses connections to a follower's peer port", Victim.FOLLOWER, Set.of(CauseCode.PEER_PORT_SILENT),
+                quick("a firewall refuses connections to a follower's peer port", Victim.FOLLOWER, Set.of(CauseCode.PEER_PORT_SILENT),
                         scene -> port(scene, Namespaces.PEER_PORT, Rule.RESET)),
                 slow("a firewall drops packets to the leader's peer port", Victim.LEADER,
                         Set.of(CauseCode.PEER_PORT_SILENT, CauseCode.ONE_WAY),
