@@ -16,7 +16,7 @@ final class CollectionTrigger implements Runnable {
     /// The old generation may grow by this size, or by 1/GROWTH_DIVISOR of the live data if that is more.
     private static final long GROWTH_BYTES = 128L << 20;
     private static final int GROWTH_DIVISOR = 12;
-    /// Limits on the free part of the heap after a collection. With less, G1 would constantly release memory and request it again.
+    /// Limits on the free part of the heap after a collection. Lower limits would make G1 shrink and grow the heap constantly.
     private static final long FREE_BYTES_LOW = 128L << 20;
     private static final long FREE_BYTES_HIGH = 320L << 20;
     private static final String FREE_MIN_OPTION = "MinHeapFreeRatio";
@@ -24,7 +24,7 @@ final class CollectionTrigger implements Runnable {
 
     /// The range in which G1 keeps the free share of the heap.
     record FreeShare(int minPercent, int maxPercent) {
-        /// This range, lowered if it would leave too much free space next to the given amount of data.
+        /// Lowers both percentages so that the free space stays near the byte limits.
         FreeShare limitedFor(long usedBytes) {
             return new FreeShare(Math.min(minPercent, percent(FREE_BYTES_LOW, usedBytes)),
                     Math.min(maxPercent, percent(FREE_BYTES_HIGH, usedBytes)));

@@ -15,9 +15,8 @@ import java.util.function.Consumer;
 /// Takes snapshots so that the log can be truncated.
 ///
 /// A snapshot is due when the log has grown by both the last snapshot's size and a minimum number of bytes or entries. The cost per
-/// write is therefore independent of the store's size. Replaying that much log would slow down a restart, so the minimum number of bytes
-/// alone is enough as long as snapshots write less than 8 MiB per second on average. Backups, lagging members and a full disk also trigger
-/// snapshots.
+/// write is therefore independent of the store's size. To shorten restarts, the member also takes early snapshots, limited to 8 MiB per
+/// second on average. Backups, lagging members and a full disk also trigger snapshots.
 ///
 ///     enough applied ─> immutable view ── background ──> file, durable ── log writer ──> marker, log released
 ///                    ── background ──> older files deleted ── loop ──> done

@@ -4,13 +4,38 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.server.http.GrpcMethod;
 import dev.raftd.server.http.GrpcStatus;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 final class ChunkedCallTest {
+    @Test
+    void aCancelledCallKeepsTheViewUntilItsChunkIsCreated() throws InterruptedException {
+        BlockingQueue<Runnable> background = new LinkedBlockingQueue<>();
+        BlockingQueue<String> steps = new LinkedBlockingQueue<>();
+        TestCall call = new TestCall(GrpcMethod.oneRequest(c -> new ChunkedCall(c, "snapshot", background::add, new HashSet<>()) {
+            @Override
+            public void message(byte[] message) {
+                start(() -> {
+                    steps.add("chunk");
+                    return new ResponseChunk(List.of(), false);
+                }, () -> steps.add("release"));
+            }
+        })).request(EtcdApi.SnapshotRequest.newBuilder());
+        Runnable createChunk = background.take();
+        call.cancel();
+        call.execute(() -> steps.add("cancelled"));
+        assertThat(steps.take()).isEqualTo("cancelled");
+        createChunk.run();
+        assertThat(List.of(steps.take(), steps.take())).containsExactly("chunk", "release");
+    }
+
     @Test
     void aFailedChunkEndsTheCallAndReleasesTheView() throws InterruptedException {
         Set<ChunkedCall> openCalls = ConcurrentHashMap.newKeySet();
