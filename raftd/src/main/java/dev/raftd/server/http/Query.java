@@ -76,7 +76,7 @@ final class Query {
         throw invalidValue(name, "a number from " + min + " to " + (max == Long.MAX_VALUE ? "2^63-1" : max));
     }
 
-    private BadRequestException invalidValue(String name, String expected) {
+    BadRequestException invalidValue(String name, String expected) {
         return BadRequestException.invalid("parameter " + name + " is " + BadRequestException.quoted(raw.getOrDefault(name, ""))
                 + "; it must be " + expected);
     }

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class WatchEndpoint {
     private static final int PENDING_BYTES_MAX = 1 << 20;
     private static final String LAST_EVENT_ID = "Last-Event-ID";
+    private static final String NO_PUT = "noput";
+    private static final String NO_DELETE = "nodelete";
 
     private final ObjectWriter frames = JsonBodies.writer(WatchFrame.class);
     private final Watches watches;
@@ -46,17 +48,16 @@ final class WatchEndpoint {
     }
 
     void watch(ClientRequest request, Exchange exchange) throws BadRequestException {
-        Query query = request.query("key", "prefix", "after", "previous");
-        Bytes key = query.bytes("key");
-        Bytes prefix = query.bytes("prefix");
-        if ((key == null) == (prefix == null) || key != null && key.isEmpty()) {
-            throw BadRequestException.invalid("give either key or prefix; an empty prefix watches all keys");
+        Query query = request.query("key", "end", "prefix", "after", "previous", "filter");
+        KeyRange keys = keys(query);
+        String filter = query.text("filter");
+        if (filter != null && !filter.equals(NO_PUT) && !filter.equals(NO_DELETE)) {
+            throw query.invalidValue("filter", NO_PUT + " or " + NO_DELETE);
         }
-        KeyRange keys = key != null ? KeyRange.of(key) : KeyRange.prefix(prefix);
         // a browser that reconnects sends the last revision that it has seen
         String lastEventId = request.headers().get(LAST_EVENT_ID);
         long after = lastEventId != null && lastEventId.matches("[0-9]{1,18}") ? Long.parseLong(lastEventId) : query.number("after", -1, 0);
-        WatchRequest watch = new WatchRequest(keys, after + 1, query.flag("previous"), true, true);
+        WatchRequest watch = new WatchRequest(keys, after + 1, query.flag("previous"), !NO_PUT.equals(filter), !NO_DELETE.equals(filter));
         if (requests.leader() == 0) {
             exchange.problem(ErrorCode.NO_LEADER, "this member has no leader, so a watch could miss changes");
             return;
@@ -67,6 +68,28 @@ final class WatchEndpoint {
         }
         String acceptHeader = request.headers().get(HttpHeaderNames.ACCEPT, "");
         new WatchClient(exchange.stream(), acceptHeader.contains(Paths.EVENT_STREAM)).start(watch);
+    }
+
+    private static KeyRange keys(Query query) throws BadRequestException {
+        Bytes key = query.bytes("key");
+        Bytes end = query.bytes("end");
+        Bytes prefix = query.bytes("prefix");
+        if (end != null && key == null) {
+            throw BadRequestException.invalid("parameter end needs key; give key=K&end=E to watch the keys from K up to but excluding E");
+        }
+        if ((key == null) == (prefix == null) || key != null && key.isEmpty()) {
+            throw BadRequestException.invalid("give either key or prefix; an empty prefix watches all keys");
+        }
+        if (key == null) {
+            return KeyRange.prefix(prefix);
+        }
+        if (end == null) {
+            return KeyRange.of(key);
+        }
+        if (!end.isEmpty() && end.compareTo(key) <= 0) {
+            throw query.invalidValue("end", "greater than key, or empty for no upper bound");
+        }
+        return new KeyRange(key, end);
     }
 
     /// Changes in both wire formats: a line of JSON, and a server-sent event.

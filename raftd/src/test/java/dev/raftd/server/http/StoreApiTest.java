@@ -75,6 +75,43 @@ final class StoreApiTest extends ServerTest {
         assertThat(ask("GET /v1/watch").body()).contains("either key or prefix");
     }
 
+    /// The first message with changes of a watch that starts at the first revision.
+    private String firstChanges(String query) throws IOException {
+        try (RawClient client = new RawClient(port)) {
+            client.send(RawClient.request("GET /v1/watch?after=1&" + query, ""));
+            assertThat(client.until("\r\n\r\n")).contains("application/x-ndjson");
+            assertThat(client.chunk()).isEqualTo("{\"revision\":1,\"changes\":[]}\n");
+            return client.chunk();
+        }
+    }
+
+    @Test
+    void aWatchOnARangeIncludesItsKeyAndExcludesItsEnd() throws IOException {
+        for (String key : List.of("k1", "k2", "k3", "k4")) {
+            put(key, "v");
+        }
+        assertThat(firstChanges("key=k2&end=k4")).contains("k2", "k3").doesNotContain("k1", "k4");
+        assertThat(firstChanges("key=k2&end=")).contains("k2", "k3", "k4").doesNotContain("k1");
+    }
+
+    @Test
+    void aWatchFilterOmitsPutsOrDeletes() throws IOException {
+        put("a", "red");
+        assertThat(ask("DELETE /v1/kv/a").status()).isEqualTo(200);
+        assertThat(firstChanges("key=a")).containsSubsequence("\"key\"", "red", "\"key\"");
+        assertThat(firstChanges("key=a&filter=noput")).containsOnlyOnce("\"key\"").doesNotContain("red");
+        assertThat(firstChanges("key=a&filter=nodelete")).containsOnlyOnce("\"key\"").contains("red");
+    }
+
+    @Test
+    void invalidWatchRangesAndFiltersAreRejectedWithTheReason() throws IOException {
+        assertThat(ask("GET /v1/watch?end=b").body()).contains("parameter end needs key");
+        assertThat(ask("GET /v1/watch?prefix=a&end=b").body()).contains("parameter end needs key");
+        assertThat(ask("GET /v1/watch?key=b&end=a").body()).contains("it must be greater than key");
+        assertThat(ask("GET /v1/watch?key=b&end=b").body()).contains("it must be greater than key");
+        assertThat(ask("GET /v1/watch?key=a&filter=puts").body()).contains("it must be noput or nodelete");
+    }
+
     @Test
     void aReconnectingBrowserContinuesAfterItsLastEvent() throws IOException {
         put("a", "1");
