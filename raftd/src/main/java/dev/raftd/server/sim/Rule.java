@@ -44,7 +44,7 @@ enum Rule {
     BYTES,
     /// The id of a read index request is never reused.
     READ_ID,
-    /// Queues and files stay within their limits.
+    /// Queues and files stay within their limits, and every view of the store is closed after use.
     RESOURCES,
     /// A process stops only because of injected faults.
     NO_BUG,

@@ -37,6 +37,12 @@ final class Rules {
         if (queued > 20_000) {
             world.violated(Rule.RESOURCES, "member " + process.id() + " has " + queued + " queued events");
         }
+        // the check at the end of the run misses a leak in a process that crashes before then
+        int views = process.turns().openViews();
+        if (views > process.openViewsMax()) {
+            world.violated(Rule.RESOURCES, "member " + process.id() + " has " + views + " open views of its store, but at most "
+                    + process.openViewsMax() + " are in use");
+        }
     }
 
     /// Called before each disk write, because one turn of the log writer may sync several times and report each sync to the loop.

@@ -158,8 +158,7 @@ final class SimClient {
         }
         KeyWrite command = op.command;
         if (command == null) {
-            process.requests().read(op.serializable,
-                    answer -> world.events.after(delay(), () -> readAnswered(op, process, answered, answer)));
+            process.read(op.serializable, answer -> world.events.after(delay(), () -> readAnswered(op, process, answered, answer)));
         } else {
             RequestId id = op.idempotencyKey == null ? null : new RequestId.IdempotencyKey(op.idempotencyKey);
             process.requests().write(command, id, answer -> reply(process, answered, () -> written(op, answer)));
@@ -181,7 +180,7 @@ final class SimClient {
             once(answered, () -> read(op, answer));
         }
         if (answer instanceof Result.Ok<StoreView>(StoreView store)) {
-            store.close();
+            process.close(store);
         }
     }
 

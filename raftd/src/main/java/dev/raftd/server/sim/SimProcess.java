@@ -5,6 +5,7 @@ import dev.raftd.raft.StateType;
 import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.incarnation.IncarnationHistory;
 import dev.raftd.server.incarnation.KnownPeers;
+import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.PeerProbe;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.ReplicaConfig;
@@ -12,6 +13,7 @@ import dev.raftd.server.replica.ReplicaTurns;
 import dev.raftd.server.replica.Requests;
 import dev.raftd.server.replica.SnapshotFiles;
 import dev.raftd.server.replica.Transport;
+import dev.raftd.server.reply.Result;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.Recovery;
@@ -23,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a member: a replica whose threads are simulated by events.
@@ -57,6 +60,10 @@ final class SimProcess {
     private @Nullable Watches watches;
     /// The queued tasks of the watches thread.
     private final Queue<Runnable> watchTasks = new ArrayDeque<>();
+    /// Number of background tasks that are queued or running.
+    private int backgroundTasks;
+    /// Number of views that clients received from [#read] and have not closed yet.
+    private int clientViews;
 
     SimProcess(World world, SimNode node, int run) {
         this.world = world;
@@ -160,6 +167,29 @@ final class SimProcess {
         SimTransport created = new SimTransport(world, this, receiver, files);
         transport = created;
         return created;
+    }
+
+    // views of the store
+
+    /// Reads for a client, which must pass the view that it receives to [#close].
+    void read(boolean serializable, Consumer<Result<StoreView>> client) {
+        requests().read(serializable, answer -> {
+            if (answer instanceof Result.Ok<StoreView>) {
+                clientViews++;
+            }
+            client.accept(answer);
+        });
+    }
+
+    void close(StoreView view) {
+        clientViews--;
+        view.close();
+    }
+
+    /// Maximum number of views that may be open between two turns of the loop. A background task holds at most one: it may write a
+    /// snapshot or read the ranges of a transaction.
+    int openViewsMax() {
+        return clientViews + backgroundTasks + watches().retainedViews();
     }
 
     // the raft loop
@@ -295,7 +325,11 @@ final class SimProcess {
     // other threads
 
     private void background(Runnable task) {
-        world.events.after(1_000 + random.below(200_000), () -> run(task));
+        backgroundTasks++;
+        world.events.after(1_000 + random.below(200_000), () -> run(() -> {
+            task.run();
+            backgroundTasks--;
+        }));
     }
 
     private void queueWatchTask(Runnable task) {

@@ -80,12 +80,11 @@ final class SimReader {
         }
         long before = world.rules.stores.acknowledged();
         List<Bytes> keys = List.of(key());
-        process.requests().read(false, (Result<StoreView> answer) -> {
+        process.read(false, answer -> {
             if (answer instanceof Result.Ok<StoreView>(StoreView store)) {
                 afterThisTurn(() -> {
-                    try (store) {
-                        world.rules.stores.read(store, before, false, keys);
-                    }
+                    world.rules.stores.read(store, before, false, keys);
+                    process.close(store);
                 });
             }
         });

@@ -100,6 +100,11 @@ public final class Watches implements StoreListener {
         return count.get();
     }
 
+    /// Number of store views that stay open between tasks, one for each compaction whose earlier changes have not been reported yet.
+    public int retainedViews() {
+        return beforeCompactions.size();
+    }
+
     @Override
     public WatchStatus status() {
         Cursor slowest = behind.stream().min(Comparator.comparingLong(cursor -> cursor.next)).orElse(null);

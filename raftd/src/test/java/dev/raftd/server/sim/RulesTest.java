@@ -1,0 +1,31 @@
+package dev.raftd.server.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.server.replica.Bootstrap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/// Checks that run after every step report a violation without waiting for the end of the run.
+class RulesTest {
+    private static final long SECOND_NANOS = 1_000_000_000L;
+
+    @Test
+    void aLeakedViewIsReportedAlthoughItsProcessCrashesLater() {
+        SimulationLogging.disable();
+        World world = new World(1, SimOptions.DEFAULT);
+        SimNode node = new SimNode(world, 1, Bootstrap.founding(new TreeMap<>(Map.of(1L, SimProcess.url(1)))));
+        world.nodes.put(1L, node);
+        node.startAfter(1_000);
+        world.events.run(5 * SECOND_NANOS, () -> true);
+        assertThat(world.violation()).isNull();
+
+        world.running().getFirst().turns().openStore();
+        world.events.after(SECOND_NANOS, node::kill);
+        world.events.run(10 * SECOND_NANOS, () -> true);
+
+        assertThat(world.violation()).isNotNull();
+        assertThat(world.violation().detail()).isEqualTo("member 1 has 1 open views of its store, but at most 0 are in use");
+    }
+}
