@@ -133,6 +133,9 @@ final class KeysIT {
             first.signal("TERM");
             second.awaitErr("reject the old holder's late writes");
             assertThat(out("elect", "db")).isEqualTo("10.0.0.2\n");
+            assertThat(first.err()).contains("elected leader of db, fencing token ");
+            assertThat(second.err()).contains("elected leader of db, fencing token ");
+            assertThat(token(second.err())).isGreaterThan(token(first.err()));
         }
     }
 
