@@ -77,18 +77,29 @@ final class CampaignChecks {
     }
 
     /// Checks that each watch received every change exactly once and in order: the same changes as a new watch that reads them all now.
+    /// The new watch must report every revision, so that a change that all watches miss is found, too.
     String checkWatches(List<WatchClient> watches) throws IOException, InterruptedException {
         Host host = cluster.hosts().getFirst();
         long revision = host.member.status().store().revision();
         WatchClient reference = new WatchClient(cluster.hosts(), RandomGenerator.getDefault(), () -> false);
         cluster.await("a new watch to read all changes", () -> reference.hasAll(host, revision));
         changes = changesUpTo(revision, reference);
+        requireAllRevisions(revision);
         for (WatchClient watch : watches) {
             cluster.await("a watch to receive all changes", () -> watch.hasAll(host, revision));
             assertThat(changesUpTo(revision, watch)).as("changes that a watch over " + watch.connections() + " connections received")
                     .isEqualTo(changes);
         }
         return changes.size() + " changes watched over " + watches.stream().map(WatchClient::connections).toList() + " connections";
+    }
+
+    /// Every revision after the first changes a key. The watches cover all keys, and they fail if the store's history is compacted.
+    private void requireAllRevisions(long revision) {
+        long expected = 2;
+        for (long reported : changes.stream().map(KeyChange::revision).distinct().toList()) {
+            assertThat(reported).as("the next revision that a new watch reported").isEqualTo(expected++);
+        }
+        assertThat(expected - 1).as("the last revision that a new watch reported").isEqualTo(revision);
     }
 
     /// Compares the results of all transactions with the changes that [#checkWatches] read.
