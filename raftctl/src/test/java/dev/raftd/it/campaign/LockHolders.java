@@ -22,8 +22,8 @@ final class LockHolders {
         byName.computeIfAbsent(name, n -> new ArrayList<>()).add(holder);
     }
 
-    synchronized int count() {
-        return byName.values().stream().mapToInt(List::size).sum();
+    synchronized int count(String name) {
+        return byName.getOrDefault(name, List.of()).size();
     }
 
     /// Checks that each holder has a greater token than its predecessor and began after its predecessor's end.

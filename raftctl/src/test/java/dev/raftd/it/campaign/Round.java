@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// One round of the campaign: starts a cluster, runs clients while faults are injected, waits until the cluster has recovered, and runs all
 /// checks.
 final class Round {
+    private static final String LOCK = "lock";
+    private static final String ELECTION = "election";
     private static final int CLIENTS = 12;
     private static final int LOCK_CLIENTS = 3;
     private static final int TRANSACTION_CLIENTS = 3;
@@ -136,7 +138,8 @@ final class Round {
         CampaignChecks checks = new CampaignChecks(cluster, committedLog);
         checks.awaitLeaseExpiry();
         holders.requireExclusive();
-        assertThat(holders.count()).as("lock holders and leaders").isPositive();
+        assertThat(holders.count(LOCK)).as("lock holders").isPositive();
+        assertThat(holders.count(ELECTION)).as("elected leaders").isPositive();
         History history = checks.readAllKeys(client, recorder, keys);
         checks.checkMembersAgree();
         String watchSummary = checks.checkWatches(watches);
@@ -144,9 +147,8 @@ final class Round {
         long terms = term(cluster);
         checks.stopMembers();
         assertThat(recorder.counts().answered()).as("answered operations").isGreaterThan(ANSWERED_OPERATIONS_MIN);
-        String summary = holders.count() + " lock holders and leaders, " + transactions.committed() + " transactions, " + watchSummary
-                + ", "
-                + checks.checkHistory(history, !plan.compacting);
+        String summary = holders.count(LOCK) + " lock holders, " + holders.count(ELECTION) + " elected leaders, " + transactions.committed()
+                + " transactions, " + watchSummary + ", " + checks.checkHistory(history, !plan.compacting);
         return new Report(plan, environment, recorder.counts(), nemesis.injectedFaults(), nemesis.exits(), terms, committedLog.size(),
                 recorder.longestGapMillis(), summary);
     }
@@ -158,7 +160,7 @@ final class Round {
                 tasks.add(threads.submit(worker(cluster, i, random.split())));
             }
             tasks.add(threads.submit(() -> readNewEntries(cluster)));
-            for (String name : List.of("lock", "election")) {
+            for (String name : List.of(LOCK, ELECTION)) {
                 for (int i = 0; i < LOCK_CLIENTS; i++) {
                     LockClient lock = new LockClient(name, holders, cluster.hosts(), random.split(), stop::get);
                     locks.add(lock);
@@ -192,7 +194,8 @@ final class Round {
     }
 
     private boolean hasEnoughToCheck() {
-        return holders.count() > 0 && transactions.committed() > 0 && recorder.counts().answered() > ANSWERED_OPERATIONS_MIN;
+        return holders.count(LOCK) > 0 && holders.count(ELECTION) > 0 && transactions.committed() > 0
+                && recorder.counts().answered() > ANSWERED_OPERATIONS_MIN;
     }
 
     private Worker worker(CampaignCluster cluster, int number, SplittableRandom random) {
