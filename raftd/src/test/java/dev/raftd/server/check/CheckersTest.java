@@ -1,7 +1,10 @@
 package dev.raftd.server.check;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.server.kv.Command;
+import dev.raftd.server.kv.Operation;
 import dev.raftd.server.kv.ProposalOrigin;
+import dev.raftd.server.kv.Write;
 import static dev.raftd.server.check.HistoryBuilder.delete;
 import static dev.raftd.server.check.HistoryBuilder.get;
 import static dev.raftd.server.check.HistoryBuilder.put;
@@ -361,6 +364,41 @@ class CheckersTest {
         assertThat(IndexCheck.check(history.build(), new TreeSet<>(List.of(other.revision() + 1)))).as("another revision")
                 .isInstanceOf(CheckResult.Illegal.class);
         assertThat(IndexCheck.check(history.build(), new TreeSet<>(List.of(other.revision())))).isEqualTo(CheckResult.OK);
+    }
+
+    /// A transaction that puts the keys `a` and `b` with a lease, or without one if it is 0.
+    private static Write putBoth(long lease) {
+        return new Write(List.of(), List.of(new Operation.Put(Bytes.utf8("a"), Bytes.utf8("1"), lease, false),
+                new Operation.Put(Bytes.utf8("b"), Bytes.utf8("2"), lease, false)), List.of());
+    }
+
+    @Test
+    void transactionsAndLeaseCommandsInTheLogAreReplayed() {
+        history.applyOther(new Command.GrantLease(5, 10), null);
+        history.applyOther(putBoth(5), null);
+        history.read(1, range("", 10));
+        history.applyOther(new Command.RevokeLease(5), null);
+        history.read(1, range("", 10));
+        history.write(1, put("a", "3"));
+        assertThat(IndexCheck.check(history.build(), history.log)).isEqualTo(CheckResult.OK);
+    }
+
+    @Test
+    void aRepeatedTransactionWithItsIdempotencyKeyIsReplayedOnce() {
+        history.applyOther(putBoth(0), "once");
+        history.applyOther(putBoth(0), "once");
+        history.read(1, get("a"));
+        assertThat(IndexCheck.check(history.build(), history.log)).isEqualTo(CheckResult.OK);
+    }
+
+    @Test
+    void aKeyThatOutlivesItsLeaseIsFoundInTheLog() {
+        history.applyOther(new Command.GrantLease(5, 10), null);
+        history.applyOther(putBoth(5), null);
+        OperationOutcome.GetOutcome leased = (OperationOutcome.GetOutcome) history.evaluate(get("a"));
+        history.applyOther(new Command.RevokeLease(5), null);
+        history.respond(history.invoke(1, get("a")), new OperationOutcome.GetOutcome(3, 3, leased.kv()));
+        assertIllegalByLog();
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.raftd.api.Bytes;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
 import dev.raftd.server.kv.ApplyResult;
+import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.CommandCodec;
 import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.kv.KvStore;
@@ -49,12 +50,8 @@ final class HistoryBuilder {
     }
 
     OperationOutcome apply(OperationRequest.WriteRequest w, ProposalOrigin origin) {
-        long index = log.size() + 1;
         RequestId id = w.idempotencyKey() == null ? null : new RequestId.IdempotencyKey(w.idempotencyKey());
-        Entry e = new Entry(3, index, EntryType.NORMAL, CommandCodec.encode(new Proposal(origin, id, w.command().command())));
-        log.add(e);
-        ApplyResult applied = store.apply(e);
-        saveView();
+        ApplyResult applied = append(new Proposal(origin, id, w.command().command()));
         if (applied instanceof ApplyResult.Repeated) {
             return new OperationOutcome.NotApplied();
         }
@@ -71,6 +68,20 @@ final class HistoryBuilder {
                     present.kvs().isEmpty() ? KeyWrite.ABSENT : present.kvs().getFirst().modRevision());
             case OperationResult.NestedResult nested -> throw new AssertionError(nested);
         };
+    }
+
+    /// Appends and applies a command that is not part of the history, such as a transaction or a lease command.
+    void applyOther(Command command, @Nullable String idempotencyKey) {
+        RequestId id = idempotencyKey == null ? null : new RequestId.IdempotencyKey(Bytes.utf8(idempotencyKey));
+        append(new Proposal(new ProposalOrigin(1, 7, log.size() + 1), id, command));
+    }
+
+    private ApplyResult append(Proposal proposal) {
+        Entry e = new Entry(3, log.size() + 1, EntryType.NORMAL, CommandCodec.encode(proposal));
+        log.add(e);
+        ApplyResult applied = store.apply(e);
+        saveView();
+        return applied;
     }
 
     long lastIndex() {
