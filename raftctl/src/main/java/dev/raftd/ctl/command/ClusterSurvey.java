@@ -48,7 +48,7 @@ final class ClusterSurvey {
     private final Map<Endpoint, Attempt<Evidence>> attempts = new HashMap<>();
     /// How long each attempt took.
     private final Map<Endpoint, Long> attemptMillis = new HashMap<>();
-    private long endNanos;
+    private final long endNanos;
     private Duration remainingTimeout = REMAINING_TIMEOUT;
 
     private record SurveyedMember(Endpoint endpoint, Attempt<Evidence> attempt, long millis) {}
@@ -64,7 +64,7 @@ final class ClusterSurvey {
         endNanos = System.nanoTime() + duration.toNanos();
     }
 
-    /// A survey with one overall deadline for all requests.
+    /// A survey with one overall deadline for all requests. A late first answer does not extend it.
     static ClusterSurvey within(Duration duration, Cluster cluster) {
         Duration timeout = cluster.timeout().compareTo(duration) < 0 ? cluster.timeout() : duration;
         return new ClusterSurvey(cluster.with(cluster.endpoints(), timeout), 0, duration);
@@ -110,9 +110,8 @@ final class ClusterSurvey {
                 lastRequestNanos = System.nanoTime();
             }
             boolean noneAnswered = evidenceById().isEmpty();
-            SurveyedMember answer = noneAnswered || cancelled
-                    ? requests.take()
-                    : requests.poll(Math.min(endNanos, lastRequestNanos + remainingTimeout.toNanos()) - System.nanoTime());
+            long deadlineNanos = noneAnswered ? endNanos : Math.min(endNanos, lastRequestNanos + remainingTimeout.toNanos());
+            SurveyedMember answer = cancelled ? requests.take() : requests.poll(deadlineNanos - System.nanoTime());
             if (answer == null) {
                 cluster.cancel();
                 cancelled = true;
@@ -123,8 +122,6 @@ final class ClusterSurvey {
             if (noneAnswered && !evidenceById().isEmpty()) {
                 long firstLatencyNanos = System.nanoTime() - startNanos;
                 remainingTimeout = Duration.ofNanos(Math.max(REMAINING_TIMEOUT.toNanos(), SLOW_FACTOR * firstLatencyNanos));
-                // the other members get at least as long as the first one needed; otherwise healthy ones would be reported as silent
-                endNanos = Math.max(endNanos, startNanos + 2 * firstLatencyNanos);
             }
         }
         if (cancelled) {

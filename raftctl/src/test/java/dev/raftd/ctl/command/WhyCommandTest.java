@@ -138,13 +138,14 @@ class WhyCommandTest {
     }
 
     @Test
-    void aSurveyWhoseFirstAnswerCameLateStillWaitsForTheOtherMembers() throws CommandException {
+    void aLateFirstAnswerExtendsOnlyASurveyWithoutADeadline() throws CommandException {
         Member[] members = {Samples.member(1, one.url(), true), Samples.member(2, two.url(), false)};
         one.slow("GET /v1/why?index=0", Duration.ofMillis(3_000), Samples.evidence(Samples.status(1, 1, 122, 122), members));
-        two.slow("GET /v1/why?index=0", Duration.ofMillis(2_100), Samples.evidence(Samples.status(2, 1, 122, 122), members));
+        two.slow("GET /v1/why?index=0", Duration.ofMillis(2_500), Samples.evidence(Samples.status(2, 1, 122, 122), members));
         try (MemberConnections connections = new MemberConnections()) {
             Cluster cluster = new Cluster(connections, List.of(one.endpoint()), Duration.ofMinutes(1));
-            assertThat(ClusterSurvey.within(Duration.ofSeconds(5), cluster).collect().silent()).isEmpty();
+            assertThat(new ClusterSurvey(cluster, 0).collect().silent()).isEmpty();
+            assertThat(ClusterSurvey.within(Duration.ofSeconds(5), cluster).collect().silent()).hasSize(1);
         }
     }
 
