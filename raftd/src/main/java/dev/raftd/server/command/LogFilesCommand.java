@@ -40,7 +40,15 @@ final class LogFilesCommand {
                     s.usedBytes(), s.state().toString().toLowerCase(Locale.ROOT));
         }
         list(log.snapshots());
+        printExitReason(log);
         return ExitStatus.OK;
+    }
+
+    private void printExitReason(LogInspection log) {
+        String reason = log.exitReason();
+        if (reason != null) {
+            out().println("The last process ended at " + reason);
+        }
     }
 
     private void list(List<LogInspection.SnapshotInfo> snapshots) {
@@ -79,6 +87,7 @@ final class LogFilesCommand {
     int verify(
             @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "The member's data directory.") String dataDir) {
         LogInspection log = inspection(dataDir);
+        printExitReason(log);
         List<LogInspection.LogProblem> findings = log.verify();
         for (LogInspection.LogProblem f : findings) {
             out().printf(Locale.ROOT, "%s: offset %d, indexes %s: %s%n", f.file(), f.offset(), range(f), f.problem());

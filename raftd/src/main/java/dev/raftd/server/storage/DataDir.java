@@ -275,6 +275,13 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
+    /// Reads the exit reason without opening the data directory; null if there is none.
+    ///
+    /// @throws StorageException IO
+    static @Nullable String readExitReason(Disk root) {
+        return readNote(root, EXIT);
+    }
+
     /// Stores the exit reason of this process.
     ///
     /// @throws StorageException NO_SPACE, IO
@@ -286,6 +293,10 @@ public final class DataDir implements AutoCloseable {
     ///
     /// @throws StorageException IO
     public @Nullable String readNote(String name) {
+        return readNote(root, name);
+    }
+
+    private static @Nullable String readNote(Disk root, String name) {
         try {
             Disk.FileSize found = root.list().stream().filter(f -> f.name().equals(name)).findFirst().orElse(null);
             if (found == null) {

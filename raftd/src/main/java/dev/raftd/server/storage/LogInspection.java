@@ -76,6 +76,11 @@ public final class LogInspection {
         }
     }
 
+    /// When and why the member's last process ended; null if the member is running or stored no reason.
+    public @Nullable String exitReason() {
+        return DataDir.readExitReason(root);
+    }
+
     /// The segments, oldest first.
     public List<SegmentInfo> segments() {
         return checkSegments().stream().map(CheckedSegment::info).toList();

@@ -61,4 +61,23 @@ final class LogFilesCommandTest {
                 "2/3 EntryNormal revoke lease ab",
                 "2/4 EntryNormal compact 3");
     }
+
+    private static String output(String command, Path dir) {
+        StringWriter out = new StringWriter();
+        assertThat(new CommandLine(new LogFilesCommand()).setOut(new PrintWriter(out)).execute(command, "--data-dir", dir.toString()))
+                .isZero();
+        return out.toString();
+    }
+
+    @Test
+    void verifyAndLsShowWhyTheLastProcessEnded(@TempDir Path dir) {
+        writeLog(dir, new Command.Compact(3));
+        assertThat(output("verify", dir)).doesNotContain("ended");
+        String reason = "2026-01-02T03:04:05Z with status 75, disk_stalled: a write took 60 s; check the disk, then restart";
+        try (DataDir data = DataDir.open(RealDisk.open(dir), new Identity(1, 42))) {
+            data.writeExitReason(reason);
+        }
+        assertThat(output("verify", dir).lines()).contains("The last process ended at " + reason);
+        assertThat(output("ls", dir).lines()).as("verify keeps the reason").contains("The last process ended at " + reason);
+    }
 }
