@@ -46,7 +46,9 @@ public record IncidentsResponse(long id, List<Incident> incidents, List<LoadSamp
 
     /// Measurements of the link to another member.
     ///
-    /// @param roundTripMillis     time to open a TCP connection; -1 if unknown
-    /// @param unacknowledgedBytes size of the entries that a leader sent and the member has not acknowledged; 0 on other members
-    public record LinkSample(long peer, long roundTripMillis, long unacknowledgedBytes) {}
+    /// @param roundTripMillis      time to open a TCP connection; -1 if unknown
+    /// @param unacknowledgedBytes  size of the entries that a leader sent and the member has not acknowledged; 0 on other members
+    /// @param unacknowledgedMillis age of the leader's oldest entry that the member has not acknowledged, accurate to a second; 0 on other
+    ///                             members
+    public record LinkSample(long peer, long roundTripMillis, long unacknowledgedBytes, long unacknowledgedMillis) {}
 }

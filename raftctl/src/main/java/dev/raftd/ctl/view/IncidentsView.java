@@ -81,6 +81,7 @@ public final class IncidentsView {
                     String peer = MemberIds.member(link.peer());
                     updatePeak(peaks, "round trip to " + peer, link.roundTripMillis(), " ms", sample);
                     updatePeak(peaks, "bytes not acknowledged by " + peer, link.unacknowledgedBytes(), "", sample);
+                    updatePeak(peaks, "oldest entry not acknowledged by " + peer, link.unacknowledgedMillis(), " ms", sample);
                 }
             }
             peaks.forEach((name, peak) -> table.row(Long.toUnsignedString(member.id()), name, peak.value + peak.unit,

@@ -31,13 +31,14 @@ class IncidentsViewTest {
     @Test
     void highestMeasurementsAreShownWithTheirTime() {
         IncidentsResponse leader = new IncidentsResponse(1, List.of(),
-                List.of(new LoadSample(10_000, 3, List.of(new LinkSample(2, 1, 500))),
-                        new LoadSample(20_000, 250, List.of(new LinkSample(2, -1, 9_000))),
-                        new LoadSample(30_000, 250, List.of(new LinkSample(2, 40, 0)))));
+                List.of(new LoadSample(10_000, 3, List.of(new LinkSample(2, 1, 500, 0))),
+                        new LoadSample(20_000, 250, List.of(new LinkSample(2, -1, 9_000, 4_000))),
+                        new LoadSample(30_000, 250, List.of(new LinkSample(2, 40, 0, 0)))));
         assertThat(printed(0, leader).lines().map(line -> line.replaceFirst("\\S+:00:", ""))).containsExactly("no incidents", "",
-                "MEMBER  MEASUREMENT                         HIGHEST  TIME",
-                "1       disk sync                           250 ms   20",
-                "1       round trip to member 2              40 ms    30",
-                "1       bytes not acknowledged by member 2  9000     20");
+                "MEMBER  MEASUREMENT                                HIGHEST  TIME",
+                "1       disk sync                                  250 ms   20",
+                "1       round trip to member 2                     40 ms    30",
+                "1       bytes not acknowledged by member 2         9000     20",
+                "1       oldest entry not acknowledged by member 2  4000 ms  20");
     }
 }

@@ -57,10 +57,10 @@ public final class Inspector implements Inspection {
     private final LongSupplier nanoTime;
     private final IncidentLog incidents = new IncidentLog();
     private final IncidentWatch watch;
-    private final SampleLog samples = new SampleLog();
     private final LeaderDiagnosis leaderDiagnosis = new LeaderDiagnosis(incidents);
     private final LeaderChanges leaderChanges = new LeaderChanges();
     private final LogProgress progress = new LogProgress();
+    private final SampleLog samples = new SampleLog(progress);
     /// The status at the last sample, for metrics.
     private volatile @Nullable StatusResponse lastStatus;
     /// The evidence at the last sample; null unless this member was the leader.

@@ -16,8 +16,13 @@ final class SampleLog {
     private static final int SAMPLES_MAX = 3_600 / INTERVAL_SECONDS;
 
     private final SavedRecords<LoadSample> samples = new SavedRecords<>(LoadSample.class, SAMPLES_MAX);
+    private final LogProgress progress;
     /// Accessed by one thread.
     private int seconds;
+
+    SampleLog(LogProgress progress) {
+        this.progress = progress;
+    }
 
     /// Called once a second.
     ///
@@ -27,11 +32,17 @@ final class SampleLog {
         if (seconds++ % INTERVAL_SECONDS != 0) {
             return;
         }
-        Map<Long, Long> unacknowledged = status == null
+        Map<Long, PeerStatus> peers = status == null
                 ? Map.of()
-                : status.peers().stream().collect(Collectors.toMap(PeerStatus::id, PeerStatus::inflightBytes));
-        samples.add(new LoadSample(nowMillis, syncMillis, links.stream()
-                .map(link -> new LinkSample(link.peer(), link.connectMillis(), unacknowledged.getOrDefault(link.peer(), 0L))).toList()));
+                : status.peers().stream().collect(Collectors.toMap(PeerStatus::id, peer -> peer));
+        samples.add(new LoadSample(nowMillis, syncMillis, links.stream().map(link -> sample(link, peers.get(link.peer()))).toList()));
+    }
+
+    /// @param peer null unless this member is the leader
+    private LinkSample sample(Link link, @Nullable PeerStatus peer) {
+        return peer == null
+                ? new LinkSample(link.peer(), link.connectMillis(), 0, 0)
+                : new LinkSample(link.peer(), link.connectMillis(), peer.inflightBytes(), Math.max(0, progress.millisBehind(peer.match())));
     }
 
     List<LoadSample> since(long millis) {

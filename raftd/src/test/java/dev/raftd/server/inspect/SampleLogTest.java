@@ -13,14 +13,14 @@ class SampleLogTest {
 
     @Test
     void aSampleIsKeptForEachTenSecondsOfTheLastHour() {
-        SampleLog log = new SampleLog();
+        SampleLog log = new SampleLog(new LogProgress());
         List<Link> links = List.of(new Link(2, "http://peer2", true, 9_000, 0, "", "", 0, 100, -1, 7, 0, null, null, null));
         for (int second = 0; second < 2 * HOUR_SECONDS; second++) {
             log.sample(links, null, 12, second * 1_000L);
         }
         assertThat(log.since(0)).hasSize(360);
         assertThat(log.since(0).getFirst())
-                .isEqualTo(new LoadSample(HOUR_SECONDS * 1_000L, 12, List.of(new LinkSample(2, 7, 0))));
+                .isEqualTo(new LoadSample(HOUR_SECONDS * 1_000L, 12, List.of(new LinkSample(2, 7, 0, 0))));
         assertThat(log.since(0).getLast().atMillis()).isEqualTo((2 * HOUR_SECONDS - 10) * 1_000L);
     }
 }

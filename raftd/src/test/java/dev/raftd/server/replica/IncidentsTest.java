@@ -135,6 +135,24 @@ class IncidentsTest {
                 .satisfies(incident -> assertThat(incident.detail()).startsWith("behind: member " + slow + " is behind by "));
     }
 
+    @Test
+    void theLeaderSamplesTheAgeOfTheOldestUnacknowledgedEntry() {
+        TestCluster cluster = TestCluster.of(3, 1);
+        long leader = cluster.leader();
+        long slow = cluster.follower();
+        Inspector inspector = cluster.replica(leader).inspection();
+        cluster.links = cluster.nodes.keySet().stream().filter(id -> id != leader).map(id -> link(id, true)).toList();
+        cluster.kill(slow);
+        cluster.put(leader, "k", "v");
+        for (int second = 0; second <= 10; second++) {
+            inspector.sample();
+            cluster.settle();
+            cluster.tick((int) (1_000 / TestCluster.TICK_MILLIS));
+        }
+        assertThat(inspector.incidents(0).samples().getLast().links()).hasSize(2)
+                .allSatisfy(link -> assertThat(link.unacknowledgedMillis()).isEqualTo(link.peer() == slow ? 9_000 : 0));
+    }
+
     private static List<Incident> diagnoses(Inspector inspector) {
         return inspector.incidents(0).incidents().stream().filter(incident -> incident.code().equals("why")).toList();
     }

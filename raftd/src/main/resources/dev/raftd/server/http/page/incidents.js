@@ -72,9 +72,10 @@ function peaks(samplesByMember, since) {
     const all = [...samplesByMember].flatMap(([id, samples]) => samples.filter(sample => sample.atMillis >= since)
         .flatMap(({atMillis, syncMillis, links}) => [
             ['Slowest disk sync', syncMillis, `ms on member ${id}`],
-            ...links.flatMap(({peer, roundTripMillis, unacknowledgedBytes}) => [
+            ...links.flatMap(({peer, roundTripMillis, unacknowledgedBytes, unacknowledgedMillis}) => [
                 ['Longest round trip', roundTripMillis, `ms from member ${id} to member ${peer}`],
-                ['Most unacknowledged data', unacknowledgedBytes, `bytes from member ${id} to member ${peer}`]]),
+                ['Most unacknowledged data', unacknowledgedBytes, `bytes from member ${id} to member ${peer}`],
+                ['Oldest unacknowledged entry', unacknowledgedMillis, `ms from member ${id} to member ${peer}`]]),
         ].map(([name, value, where]) => ({name, value, where, date: new Date(atMillis)}))));
     const highest = new Map();
     for (const measurement of all) {
