@@ -14,7 +14,7 @@ public record IncidentsResponse(long id, List<Incident> incidents, List<LoadSamp
     ///
     /// @param atMillis milliseconds since 1970 by the member's clock
     /// @param code     a `raftctl why` cause code, an alarm code, `started`, `leader_changed`, `no_leader`, or `why` for
-    ///                 the most urgent cause that the leader found
+    ///                 the most urgent cause found by a leader, or by a member without a leader
     /// @param member   the member concerned, 0 for the whole cluster
     /// @param detail   a description; at the end of a problem, it starts with `ended after`
     public record Incident(long atMillis, String code, long member, String detail) {

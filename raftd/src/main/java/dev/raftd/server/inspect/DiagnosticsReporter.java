@@ -83,17 +83,17 @@ final class DiagnosticsReporter {
                 new LoopEvidence(status, election, leading(diagnostics, diagnostics.leading(), lags(status, range)), waiting, entry));
     }
 
-    /// The leader's evidence, or null if this member is not the leader. Omits the sizes of missing entries, which would require a disk
-    /// read. Called on the raft loop.
+    /// The evidence for [LocalDiagnosis], or null if this member follows a leader. Omits the sizes of missing entries, which would require
+    /// a disk read. Called on the raft loop.
     @Nullable
-    Evidence leaderEvidence(RawNode raft, Observation observed, StatusResponse status, WaitingRequests waiting) {
+    Evidence sampledEvidence(RawNode raft, Observation observed, StatusResponse status, WaitingRequests waiting) {
         Diagnostics diagnostics = raft.diagnostics();
-        if (diagnostics.leading() == null) {
+        if (diagnostics.leading() == null && observed.view().leader() != 0) {
             return null;
         }
         Election election = election(diagnostics, raft.term(status.log().lastIndex()));
-        return evidence(observed,
-                new LoopEvidence(status, election, leading(diagnostics, diagnostics.leading(), List.of()), waiting, null));
+        LeaderEvidence leading = diagnostics.leading() == null ? null : leading(diagnostics, diagnostics.leading(), List.of());
+        return evidence(observed, new LoopEvidence(status, election, leading, waiting, null));
     }
 
     /// The evidence without the raft loop's part.

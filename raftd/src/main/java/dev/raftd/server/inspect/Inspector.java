@@ -57,13 +57,13 @@ public final class Inspector implements Inspection {
     private final LongSupplier nanoTime;
     private final IncidentLog incidents = new IncidentLog();
     private final IncidentWatch watch;
-    private final LeaderDiagnosis leaderDiagnosis = new LeaderDiagnosis(incidents);
+    private final LocalDiagnosis diagnosis = new LocalDiagnosis(incidents);
     private final LeaderChanges leaderChanges = new LeaderChanges();
     private final LogProgress progress = new LogProgress();
     private final SampleLog samples = new SampleLog(progress);
     /// The status at the last sample, for metrics.
     private volatile @Nullable StatusResponse lastStatus;
-    /// The evidence at the last sample; null unless this member was the leader.
+    /// The evidence at the last sample; null if this member followed a leader.
     private volatile @Nullable Evidence lastEvidence;
 
     /// @param background runs tasks that may read from the disk
@@ -113,14 +113,14 @@ public final class Inspector implements Inspection {
         long syncMillis = instruments.counters().syncs.recentMaxNanos(nowNanos) / 1_000_000;
         watch.sample(observed, instruments.alarms().list(), syncMillis, nowMillis);
         samples.sample(observed.peers().links(), lastStatus, syncMillis, nowMillis);
-        leaderDiagnosis.sample(diagnostics.isLoopResponsive(observed) ? lastEvidence : diagnostics.evidence(observed), nowMillis);
+        diagnosis.sample(diagnostics.isLoopResponsive(observed) ? lastEvidence : diagnostics.evidence(observed), nowMillis);
         // if the mailbox is full, the metrics keep the previous status
         member.onLoop(raft -> {
             Observation now = member.observe();
             StatusResponse status = statusReporter.status(raft, now);
             progress.add(nowNanos, status.log().lastIndex(), now.disk().log().syncedBytes());
             lastStatus = status;
-            lastEvidence = diagnostics.leaderEvidence(raft, now, status, member.waiting());
+            lastEvidence = diagnostics.sampledEvidence(raft, now, status, member.waiting());
         });
     }
 

@@ -88,6 +88,36 @@ class IncidentsTest {
         assertThat(diagnoses(inspector)).hasSize(2).last().satisfies(incident -> assertThat(incident.endsProblem()).isTrue());
     }
 
+    private static void sampleSeconds(TestCluster cluster, Inspector inspector, int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            inspector.sample();
+            cluster.settle();
+            cluster.tick((int) (1_000 / TestCluster.TICK_MILLIS));
+        }
+    }
+
+    /// A firewall rejects the member's connections, so the other members look stopped. They still have a leader.
+    @Test
+    void aMemberWithoutALeaderRecordsItsOwnViewOnce() {
+        TestCluster cluster = TestCluster.of(3, 1);
+        cluster.leader();
+        long alone = cluster.follower();
+        Inspector inspector = cluster.replica(alone).inspection();
+        cluster.isolate(alone);
+        cluster.links = cluster.nodes.keySet().stream().filter(id -> id != alone).map(id -> link(id, false)).toList();
+        cluster.tick(2 * TestCluster.ELECTION_TICKS);
+        sampleSeconds(cluster, inspector, 4);
+        assertThat(diagnoses(inspector)).as("an election may take this long").isEmpty();
+        sampleSeconds(cluster, inspector, 30);
+        assertThat(diagnoses(inspector)).extracting(Incident::detail)
+                .containsExactly("isolated: no majority is reachable from here (as seen by this member, which has no leader)");
+
+        cluster.heal();
+        cluster.links = cluster.nodes.keySet().stream().filter(id -> id != alone).map(id -> link(id, true)).toList();
+        sampleSeconds(cluster, inspector, 5);
+        assertThat(diagnoses(inspector)).hasSize(2).last().satisfies(incident -> assertThat(incident.endsProblem()).isTrue());
+    }
+
     /// A member announces its client URL only after it has applied the log.
     @Test
     void aMemberWithoutAClientUrlCanBeTheCause() {
@@ -144,11 +174,7 @@ class IncidentsTest {
         cluster.links = cluster.nodes.keySet().stream().filter(id -> id != leader).map(id -> link(id, true)).toList();
         cluster.kill(slow);
         cluster.put(leader, "k", "v");
-        for (int second = 0; second <= 10; second++) {
-            inspector.sample();
-            cluster.settle();
-            cluster.tick((int) (1_000 / TestCluster.TICK_MILLIS));
-        }
+        sampleSeconds(cluster, inspector, 11);
         assertThat(inspector.incidents(0).samples().getLast().links()).hasSize(2)
                 .allSatisfy(link -> assertThat(link.unacknowledgedMillis()).isEqualTo(link.peer() == slow ? 9_000 : 0));
     }
