@@ -177,8 +177,17 @@ final class MemberTrouble {
                     return Cause.of(isMemory ? CauseCode.MEMORY_SHORT : CauseCode.CPU_STARVED, id,
                             MemberIds.member(id) + (isMemory ? "'s heap is too small" : " gets too little CPU") + " and answers late",
                             MemberIds.member(id) + " reported " + Phrases.time(last.agoMillis()) + " ago: " + last.message(),
-                            requestLine(id).orElse(silent.detail()));
+                            requestLine(id).orElse(silent.detail())).withDelay(lagMillis(id));
                 });
+    }
+
+    /// The age of the oldest entry that a member lacks, according to the leader; 0 if unknown.
+    private long lagMillis(long id) {
+        Evidence leader = state.leader();
+        Evidence.LeaderEvidence leading = leader == null ? null : leader.leading();
+        return leading == null
+                ? 0
+                : leading.lags().stream().filter(lag -> lag.peer() == id).mapToLong(Evidence.Lag::millis).reduce(0, Math::max);
     }
 
     /// How a member's process exited, as reported by the other members.

@@ -17,6 +17,10 @@ final class ProcessTrouble {
     private static final int LONG_PAUSE_DIVISOR = 3;
     /// Period for which members report their longest sync.
     private static final long SYNC_WINDOW_MILLIS = 10_000;
+    /// Period for which members report lost processor time.
+    private static final long CPU_WINDOW_MILLIS = 10_000;
+    /// Linux enforces a CPU limit in periods of this length by default.
+    private static final long CPU_PERIOD_MILLIS = 100;
     /// Even a spinning disk syncs faster.
     private static final long SLOW_SYNC_MILLIS_MIN = 40;
     private static final long MEBIBYTE = 1 << 20;
@@ -81,14 +85,21 @@ final class ProcessTrouble {
         if (cpu.lacksMemory()) {
             return Optional.of(Cause.of(CauseCode.MEMORY_SHORT, e.id(),
                     name + "'s heap is too small: garbage collection took " + Phrases.time(cpu.collectionMillis()) + " of the last 10 s",
-                    lines));
+                    lines).withDelay(delayMillis(cpu, cpu.collectionMillis())));
         }
         String how = cpu.throttledMillis() > cpu.lateMillis()
                 ? "its limit stopped it for " + Phrases.time(cpu.throttledMillis()) + " in the last 10 s"
                 : "it waited for a CPU for " + Phrases.time(cpu.lateMillis()) + " of the last 10 s";
         return cpu.lacksCpu()
-                ? Optional.of(Cause.of(CauseCode.CPU_STARVED, e.id(), name + " gets too little CPU: " + how, lines))
+                ? Optional.of(Cause.of(CauseCode.CPU_STARVED, e.id(), name + " gets too little CPU: " + how, lines)
+                        .withDelay(delayMillis(cpu, Math.max(cpu.throttledMillis(), cpu.lateMillis()))))
                 : Optional.empty();
+    }
+
+    /// An entry waits for one stall, not for all stalls of the last ten seconds. Stalls that are too short to delay a tick are estimated:
+    /// a process that lost 4 s of 10 s stops for 40 ms in each period of a CPU limit.
+    private static long delayMillis(Cpu cpu, long lostMillis) {
+        return Math.max(cpu.longestLateMillis(), CPU_PERIOD_MILLIS * Math.min(lostMillis, CPU_WINDOW_MILLIS) / CPU_WINDOW_MILLIS);
     }
 
     /// Evidence that the member's machine is short of CPU time or memory.

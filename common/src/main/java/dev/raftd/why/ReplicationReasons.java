@@ -138,7 +138,7 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
                 .map(l -> Cause.of(CauseCode.CPU_STARVED, id,
                         MemberIds.member(id) + " probably gets too little CPU: it is behind by " + amount(l)
                                 + " and answers late, although the network to it is fast",
-                        progressLine(p), trouble.requestLine(id).orElseThrow(), trouble.links().line(leader, id)));
+                        progressLine(p), trouble.requestLine(id).orElseThrow(), trouble.links().line(leader, id)).withDelay(l.millis()));
     }
 
     /// A new connection carried a heartbeat and its response, but went silent after the first append. This happens when the
