@@ -75,14 +75,18 @@ final class BundleCommand implements Callable<Integer>, Configured {
             throw CommandException.usage("usage", "no file was given", "run 'raftctl bundle FILE'");
         }
         Cluster cluster = invocation.cluster();
-        ClusterEvidence survey = new ClusterSurvey(cluster, 0).collect();
+        ClusterSurvey members = new ClusterSurvey(cluster, 0);
+        ClusterEvidence survey = members.collect();
         List<IncidentsResponse> incidents = IncidentSurvey.collect(cluster, survey, Instant.now().minus(INCIDENTS_PERIOD).toEpochMilli());
         try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
                 ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(out))) {
             add(zip, EVIDENCE, json(withValues ? survey : withoutKeys(survey)));
             add(zip, INCIDENTS, json(incidents));
             for (Evidence evidence : survey.evidence()) {
-                addMemberFiles(zip, cluster, evidence);
+                Endpoint endpoint = members.endpointOf(evidence);
+                if (endpoint != null) {
+                    addMemberFiles(zip, cluster.with(List.of(endpoint), TIMEOUT), evidence.id());
+                }
             }
             addJourney(zip, cluster);
         } catch (FileAlreadyExistsException e) {
@@ -100,14 +104,8 @@ final class BundleCommand implements Callable<Integer>, Configured {
         byte @Nullable [] fetch(Cluster member) throws RequestException;
     }
 
-    private void addMemberFiles(ZipOutputStream zip, Cluster cluster, Evidence evidence) throws IOException {
-        Endpoint endpoint = evidence.members().stream().filter(m -> m.id() == evidence.id()).findFirst().map(ClusterSurvey::endpoint)
-                .orElse(null);
-        if (endpoint == null) {
-            return; // the member has not announced a valid client URL
-        }
-        String directory = MEMBER + Long.toUnsignedString(evidence.id()) + "/";
-        Cluster member = cluster.with(List.of(endpoint), TIMEOUT);
+    private void addMemberFiles(ZipOutputStream zip, Cluster member, long id) throws IOException {
+        String directory = MEMBER + Long.toUnsignedString(id) + "/";
         add(zip, directory + "metrics.txt", member, each -> each.metrics().getBytes(StandardCharsets.UTF_8));
         add(zip, directory + "log.txt", member, each -> each.processLog().getBytes(StandardCharsets.UTF_8));
         add(zip, directory + RECORDING, member, withValues ? Cluster::recordingBytes : BundleCommand::redactedRecording);

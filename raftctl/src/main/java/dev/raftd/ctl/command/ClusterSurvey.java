@@ -88,6 +88,13 @@ final class ClusterSurvey {
         }).orElse(survey);
     }
 
+    /// The endpoint at which a member answered [#collect]; null if a follower forwarded its evidence.
+    @Nullable
+    Endpoint endpointOf(Evidence evidence) {
+        return asked.stream().filter(endpoint -> attempts.get(endpoint) instanceof Attempt.Answered<Evidence>(Evidence e) && e == evidence)
+                .findFirst().orElse(null);
+    }
+
     private void askAll() {
         try (ParallelRequests<SurveyedMember> requests = new ParallelRequests<>()) {
             ask(requests);

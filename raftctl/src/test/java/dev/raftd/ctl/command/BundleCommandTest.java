@@ -98,6 +98,21 @@ class BundleCommandTest {
         assertThat(open(file, "replay", "state\nquit\n").out()).contains("configuration        voters=(1 2 3)");
     }
 
+    /// For example, the operator reaches the member through a tunnel.
+    @Test
+    void filesAreFetchedFromTheEndpointThatAnswered() throws IOException {
+        try (FakeMember tunnel = new FakeMember()) {
+            tunnel.on("GET /v1/why?index=0",
+                    Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, FakeMember.closedUrl(), true)));
+            tunnel.text("GET /metrics", 200, "text/plain", "raftd_term 3\n");
+            Path file = dir.resolve("tunnel.zip");
+            assertThat(Ctl.at(tunnel.url()).run("bundle", file.toString()).status()).isZero();
+            try (ZipFile zip = new ZipFile(file.toFile())) {
+                assertThat(zip.getEntry("member-1/metrics.txt")).isNotNull();
+            }
+        }
+    }
+
     @Test
     void recordingsCanBeDisabled() {
         member.refuse("GET /v1/record", ErrorCode.RECORDING_OFF, null);
