@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.raftd.api.Evidence.Cpu;
 import dev.raftd.api.Evidence.Lag;
+import dev.raftd.api.Evidence.Loop;
 import dev.raftd.api.Evidence.Shortage;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.Why.WhyQuestion;
@@ -48,5 +49,15 @@ class ProcessTroubleTest {
         two.shortage = new Shortage("memory_short", "garbage collection took 4000 ms of the last 10 s", 2_000);
         two.link(3, "", "");
         assertThat(firstCauseIfThreeIsSilent()).extracting(Cause::code, Cause::delayMillis).containsExactly(CauseCode.MEMORY_SHORT, 3_000L);
+    }
+
+    /// A member that is catching up applies thousands of entries in one turn.
+    @Test
+    void aTurnIsStuckOnlyAfterAnElectionTimeout() {
+        three.applied = 100;
+        three.loop = new Loop(7, false, 200, 101, 0, -1);
+        assertThat(newest().causes()).extracting(Cause::code).doesNotContain(CauseCode.APPLY_STUCK);
+        three.loop = new Loop(7, false, 1_000, 101, 0, -1);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.APPLY_STUCK);
     }
 }

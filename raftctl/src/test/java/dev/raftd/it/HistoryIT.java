@@ -49,7 +49,8 @@ final class HistoryIT {
             Member leader = cluster.awaitLeader();
             cluster.await("the metrics of the new leader", () -> Stream.of("raftd_applied_index ", "raftd_commit_duration_seconds_bucket{",
                     "raftd_apply_duration_seconds_bucket{", "raftd_peer_lag_bytes{", "raftd_peer_lag_seconds{",
-                    "raftd_leader_losses_total{reason=", "process_open_fds ", "process_max_fds ")
+                    "raftd_leader_losses_total{reason=", "process_open_fds ", "process_max_fds ", "raftd_term ", "raftd_committed_index ",
+                    "raftd_peer_round_trip_duration_seconds_bucket{", "raftd_cpu_lost_seconds{reason=\"cpu_limit\"}")
                     .allMatch(leader.get("/metrics").body()::contains));
             Path file = dir.resolve("bundle.zip");
             Dist.Result saved = Dist.run("raftctl", "bundle", "-o", file.toString(), "-e", leader.clientUrl);

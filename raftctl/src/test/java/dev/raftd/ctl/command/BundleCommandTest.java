@@ -3,6 +3,9 @@ package dev.raftd.ctl.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.IncidentsResponse.Incident;
+import dev.raftd.api.IncidentsResponse.LoadSample;
+import dev.raftd.api.IncidentsResponse;
 import dev.raftd.api.Journey.JourneyMember;
 import dev.raftd.api.Journey;
 import dev.raftd.api.JourneyPart.JourneyStage;
@@ -82,6 +85,17 @@ class BundleCommandTest {
             assertThat(new String(zip.getInputStream(zip.getEntry("evidence.json")).readAllBytes(), StandardCharsets.UTF_8))
                     .contains("secret/*");
         }
+    }
+
+    @Test
+    void savedBundleShowsTheIncidents() {
+        member.on("GET /v1/incidents",
+                new IncidentsResponse(1, List.of(new Incident(2_000, "exited", 2, "member 2 ended with status 78 (corrupt)")),
+                        List.of(new LoadSample(10_000, 250, List.of()))));
+        Path file = save();
+        member.close();
+        assertThat(open(file, "incidents", "").out()).startsWith("incidents\n")
+                .contains("  1           exited  2       member 2 ended with status 78 (corrupt)\n").containsPattern("disk sync +250 ms");
     }
 
     @Test

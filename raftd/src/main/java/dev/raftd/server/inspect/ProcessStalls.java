@@ -91,7 +91,12 @@ public final class ProcessStalls {
 
     /// Throttled nanoseconds since the control group was created; 0 without a CPU limit.
     private static long totalThrottledNanos(@Nullable File file) {
-        for (String line : file == null ? List.<String>of() : lines(file)) {
+        return file == null ? 0 : throttledNanos(lines(file));
+    }
+
+    /// @param stat lines of `cpu.stat`, such as `throttled_usec 1500` (cgroup v2) or `throttled_time 1500000` (cgroup v1, nanoseconds)
+    static long throttledNanos(List<String> stat) {
+        for (String line : stat) {
             Matcher matcher = THROTTLED.matcher(line);
             if (matcher.matches()) {
                 return Long.parseLong(matcher.group(2)) * (matcher.group(1).equals("usec") ? 1_000 : 1);

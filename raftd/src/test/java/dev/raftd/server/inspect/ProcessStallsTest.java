@@ -17,4 +17,11 @@ class ProcessStallsTest {
     void swappedMemoryIsReadFromTheKernel() {
         assertThat(ProcessStalls.swappedBytes(List.of("VmRSS:\t   90000 kB", "VmSwap:\t     128 kB"))).isEqualTo(128 << 10);
     }
+
+    @Test
+    void throttledTimeIsReadFromBothVersionsOfControlGroups() {
+        assertThat(ProcessStalls.throttledNanos(List.of("usage_usec 900", "nr_throttled 7", "throttled_usec 1500"))).isEqualTo(1_500_000);
+        assertThat(ProcessStalls.throttledNanos(List.of("nr_periods 9", "nr_throttled 7", "throttled_time 1500"))).isEqualTo(1_500);
+        assertThat(ProcessStalls.throttledNanos(List.of("usage_usec 900"))).as("no CPU limit").isZero();
+    }
 }
