@@ -130,7 +130,8 @@ class DiagnosticsTest {
     void diagnosticsAreAvailableWhileASnapshotIsInstalled() {
         RawNode follower = TestGroup.led(3, b -> b).raw(2);
         long term = follower.basicStatus().term();
-        follower.step(Message.builder(MessageType.MSG_SNAP).from(1).to(2).term(term).snapshot(Fixtures.snapshot(term, 99, 1, 2, 3)).build());
+        follower.step(
+                Message.builder(MessageType.MSG_SNAP).from(1).to(2).term(term).snapshot(Fixtures.snapshot(term, 99, 1, 2, 3)).build());
         assertThat(follower.logState().committed()).isEqualTo(99);
         assertThat(follower.diagnostics().changeUnapplied()).isFalse();
     }

@@ -107,16 +107,16 @@ class CompactorTest implements LogWriter.LogWriterListener {
     }
 
     private void apply(Compactor compactor, byte[] data) {
-            List<Entry> entries = List.of(new Entry(1, store.appliedIndex() + 1, EntryType.NORMAL, data));
-            writer.enqueue(
-                    Message.builder(MessageType.MSG_STORAGE_APPEND).from(SELF).to(LocalNodes.APPEND_THREAD).entries(entries).build());
-            writer.idle();
-            writer.runOnce();
-            writer.idle();
-            store.apply(entries.getFirst());
-            compactor.applied(entries);
-            compactor.maybeSnapshot(view(), 1, false);
-            writer.runOnce();
+        List<Entry> entries = List.of(new Entry(1, store.appliedIndex() + 1, EntryType.NORMAL, data));
+        writer.enqueue(
+                Message.builder(MessageType.MSG_STORAGE_APPEND).from(SELF).to(LocalNodes.APPEND_THREAD).entries(entries).build());
+        writer.idle();
+        writer.runOnce();
+        writer.idle();
+        store.apply(entries.getFirst());
+        compactor.applied(entries);
+        compactor.maybeSnapshot(view(), 1, false);
+        writer.runOnce();
         assertThat(failures).isEmpty();
     }
 
