@@ -28,6 +28,8 @@ final class SpeedOfLargeStore {
     private static final int FEW_KEYS = 10_000;
     private static final int KEYS_PER_TRANSACTION = 125;
     private static final int ROUNDS = 3;
+    /// Long enough to contain a snapshot of a store with a million keys.
+    private static final String ROUND = "45s";
     private static final String VALUE = "v".repeat(256);
 
     @TempDir
@@ -39,8 +41,8 @@ final class SpeedOfLargeStore {
             bench(small, FEW_KEYS, "--duration", "30s");
             bench(large, KEYS, "--duration", "30s");
             for (int round = 0; round < ROUNDS; round++) {
-                double few = bench(small, FEW_KEYS).get("opsPerSecond").asDouble();
-                double many = bench(large, KEYS).get("opsPerSecond").asDouble();
+                double few = bench(small, FEW_KEYS, "--duration", ROUND).get("opsPerSecond").asDouble();
+                double many = bench(large, KEYS, "--duration", ROUND).get("opsPerSecond").asDouble();
                 print("puts per second: %.0f with %d keys, %.0f with %d keys, ratio %.2f", few, FEW_KEYS, many, KEYS, many / few);
             }
             for (Member member : large.members) {

@@ -1,5 +1,8 @@
 package dev.raftd.server.kv;
 
+import static com.google.protobuf.CodedOutputStream.computeUInt32SizeNoTag;
+import static com.google.protobuf.CodedOutputStream.computeUInt64SizeNoTag;
+
 import com.google.protobuf.CodedOutputStream;
 import dev.raftd.api.Bytes;
 import dev.raftd.server.mvcc.KeyVersion;
@@ -7,9 +10,11 @@ import dev.raftd.server.mvcc.SystemTable;
 import dev.raftd.server.mvcc.View;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Encodes a view as a stream of chunks of about 64 KiB.
 ///
@@ -30,20 +35,32 @@ public final class SnapshotEncoder {
     static final int OLD = 4;
     static final int END = 5;
     private static final int CHUNK_BYTES = 64 << 10;
+    /// Versions are scattered over the heap. Visiting many before writing them lets the processor load them in parallel.
+    private static final int VERSIONS_PER_BATCH = 64;
 
     private interface Fields {
         void write(CodedOutputStream out) throws IOException;
     }
 
     private final Consumer<byte[]> chunks;
-    private final ByteArrayOutputStream chunk = new ByteArrayOutputStream(CHUNK_BYTES + 1024);
+    private final CodedOutputStream stream = CodedOutputStream.newInstance(new ChunkSink(), CHUNK_BYTES);
     private final ByteArrayOutputStream scratch = new ByteArrayOutputStream();
-    // reused, because allocating new ones for each record would be expensive
-    private final CodedOutputStream length = CodedOutputStream.newInstance(chunk);
     private final CodedOutputStream body = CodedOutputStream.newInstance(scratch);
-    /// The version visited last. It is held back until the next version shows whether it is its key's newest.
-    private @Nullable KeyVersion pending;
+    /// Versions that are not written yet. The last one is held back until the next version shows whether it is its key's newest.
+    private final List<KeyVersion> pending = new ArrayList<>();
     private long records;
+
+    private final class ChunkSink extends OutputStream {
+        @Override
+        public void write(int b) {
+            chunks.accept(new byte[]{(byte) b});
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            chunks.accept(Arrays.copyOfRange(bytes, offset, offset + length));
+        }
+    }
 
     private SnapshotEncoder(Consumer<byte[]> chunks) {
         this.chunks = chunks;
@@ -63,21 +80,30 @@ public final class SnapshotEncoder {
             });
         }
         view.versions(Bytes.EMPTY, Bytes.EMPTY, version -> {
-            writePending(pending != null && !sameKey(pending, version));
-            pending = version;
+            pending.add(version);
+            if (pending.size() > VERSIONS_PER_BATCH) {
+                writePending(VERSIONS_PER_BATCH);
+            }
             return true;
         });
-        writePending(true);
+        writePending(pending.size());
         long before = records;
         record(END, out -> out.writeUInt64NoTag(before));
-        chunks.accept(chunk.toByteArray());
+        write(CodedOutputStream::flush);
     }
 
-    private void writePending(boolean newest) {
-        KeyVersion version = pending;
-        if (version != null) {
-            record(newest && !version.isTombstone() ? KEY : OLD, out -> version(out, version));
-        }
+    private void writePending(int count) {
+        write(out -> {
+            for (int i = 0; i < count; i++) {
+                KeyVersion version = pending.get(i);
+                boolean isNewest = i + 1 == pending.size() || !sameKey(version, pending.get(i + 1));
+                out.writeUInt32NoTag(1 + encodedSize(version));
+                out.write((byte) (isNewest && !version.isTombstone() ? KEY : OLD));
+                version(out, version);
+            }
+        });
+        pending.subList(0, count).clear();
+        records += count;
     }
 
     private static boolean sameKey(KeyVersion a, KeyVersion b) {
@@ -85,21 +111,21 @@ public final class SnapshotEncoder {
     }
 
     private void record(int kind, Fields fields) {
-        try {
+        write(out -> {
             scratch.reset();
             body.write((byte) kind);
             fields.write(body);
             body.flush();
-            length.writeUInt32NoTag(scratch.size());
-            length.flush();
-            scratch.writeTo(chunk);
+            out.writeByteArrayNoTag(scratch.toByteArray());
+        });
+        records++;
+    }
+
+    private void write(Fields fields) {
+        try {
+            fields.write(stream);
         } catch (IOException e) {
             throw new AssertionError("writing to memory cannot fail", e);
-        }
-        records++;
-        if (chunk.size() >= CHUNK_BYTES) {
-            chunks.accept(chunk.toByteArray());
-            chunk.reset();
         }
     }
 
@@ -116,6 +142,13 @@ public final class SnapshotEncoder {
         out.write((byte) table.ordinal());
         out.writeByteArrayNoTag(row.id().array());
         out.writeByteArrayNoTag(row.row().array());
+    }
+
+    /// The number of bytes that [#version] writes.
+    private static int encodedSize(KeyVersion v) {
+        return computeUInt32SizeNoTag(v.keySize()) + v.keySize() + computeUInt32SizeNoTag(v.valueSize()) + v.valueSize()
+                + computeUInt64SizeNoTag(v.modRevision()) + computeUInt32SizeNoTag(v.sub()) + computeUInt64SizeNoTag(v.createRevision())
+                + computeUInt64SizeNoTag(v.version()) + computeUInt64SizeNoTag(v.lease());
     }
 
     private static void version(CodedOutputStream out, KeyVersion v) throws IOException {
