@@ -63,7 +63,7 @@ final class LinkTrouble {
 
     /// The caller cannot connect to any member, but a third member connects to the target. So the target's port is open.
     private Optional<Cause> blockedOutbound(Evidence caller, Evidence target, List<String> lines) {
-        boolean isBlocked = caller.links().stream().allMatch(link -> isFailing(link) && !isRefused(link));
+        boolean isBlocked = caller.links().stream().allMatch(link -> isFailing(link) && !isRefused(link) && !ClusterState.canConnect(link));
         boolean isReached = isUp(ClusterState.link(target, caller.id()).orElse(null)) || state.hears(caller.id(), target.id());
         boolean isTargetOpen = state.members().stream().anyMatch(third -> isUp(ClusterState.link(third, target.id()).orElse(null)));
         return isBlocked && isReached && isTargetOpen
@@ -121,7 +121,8 @@ final class LinkTrouble {
     /// The network works, but delays or loses packets.
     Optional<Cause> slow(Evidence one, long other) {
         Link link = ClusterState.link(one, other).filter(l -> isSlow(one, l)).orElse(null);
-        if (link == null) {
+        // a member without enough CPU or memory also opens its connections slowly
+        if (link == null || ProcessTrouble.starved(one).isPresent()) {
             return Optional.empty();
         }
         if (link.connectMillis() >= Link.CONNECT_MILLIS_MAX && !losesPackets(one, link) && keepsUp(one, other)) {

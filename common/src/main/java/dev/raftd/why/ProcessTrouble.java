@@ -96,8 +96,8 @@ final class ProcessTrouble {
                 : Optional.empty();
     }
 
-    /// An entry waits for one stall, not for all stalls of the last ten seconds. Stalls that are too short to delay a tick are estimated:
-    /// a process that lost 4 s of 10 s stops for 40 ms in each period of a CPU limit.
+    /// The delay is the longest stall. If no tick was late, it is estimated from the share of lost time: a process that lost 4 s of 10 s
+    /// stops for 40 ms in each period of a CPU limit.
     private static long delayMillis(Cpu cpu, long lostMillis) {
         return Math.max(cpu.longestLateMillis(), CPU_PERIOD_MILLIS * Math.min(lostMillis, CPU_WINDOW_MILLIS) / CPU_WINDOW_MILLIS);
     }

@@ -67,6 +67,25 @@ class LinkTroubleTest {
     }
 
     @Test
+    void aLeaderWhoseLargePacketsAreLostCanStillConnect() {
+        one.link(2, "no_answer", "the peer accepted no data for 5000 ms").link(3, "no_answer", "the peer accepted no data for 5000 ms");
+        two.lastHeard(1, 6_000);
+        three.lastHeard(1, 6_000);
+        assertThat(first(new WhyQuestion.Newest(), List.of(), one, two, three).sentence())
+                .isEqualTo("member 1 can connect to member 2, but its messages do not arrive");
+    }
+
+    @Test
+    void aMemberWithoutEnoughCpuDoesNotBlameTheNetwork() {
+        one.connectMillis = 400;
+        one.cpu = new Evidence.Cpu(20, 4_000, 0, 0, 300, 0, 0, 0);
+        one.link(3, "", "");
+        Diagnosis diagnosis = Why.diagnose(new ClusterEvidence(List.of(one.evidence(), two.evidence(), three.evidence()), List.of()),
+                new WhyQuestion.Newest());
+        assertThat(diagnosis.causes()).extracting(Cause::code).containsOnly(CauseCode.CPU_STARVED);
+    }
+
+    @Test
     void readsInAJointConfigurationNameTheHalfWithoutAMajority() {
         one.votersOutgoing = two.votersOutgoing = three.votersOutgoing = List.of(1L, 4L, 5L);
         assertThat(first(new WhyQuestion.AboutReads(), List.of(), one, two, three).sentence()).contains("needs 2 of {1,4,5}; has {1}");
