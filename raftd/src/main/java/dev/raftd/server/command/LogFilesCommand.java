@@ -6,6 +6,7 @@ import dev.raftd.server.ExitStatus;
 import dev.raftd.server.kv.CommandText;
 import dev.raftd.server.storage.LogInspection;
 import dev.raftd.server.storage.RealDisk;
+import dev.raftd.server.storage.StorageException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,9 +46,13 @@ final class LogFilesCommand {
     }
 
     private void printExitReason(LogInspection log) {
-        String reason = log.exitReason();
-        if (reason != null) {
-            out().println("The last process ended at " + reason);
+        try {
+            String reason = log.exitReason();
+            if (reason != null) {
+                out().println("The last process ended at " + reason);
+            }
+        } catch (StorageException e) {
+            out().println("The exit reason of the last process is unknown: " + e.getMessage());
         }
     }
 

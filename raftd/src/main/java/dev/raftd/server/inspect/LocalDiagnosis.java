@@ -93,7 +93,7 @@ final class LocalDiagnosis {
     }
 
     /// One member cannot tell stopped voters from a firewall that rejects its connections. It never records `quorum_lost`, because the
-    /// page of that code leads to `raftd recover`.
+    /// help for that code mentions `raftd recover`.
     private static Cause asOwnView(Cause cause) {
         boolean isQuorumLost = cause.code() == CauseCode.QUORUM_LOST;
         CauseCode code = isQuorumLost ? CauseCode.ISOLATED : cause.code();

@@ -40,9 +40,12 @@ final class SampleLog {
 
     /// @param peer null unless this member is the leader
     private LinkSample sample(Link link, @Nullable PeerStatus peer) {
-        return peer == null
-                ? new LinkSample(link.peer(), link.connectMillis(), 0, 0)
-                : new LinkSample(link.peer(), link.connectMillis(), peer.inflightBytes(), Math.max(0, progress.millisBehind(peer.match())));
+        if (peer == null) {
+            return new LinkSample(link.peer(), link.connectMillis(), 0, 0);
+        }
+        // a new leader does not know the log of a member that has not responded yet
+        long ageMillis = peer.match() == 0 ? 0 : Math.max(0, progress.millisBehind(peer.match()));
+        return new LinkSample(link.peer(), link.connectMillis(), peer.inflightBytes(), ageMillis);
     }
 
     List<LoadSample> since(long millis) {
