@@ -61,11 +61,11 @@ final class PutCommand implements Callable<Integer> {
     }
 
     /// The result of a write, with the previous value. `previous` is null if the key did not exist.
-    private record PutResult(long index, long term, long revision, @Nullable Bytes previous) {}
+    private record PutOutput(long index, long term, long revision, @Nullable Bytes previous) {}
 
     private void showWithPrevious(Cluster cluster, WriteResponse written) {
         try {
-            PutResult result = new PutResult(written.index(), written.term(), written.revision(), previousValue(cluster, written));
+            PutOutput result = new PutOutput(written.index(), written.term(), written.revision(), previousValue(cluster, written));
             invocation.show(result, (done, out) -> {
                 KeyValueView.written(written, out);
                 out.line("was " + (done.previous == null ? "(no key)" : Printable.word(done.previous)));

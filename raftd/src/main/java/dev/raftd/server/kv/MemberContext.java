@@ -1,7 +1,6 @@
 package dev.raftd.server.kv;
 
 import dev.raftd.api.Bytes;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 
 /// Information about the added member in the context of a configuration change: `URL`, `URL becomes-voter` or `URL replaces ID`.
@@ -36,8 +35,11 @@ public record MemberContext(String peerUrl, PlannedRole plannedRole) {
 
     private static PlannedRole plannedRole(String text) {
         if (text.matches(REPLACES + "[1-9][0-9]{0,19}")) {
-            BigInteger id = new BigInteger(text.substring(REPLACES.length()));
-            return id.bitLength() <= Long.SIZE ? PlannedRole.replaces(id.longValue()) : PlannedRole.STAYS;
+            try {
+                return PlannedRole.replaces(Long.parseUnsignedLong(text.substring(REPLACES.length())));
+            } catch (NumberFormatException tooLarge) {
+                return PlannedRole.STAYS;
+            }
         }
         return text.equals(BECOMES_VOTER) ? PlannedRole.BECOMES_VOTER : PlannedRole.STAYS;
     }

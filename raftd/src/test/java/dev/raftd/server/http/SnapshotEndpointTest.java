@@ -128,7 +128,7 @@ final class SnapshotEndpointTest extends ServerTest {
                 second.send(GET).skip(1 << 20);
                 RawClient.Response third = ask("GET /v1/snapshot");
                 assertThat(third.status()).isEqualTo(503);
-                assertThat(third.body()).contains("\"code\":\"overloaded\"", "2 downloads of snapshots");
+                assertThat(third.body()).contains("\"code\":\"overloaded\"", "2 snapshot and recording downloads");
             }
             two.awaitClosed();
             serving(10, Long.MAX_VALUE);
