@@ -49,7 +49,9 @@ final class LogIT {
             assertThat(refused.err().lines().toList().getLast()).startsWith("raftd: corrupt: ").contains(".wal").contains("offset")
                     .contains("index");
         }
-        assertThat(log("verify").out()).isEqualTo(verify.out());
+        String again = log("verify").out();
+        assertThat(again).startsWith("The last process ended at ").contains("with status 78");
+        assertThat(again.lines().skip(1)).containsExactlyElementsOf(verify.out().lines().skip(1).toList());
     }
 
     private void assertIntact() throws Exception {
