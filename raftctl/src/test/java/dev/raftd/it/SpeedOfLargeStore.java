@@ -59,8 +59,8 @@ final class SpeedOfLargeStore {
             bench(with, FEW_KEYS, "--duration", "30s");
             bench(without, FEW_KEYS, "--duration", "30s");
             for (int round = 0; round < ROUNDS; round++) {
-                JsonNode first = bench(with, FEW_KEYS, "--rate", "5000", "--duration", "40s");
-                JsonNode second = bench(without, FEW_KEYS, "--rate", "5000", "--duration", "40s");
+                JsonNode first = atFixedRate(with);
+                JsonNode second = atFixedRate(without);
                 print("p99 with and without: %s µs at %.0f puts per second, %s µs at %.0f", first.get("p99Micros"),
                         first.get("opsPerSecond").asDouble(), second.get("p99Micros"), second.get("opsPerSecond").asDouble());
             }
@@ -119,9 +119,18 @@ final class SpeedOfLargeStore {
         print("member %d served a read %.1f s after kill -9", member.id, (System.nanoTime() - startNanos) / 1e9);
     }
 
+    /// With few clients, a short stall would keep the load generator behind its schedule, and that backlog would dominate the p99.
+    private static JsonNode atFixedRate(RealCluster cluster) throws Exception {
+        return bench(cluster, FEW_KEYS, 512, "--rate", "5000", "--duration", "40s");
+    }
+
     private static JsonNode bench(RealCluster cluster, int keys, String... options) throws Exception {
-        List<String> command = new ArrayList<>(Dist.command("raftctl", "bench", "put", "--grpc", "--keep", "--clients", "64", "--keys",
-                "" + keys, "-o", "json", "-e", cluster.awaitLeader().clientUrl));
+        return bench(cluster, keys, 64, options);
+    }
+
+    private static JsonNode bench(RealCluster cluster, int keys, int clients, String... options) throws Exception {
+        List<String> command = new ArrayList<>(Dist.command("raftctl", "bench", "put", "--grpc", "--keep", "--clients", "" + clients,
+                "--keys", "" + keys, "-o", "json", "-e", cluster.awaitLeader().clientUrl));
         command.addAll(List.of(options));
         Process bench = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
         JsonNode result = Member.JSON.readTree(bench.getInputStream());
