@@ -114,6 +114,10 @@ final class LinkTrouble {
         return link != null && !link.connected() && !link.cause().equals("connecting");
     }
 
+    static boolean acceptsWithoutResponse(@Nullable Link link) {
+        return link != null && ClusterState.canConnect(link) && (link.cause().equals("no_answer") || link.cause().equals("silent"));
+    }
+
     static boolean isRefused(@Nullable Link link) {
         return link != null && (link.cause().equals("connection_refused") || link.cause().equals("unknown_host"));
     }

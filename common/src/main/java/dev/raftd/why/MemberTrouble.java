@@ -148,7 +148,11 @@ final class MemberTrouble {
         if (exited.isPresent()) {
             return exited;
         }
-        if (silent.how() == SilentMember.FailureKind.NO_ANSWER && !LinkTrouble.isRefused(link)) {
+        // raftctl cannot ask a member without a client URL, but the peer port shows whether it hangs
+        boolean hangs = silent.how() == SilentMember.FailureKind.NO_URL
+                ? LinkTrouble.acceptsWithoutResponse(link)
+                : silent.how() == SilentMember.FailureKind.NO_ANSWER && !LinkTrouble.isRefused(link);
+        if (hangs) {
             return Optional.of(
                     Cause.of(CauseCode.PAUSED, id, name + " accepts connections, but does not respond" + lastHeard(observer, id), lines));
         }

@@ -86,6 +86,13 @@ class LinkTroubleTest {
     }
 
     @Test
+    void aNewMemberThatHangsBeforeItAnnouncesItsUrlIsPaused() {
+        one.link(3, "silent", "nothing received for 3000 ms").lastHeard(3, 6_000).match(3, 0);
+        List<SilentMember> silent = List.of(new SilentMember(3, null, SilentMember.FailureKind.NO_URL, "no URL"));
+        assertThat(first(new WhyQuestion.Newest(), silent, one, two).code()).isEqualTo(CauseCode.PAUSED);
+    }
+
+    @Test
     void readsInAJointConfigurationNameTheHalfWithoutAMajority() {
         one.votersOutgoing = two.votersOutgoing = three.votersOutgoing = List.of(1L, 4L, 5L);
         assertThat(first(new WhyQuestion.AboutReads(), List.of(), one, two, three).sentence()).contains("needs 2 of {1,4,5}; has {1}");
