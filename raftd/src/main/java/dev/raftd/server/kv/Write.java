@@ -5,7 +5,7 @@ import java.util.List;
 
 /// A transaction: runs `operations` if all compares hold, otherwise `otherwise`. Makes all changes in one revision, or none.
 ///
-/// Compares see the store as it was before the outermost transaction.
+/// Compares read the state from before the outermost transaction.
 public record Write(List<Compare> compares, List<Operation> operations, List<Operation> otherwise) implements Command, Operation {
     /// Maximum nesting depth of a transaction in the log.
     public static final int DEPTH_MAX = 128;
