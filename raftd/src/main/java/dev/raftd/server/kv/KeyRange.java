@@ -47,6 +47,11 @@ public record KeyRange(Bytes from, Bytes to) {
         return key.compareTo(from) >= 0 && (to.isEmpty() || key.compareTo(to) < 0);
     }
 
+    /// Whether the range contains no possible key.
+    boolean isEmpty() {
+        return !to.isEmpty() && from.compareTo(to) >= 0;
+    }
+
     /// Whether the range contains only one possible key.
     public boolean isSingle() {
         return to.size() == from.size() + 1 && to.array()[from.size()] == 0 && to.startsWith(from);

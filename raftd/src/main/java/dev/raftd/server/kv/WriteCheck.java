@@ -1,7 +1,6 @@
 package dev.raftd.server.kv;
 
 import dev.raftd.api.Bytes;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +26,9 @@ public final class WriteCheck {
         }
     }
 
-    private final TreeSet<Bytes> puts = new TreeSet<>();
-    private final List<KeyRange> deletes = new ArrayList<>();
+    // the keys that some operations may put and delete
+    private TreeSet<Bytes> puts = new TreeSet<>();
+    private KeyRangeSet deletes = new KeyRangeSet();
 
     private WriteCheck() {}
 
@@ -40,10 +40,10 @@ public final class WriteCheck {
             return Fault.TOO_MANY_OPERATIONS;
         }
         try {
-            new WriteCheck().add(write.operations());
-            new WriteCheck().add(write.otherwise());
-            rejectKeepAfterDelete(write.operations(), new ArrayList<>());
-            rejectKeepAfterDelete(write.otherwise(), new ArrayList<>());
+            rejectDuplicates(write.operations());
+            rejectDuplicates(write.otherwise());
+            rejectKeepAfterDelete(write.operations());
+            rejectKeepAfterDelete(write.otherwise());
             return null;
         } catch (DuplicateKeyException duplicate) {
             return Fault.DUPLICATE_KEY;
@@ -66,65 +66,66 @@ public final class WriteCheck {
         return true;
     }
 
-    private void add(List<Operation> operations) throws DuplicateKeyException {
+    /// Checks the first two rules, in the same order as etcd.
+    private static WriteCheck rejectDuplicates(List<Operation> operations) throws DuplicateKeyException {
+        WriteCheck all = new WriteCheck();
         for (Operation operation : operations) {
             if (operation instanceof Operation.Delete delete && !delete.keys().to().isEmpty()) {
-                deletes.add(delete.keys());
+                all.deletes.add(delete.keys());
             }
         }
         for (Operation operation : operations) {
             if (operation instanceof Write nested) {
-                add(nested);
+                all.append(rejectDuplicates(nested.operations()).merge(rejectDuplicates(nested.otherwise())));
             }
         }
         for (Operation operation : operations) {
             if (operation instanceof Operation.Put put) {
-                add(put.key());
+                all.append(put.key());
             }
         }
+        return all;
     }
 
-    private void add(Write nested) throws DuplicateKeyException {
-        WriteCheck then = new WriteCheck();
-        WriteCheck otherwise = new WriteCheck();
-        then.add(nested.operations());
-        otherwise.add(nested.otherwise());
-        for (Bytes key : then.puts) {
-            add(key);
-        }
-        for (Bytes key : otherwise.puts) {
-            if (!then.puts.contains(key)) {
-                add(key);
+    /// Checks the third rule. The result only contains the puts that keep a value or lease.
+    private static WriteCheck rejectKeepAfterDelete(List<Operation> operations) throws DuplicateKeyException {
+        WriteCheck all = new WriteCheck();
+        for (Operation operation : operations) {
+            switch (operation) {
+                case Operation.Put put -> {
+                    if (put.needsExistingKey()) {
+                        all.append(put.key());
+                    }
+                }
+                case Operation.Delete delete -> all.deletes.add(delete.keys());
+                case RangeQuery query -> {}
+                case Write nested ->
+                    all.append(rejectKeepAfterDelete(nested.operations()).merge(rejectKeepAfterDelete(nested.otherwise())));
             }
         }
-        deletes.addAll(then.deletes);
-        deletes.addAll(otherwise.deletes);
+        return all;
     }
 
-    private void add(Bytes key) throws DuplicateKeyException {
-        if (!puts.add(key) || deletes.stream().anyMatch(keys -> keys.contains(key))) {
+    private void append(Bytes key) throws DuplicateKeyException {
+        if (!puts.add(key) || deletes.contains(key)) {
             throw new DuplicateKeyException();
         }
     }
 
-    /// @param deleted ranges that earlier operations may have deleted; this method adds the ranges that `operations` delete
-    private static void rejectKeepAfterDelete(List<Operation> operations, List<KeyRange> deleted) throws DuplicateKeyException {
-        for (Operation operation : operations) {
-            switch (operation) {
-                case Operation.Put put -> {
-                    if (put.needsExistingKey() && deleted.stream().anyMatch(keys -> keys.contains(put.key()))) {
-                        throw new DuplicateKeyException();
-                    }
-                }
-                case Operation.Delete delete -> deleted.add(delete.keys());
-                case RangeQuery query -> {}
-                case Write nested -> {
-                    List<KeyRange> otherwise = new ArrayList<>(deleted);
-                    rejectKeepAfterDelete(nested.operations(), deleted);
-                    rejectKeepAfterDelete(nested.otherwise(), otherwise);
-                    deleted.addAll(otherwise);
-                }
-            }
+    private void append(WriteCheck later) throws DuplicateKeyException {
+        int distinctPuts = puts.size() + later.puts.size();
+        if (deletes.containsAny(later.puts) || merge(later).puts.size() < distinctPuts) {
+            throw new DuplicateKeyException();
         }
+    }
+
+    /// Takes over the keys of `other`, which is unusable afterwards. Copies the smaller sets, so that deep nesting does not copy a key at
+    /// every level.
+    private WriteCheck merge(WriteCheck other) {
+        TreeSet<Bytes> smaller = puts.size() < other.puts.size() ? puts : other.puts;
+        puts = smaller == puts ? other.puts : puts;
+        puts.addAll(smaller);
+        deletes = KeyRangeSet.union(deletes, other.deletes);
+        return this;
     }
 }

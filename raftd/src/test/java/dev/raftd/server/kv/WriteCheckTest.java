@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.server.kv.WriteCheck.Fault;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 final class WriteCheckTest {
     private static final Bytes KEY = Bytes.utf8("a");
@@ -33,5 +36,32 @@ final class WriteCheckTest {
     void mutuallyExclusiveBranchesMayChangeTheSameKey() {
         assertThat(check(branches(List.of(PUT), List.of(PUT)))).isNull();
         assertThat(check(branches(List.of(DELETE), List.of(PUT)))).isNull();
+    }
+
+    @Test
+    void aPutCannotKeepTheValueOfAKeyThatAnEarlierOperationMayHaveDeleted() {
+        Operation keep = new Operation.Put(KEY, null, 0L, false);
+        Operation deleteAll = new Operation.Delete(KeyRange.ALL, false);
+        assertThat(check(branches(List.of(), List.of(deleteAll)), branches(List.of(keep), List.of()))).isEqualTo(Fault.DUPLICATE_KEY);
+        assertThat(check(branches(List.of(deleteAll), List.of(keep)))).isNull();
+        assertThat(check(keep, deleteAll)).isNull();
+    }
+
+    @Test
+    void nestedWritesDoNotMultiplyEarlierDeletes() {
+        List<Operation> operations = new ArrayList<>(List.of(DELETE));
+        operations.addAll(Collections.nCopies(100, branches(List.of(), List.of())));
+        assertThat(check(operations.toArray(Operation[]::new))).isNull();
+    }
+
+    @Test
+    @Timeout(20)
+    void putsAreNotComparedWithEveryDelete() {
+        List<Operation> operations = new ArrayList<>();
+        for (int i = 0; i < 60_000; i++) {
+            operations.add(new Operation.Delete(KeyRange.of(Bytes.utf8("d" + i)), false));
+            operations.add(new Operation.Put(Bytes.utf8("p" + i), null, 0L, false));
+        }
+        assertThat(WriteCheck.of(branches(operations, List.of()), operations.size())).isNull();
     }
 }
