@@ -7,6 +7,7 @@ import dev.raftd.server.mvcc.VersionMetadata;
 import dev.raftd.server.mvcc.View;
 import dev.raftd.server.mvcc.Visitor;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,8 +32,10 @@ final class Evaluation implements RangeReader {
     private final long compacted;
     private final RangeReader before;
     private final List<StoreChange> changes = new ArrayList<>();
-    // the newest version of each changed key
-    private final TreeMap<Bytes, KeyVersion> changed = new TreeMap<>();
+    /// The versions that this write has put and not deleted again.
+    private final TreeMap<Bytes, KeyVersion> puts = new TreeMap<>();
+    /// The ranges that this write has deleted. Later operations skip them, so overlapping deletes visit each key only once.
+    private final KeyRangeSet cleared = new KeyRangeSet();
     /// Number of keys that ranges may still read; negative if a range was skipped because of the limit.
     private long keysLeft = Long.MAX_VALUE;
     private int keysCompared;
@@ -202,7 +205,9 @@ final class Evaluation implements RangeReader {
         long version = existing == null ? 1 : existing.version() + 1;
         KeyValue after = new KeyValue(put.key(), value, created, next, version, lease);
         VersionMetadata metadata = new VersionMetadata(next, changes.size(), created, version, lease, StateHash.of(after));
-        change(put.key(), existing, KeyVersion.put(put.key(), value, metadata));
+        KeyVersion added = KeyVersion.put(put.key(), value, metadata);
+        changes.add(new StoreChange(existing, added));
+        puts.put(put.key(), added);
         return new OperationResult.PutResult(next, created, version,
                 put.previous() && existing != null ? RangeReader.keyValue(existing) : null);
     }
@@ -211,17 +216,13 @@ final class Evaluation implements RangeReader {
         List<KeyVersion> deleted = new ArrayList<>();
         visit(delete.keys(), deleted::add);
         for (KeyVersion existing : deleted) {
-            Bytes key = existing.key();
-            change(key, existing, KeyVersion.tombstone(key, revision + 1, changes.size()));
+            changes.add(new StoreChange(existing, KeyVersion.tombstone(existing.key(), revision + 1, changes.size())));
         }
+        puts(delete.keys()).clear();
+        cleared.add(delete.keys());
         boolean returnsPrevious = delete.previous() && (delete.keys().isSingle() || chargeReads(deleted.size()));
         List<KeyValue> previous = returnsPrevious ? deleted.stream().map(RangeReader::keyValue).toList() : List.of();
         return new OperationResult.Deleted(revisionNow(), deleted.size(), previous);
-    }
-
-    private void change(Bytes key, @Nullable KeyVersion existing, KeyVersion after) {
-        changes.add(new StoreChange(existing, after));
-        changed.put(key, after);
     }
 
     private OperationResult range(RangeQuery query) {
@@ -248,8 +249,7 @@ final class Evaluation implements RangeReader {
         }
         long all = before.count(query.keys());
         boolean stopsAtLimit = query.limit() > 0 && query.order().equals(RangeQuery.RangeOrder.BY_KEY)
-                && query.filter().equals(RangeQuery.Filter.NONE)
-                && changed(query.keys()).isEmpty();
+                && query.filter().equals(RangeQuery.Filter.NONE);
         return stopsAtLimit ? Math.min(query.limit(), all) : all;
     }
 
@@ -261,44 +261,70 @@ final class Evaluation implements RangeReader {
 
     @Override
     public @Nullable KeyVersion get(Bytes key) {
-        KeyVersion after = changed.get(key);
-        return after == null ? before.get(key) : after.isTombstone() ? null : after;
+        KeyVersion put = puts.get(key);
+        return put != null || cleared.contains(key) ? put : before.get(key);
     }
 
     @Override
     public void visit(KeyRange keys, Visitor<KeyVersion> visitor) {
-        SortedMap<Bytes, KeyVersion> changedHere = changed(keys);
-        if (changedHere.isEmpty()) {
-            before.visit(keys, visitor);
-            return;
-        }
-        TreeMap<Bytes, KeyVersion> all = new TreeMap<>();
-        before.visit(keys, version -> {
-            all.put(version.key(), version);
-            return true;
+        MergingVisitor merged = new MergingVisitor(puts(keys).values().iterator(), visitor);
+        cleared.visitGaps(keys, gap -> {
+            before.visit(gap, merged);
+            return merged.wantsMore;
         });
-        all.putAll(changedHere);
-        for (KeyVersion version : all.values()) {
-            if (!version.isTombstone() && !visitor.visit(version)) {
-                return;
+        merged.finish();
+    }
+
+    /// Merges the write's puts into the stored versions, in key order.
+    private static final class MergingVisitor implements Visitor<KeyVersion> {
+        private final Iterator<KeyVersion> puts;
+        private final Visitor<KeyVersion> visitor;
+        private @Nullable KeyVersion nextPut;
+        private boolean wantsMore = true;
+
+        MergingVisitor(Iterator<KeyVersion> puts, Visitor<KeyVersion> visitor) {
+            this.puts = puts;
+            this.visitor = visitor;
+            nextPut = puts.hasNext() ? puts.next() : null;
+        }
+
+        @Override
+        public boolean visit(KeyVersion stored) {
+            while (wantsMore && nextPut != null && RangeReader.compareKeys(nextPut, stored) < 0) {
+                visitPut(nextPut);
             }
+            if (wantsMore && nextPut != null && RangeReader.compareKeys(nextPut, stored) == 0) {
+                visitPut(nextPut);
+            } else if (wantsMore) {
+                wantsMore = visitor.visit(stored);
+            }
+            return wantsMore;
+        }
+
+        void finish() {
+            while (wantsMore && nextPut != null) {
+                visitPut(nextPut);
+            }
+        }
+
+        private void visitPut(KeyVersion put) {
+            wantsMore = visitor.visit(put);
+            nextPut = puts.hasNext() ? puts.next() : null;
         }
     }
 
-    private SortedMap<Bytes, KeyVersion> changed(KeyRange keys) {
-        if (keys.to().isEmpty()) {
-            return changed.tailMap(keys.from());
-        }
-        return keys.from().compareTo(keys.to()) < 0 ? changed.subMap(keys.from(), keys.to()) : new TreeMap<>();
+    private SortedMap<Bytes, KeyVersion> puts(KeyRange keys) {
+        return keys.select(puts);
     }
 
     @Override
     public long count(KeyRange keys) {
-        if (changed(keys).isEmpty()) {
-            return before.count(keys);
-        }
         long[] count = new long[1];
-        visit(keys, version -> ++count[0] > 0);
+        cleared.visitGaps(keys, gap -> {
+            count[0] += before.count(gap);
+            return true;
+        });
+        puts(keys).keySet().forEach(key -> count[0] += cleared.contains(key) || before.get(key) == null ? 1 : 0);
         return count[0];
     }
 }

@@ -2,6 +2,7 @@ package dev.raftd.server.kv;
 
 import dev.raftd.api.Bytes;
 import java.util.Arrays;
+import java.util.SortedMap;
 
 /// The keys from `from` up to but excluding `to`.
 ///
@@ -50,6 +51,11 @@ public record KeyRange(Bytes from, Bytes to) {
     /// Whether the range contains no possible key.
     boolean isEmpty() {
         return !to.isEmpty() && from.compareTo(to) >= 0;
+    }
+
+    /// A view of the entries whose keys are in this range.
+    <V> SortedMap<Bytes, V> select(SortedMap<Bytes, V> map) {
+        return to.isEmpty() ? map.tailMap(from) : map.subMap(from, isEmpty() ? from : to);
     }
 
     /// Whether the range contains only one possible key.

@@ -96,9 +96,12 @@ interface RangeReader {
         return revision >= min && (max == 0 || revision <= max);
     }
 
+    static int compareKeys(KeyVersion a, KeyVersion b) {
+        return Arrays.compareUnsigned(a.array(), a.keyOffset(), a.valueOffset(), b.array(), b.keyOffset(), b.valueOffset());
+    }
+
     private static Comparator<KeyVersion> comparator(RangeQuery.RangeOrder order) {
-        Comparator<KeyVersion> byKey = (a, b) -> Arrays.compareUnsigned(a.array(), a.keyOffset(), a.valueOffset(), b.array(), b.keyOffset(),
-                b.valueOffset());
+        Comparator<KeyVersion> byKey = RangeReader::compareKeys;
         Comparator<KeyVersion> comparator = switch (order.target()) {
             case KEY -> byKey;
             case VERSION -> Comparator.comparingLong(KeyVersion::version);
