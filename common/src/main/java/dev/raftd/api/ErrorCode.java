@@ -25,6 +25,7 @@ public enum ErrorCode {
     REVISION_IN_FUTURE(400, "omit the revision to read the current one"),
     REVISION_COMPACTED(410, "request a newer revision, or the current one"),
     RESULT_COMPACTED(410, "the write was applied; read the key to see its result"),
+    RESULT_TOO_LARGE(410, "the write was applied; read the keys in pages to see its result"),
     MEMBER_REMOVED(410, "use another member; this one was removed from the cluster"),
     VALUE_TOO_LARGE(413, "use a smaller value"),
     URI_TOO_LONG(414, "use a shorter key, or 'raftctl txn', which accepts longer ones"),

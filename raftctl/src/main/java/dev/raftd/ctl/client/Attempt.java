@@ -14,7 +14,7 @@ public sealed interface Attempt<T> {
     record RefusedRequest<T>(Problem problem) implements Attempt<T> {
         private static final Set<String> APPLY_ERRORS = Stream
                 .of(ErrorCode.COMPARE_FAILED, ErrorCode.KEY_NOT_FOUND, ErrorCode.LEASE_NOT_FOUND, ErrorCode.LEASE_EXISTS,
-                        ErrorCode.REVISION_COMPACTED, ErrorCode.REVISION_IN_FUTURE, ErrorCode.RESULT_COMPACTED)
+                        ErrorCode.REVISION_COMPACTED, ErrorCode.REVISION_IN_FUTURE, ErrorCode.RESULT_COMPACTED, ErrorCode.RESULT_TOO_LARGE)
                 .map(ErrorCode::toString).collect(Collectors.toUnmodifiableSet());
 
         /// Whether the error comes from applying the write. Members apply a write with a request id only once, so such an error is also

@@ -21,7 +21,7 @@ import java.util.concurrent.Executor;
 
 /// etcd's `KV` service: reads, puts, deletes, transactions, compaction.
 final class KvService {
-    private static final long RESPONSE_BYTES_MAX = 64 << 20;
+    private static final long RESPONSE_BYTES_MAX = StoreView.RESPONSE_BYTES_MAX;
 
     private final Requests requests;
     private final Headers headers;
@@ -134,7 +134,7 @@ final class KvService {
 
     /// Rejects a write whose response would be too large.
     private void writeIfResponseFits(GrpcCall call, Write transaction, KvResponse response) {
-        if (!transaction.readsRanges()) {
+        if (!transaction.mayReturnManyKeys()) {
             write(call, transaction, response);
             return;
         }
@@ -172,6 +172,9 @@ final class KvService {
             case WriteResult.WriteRefused refused -> throw EtcdErrors.exception(EtcdErrors.of(refused.refusal()));
             // a compaction deleted the data before the large ranges were read
             case WriteResult.AppliedBefore before -> throw EtcdErrors.exception(EtcdErrors.TIMED_OUT);
+            case WriteResult.AppliedTooLarge large -> throw new GrpcException(GrpcStatus.GrpcCode.RESOURCE_EXHAUSTED,
+                    "the write was applied at revision " + large.revision() + ", but its response would exceed "
+                            + (RESPONSE_BYTES_MAX >> 20) + " MiB; read the keys in pages");
             case WriteResult.DeferredRead unread ->
                 throw new IllegalStateException("the replica reads the ranges of a write before it answers");
         };

@@ -21,6 +21,7 @@ import dev.raftd.server.kv.OperationResult;
 import dev.raftd.server.kv.RangeQuery;
 import dev.raftd.server.kv.RangeResult;
 import dev.raftd.server.kv.RequestId;
+import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.kv.WriteCheck;
 import dev.raftd.server.kv.WriteResult;
@@ -60,6 +61,7 @@ final class TxnEndpoint {
             case WriteResult.Applied applied -> ok.accept(applied);
             case WriteResult.WriteRefused refused -> exchange.failed(KeyWriteReply.failure(refused));
             case WriteResult.AppliedBefore before -> exchange.failed(KeyWriteReply.compacted(done, before));
+            case WriteResult.AppliedTooLarge large -> exchange.failed(KeyWriteReply.tooLarge(done, large));
             case WriteResult.DeferredRead deferred ->
                 throw new IllegalStateException("the replica reads the ranges of a write before it answers");
         }
@@ -76,19 +78,20 @@ final class TxnEndpoint {
             });
         }
         RequestId id = KvEndpoint.requestId(request);
-        if (!write.readsRanges()) {
+        if (!write.mayReturnManyKeys()) {
             transaction(write, id, 0, exchange);
             return;
         }
         // check the size before proposing, because an entry in the log takes effect even if its response is too large
         requests.read(true, exchange.reply(store -> {
+            long bytesMax = Math.min(sizes.bufferedBytesMax(), StoreView.RESPONSE_BYTES_MAX);
             long bytes;
             try (store) {
-                bytes = store.sizeBytes(write, sizes.bufferedBytesMax());
+                bytes = store.sizeBytes(write, bytesMax);
             }
-            if (bytes > sizes.bufferedBytesMax()) {
+            if (bytes > bytesMax) {
                 exchange.problem(ErrorCode.INVALID_ARGUMENT, "the keys and values that the transaction reads exceed "
-                        + sizes.bufferedBytesMax() + " bytes; read them in pages with GET " + Paths.KV);
+                        + bytesMax + " bytes; read them in pages with GET " + Paths.KV);
             } else {
                 transaction(write, id, bytes, exchange);
             }

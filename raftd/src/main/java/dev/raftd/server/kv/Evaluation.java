@@ -36,8 +36,11 @@ final class Evaluation implements RangeReader {
     private final TreeMap<Bytes, KeyVersion> puts = new TreeMap<>();
     /// The ranges that this write has deleted. Later operations skip them, so overlapping deletes visit each key only once.
     private final KeyRangeSet cleared = new KeyRangeSet();
-    /// Number of keys that ranges may still read; negative if a range was skipped because of the limit.
+    /// Number of keys that ranges may still read.
     private long keysLeft = Long.MAX_VALUE;
+    /// Size of the key-values that may still be copied into the result.
+    private long bytesLeft = Long.MAX_VALUE;
+    private boolean isComplete = true;
     private int keysCompared;
 
     /// @param revision  the store's revision at which the write runs: the current one, or an earlier one to reproduce a result
@@ -56,9 +59,20 @@ final class Evaluation implements RangeReader {
         return this;
     }
 
-    /// Whether all ranges were read.
+    /// Limits the size of all key-values in the result, in the same way as [#limitReads].
+    Evaluation limitBytes(long bytes) {
+        bytesLeft = bytes;
+        return this;
+    }
+
+    /// The unused part of [#limitBytes].
+    long bytesLeft() {
+        return bytesLeft;
+    }
+
+    /// Whether the result is complete, because no limit was reached.
     boolean isComplete() {
-        return keysLeft >= 0;
+        return isComplete;
     }
 
     /// The changes of the write, in order.
@@ -209,7 +223,7 @@ final class Evaluation implements RangeReader {
         changes.add(new StoreChange(existing, added));
         puts.put(put.key(), added);
         return new OperationResult.PutResult(next, created, version,
-                put.previous() && existing != null ? RangeReader.keyValue(existing) : null);
+                put.previous() && existing != null && chargeBytes(existing.size()) ? RangeReader.keyValue(existing) : null);
     }
 
     private OperationResult delete(Operation.Delete delete) {
@@ -221,25 +235,36 @@ final class Evaluation implements RangeReader {
         puts(delete.keys()).clear();
         cleared.add(delete.keys());
         boolean returnsPrevious = delete.previous() && (delete.keys().isSingle() || chargeReads(deleted.size()));
-        List<KeyValue> previous = returnsPrevious ? deleted.stream().map(RangeReader::keyValue).toList() : List.of();
+        List<KeyValue> previous = returnsPrevious ? RangeReader.copy(deleted, true, this::chargeBytes) : List.of();
         return new OperationResult.Deleted(revisionNow(), deleted.size(), previous);
     }
 
     private OperationResult range(RangeQuery query) {
-        if (!query.keys().isSingle() && keysLeft != Long.MAX_VALUE && !chargeReads(cost(query))) {
+        if (!isComplete || !query.keys().isSingle() && !mayScan(query)) {
             return new RangeResult(revisionNow(), List.of(), false, 0);
         }
-        return query.revision() == 0
-                ? range(query, revisionNow())
-                : new ViewReader(view, query.revision()).range(query, revisionNow());
+        RangeReader reader = query.revision() == 0 ? this : new ViewReader(view, query.revision());
+        return reader.range(query, revisionNow(), this::chargeBytes);
+    }
+
+    private boolean mayScan(RangeQuery query) {
+        return keysLeft == Long.MAX_VALUE || chargeReads(cost(query));
     }
 
     /// Counts keys against the read limit. Returns false if they exceed it; the result must then leave them out.
     private boolean chargeReads(long keys) {
         if (keysLeft != Long.MAX_VALUE) {
-            keysLeft = keysLeft > 0 ? keysLeft - keys : -1;
+            isComplete &= keysLeft > 0 && keys <= keysLeft;
+            keysLeft -= isComplete ? keys : 0;
         }
-        return keysLeft >= 0;
+        return isComplete;
+    }
+
+    /// Like [#chargeReads], for the limit in bytes.
+    private boolean chargeBytes(long bytes) {
+        isComplete &= bytes <= bytesLeft;
+        bytesLeft -= isComplete ? bytes : 0;
+        return isComplete;
     }
 
     /// Maximum number of keys that a query reads. Unknown for a past revision, because counting the keys would mean reading them.

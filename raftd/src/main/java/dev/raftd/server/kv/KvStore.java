@@ -26,6 +26,9 @@ public final class KvStore {
     /// Maximum number of keys read for a write's ranges while the write is applied. Reading this many takes about 0.1 ms. If there are
     /// more, the member that answers the client reads them later, see [WriteResult.DeferredRead].
     private static final int KEYS_READ_MAX = 1_000;
+    /// Maximum size of the key-values that are copied into results between two calls of [#publish]. Every member builds these results and
+    /// keeps them until it has applied the whole batch of entries. Results beyond the limit are read later, too.
+    private static final int RESULT_BYTES_MAX = 8 << 20;
     /// Number of old versions that a running compaction examines for each new version.
     private static final int COMPACTION_FACTOR = 4;
     /// Limits a slice of the compaction to about 80 ms, even after many keys were deleted at once.
@@ -43,6 +46,8 @@ public final class KvStore {
     private StoreObserver observer = StoreObserver.NONE;
     /// Number of new versions that [#compactAfterWrites] has not accounted for yet.
     private long unaccountedChanges;
+    /// The unused part of [#RESULT_BYTES_MAX]. It differs between members, so it must not affect the store's contents.
+    private long resultBytesLeft = RESULT_BYTES_MAX;
     private long hash;
     private boolean hasSpaceAlarm;
     private boolean hasCorruptAlarm;
@@ -105,6 +110,7 @@ public final class KvStore {
 
     /// Makes all applied changes visible to other threads.
     public StoreState publish() {
+        resultBytesLeft = RESULT_BYTES_MAX;
         proposals.save(versions);
         versions.set(SystemTable.CONTENT, Bytes.EMPTY, Contents.id(content()));
         Position position = new Position(appliedIndex, appliedTerm, revision, hash, compacted);
@@ -219,11 +225,12 @@ public final class KvStore {
         }
         try (View view = versions.writerView()) {
             // do not read ranges here: at a past revision, even counting their keys means reading them
-            Evaluation evaluation = new Evaluation(view, original.before(), compacted).limitReads(0);
+            Evaluation evaluation = new Evaluation(view, original.before(), compacted).limitReads(0).limitBytes(resultBytesLeft);
             if (evaluation.readsCompacted(write)) {
                 return new WriteResult.AppliedBefore(original.after());
             }
             WriteResult result = evaluation.run(write);
+            resultBytesLeft = evaluation.bytesLeft();
             return evaluation.isComplete() ? result : new WriteResult.DeferredRead(original.after(), write, original.before());
         }
     }
@@ -267,12 +274,13 @@ public final class KvStore {
     private WriteResult write(Write write) {
         try (View view = versions.writerView()) {
             long before = revision;
-            Evaluation evaluation = new Evaluation(view, before, compacted).limitReads(KEYS_READ_MAX);
+            Evaluation evaluation = new Evaluation(view, before, compacted).limitReads(KEYS_READ_MAX).limitBytes(resultBytesLeft);
             StoreRefusal refusal = evaluation.check(write);
             if (refusal != null) {
                 return new WriteResult.WriteRefused(revision, refusal);
             }
             WriteResult result = evaluation.run(write);
+            resultBytesLeft = evaluation.bytesLeft();
             StoreRefusal noSpace = checkSpace(view, addedBytes(evaluation.changes()));
             if (noSpace != null) {
                 return new WriteResult.WriteRefused(revision, noSpace);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the keys at one revision.
@@ -24,10 +25,15 @@ interface RangeReader {
     ///
     /// @param revision the store's current revision
     default RangeResult range(RangeQuery query, long revision) {
+        return range(query, revision, _ -> true);
+    }
+
+    /// @param mayCopy receives the size of the key-values before they are copied; if it returns false, the result leaves them out
+    default RangeResult range(RangeQuery query, long revision, LongPredicate mayCopy) {
         if (query.keys().isSingle()) {
             KeyVersion found = get(query.keys().from());
             List<KeyVersion> all = found == null ? List.of() : List.of(found);
-            return result(query, revision, all.stream().filter(v -> matches(query.filter(), v)).toList(), all.size());
+            return result(query, revision, all.stream().filter(v -> matches(query.filter(), v)).toList(), all.size(), mayCopy);
         }
         long count = count(query.keys());
         if (query.detail() == RangeQuery.Detail.COUNT_ONLY) {
@@ -35,7 +41,7 @@ interface RangeReader {
         }
         // read one extra key to find out whether the limit cuts off the result
         long wanted = query.limit() == 0 || query.limit() == Long.MAX_VALUE ? Long.MAX_VALUE : query.limit() + 1;
-        return result(query, revision, first(query, null, wanted), count);
+        return result(query, revision, first(query, null, wanted), count, mayCopy);
     }
 
     /// The first versions that pass a query's filter, in the query's order. Ignores the query's limit. Memory use depends on `count`, not
@@ -66,17 +72,30 @@ interface RangeReader {
         versions.subList((int) Math.min(count, versions.size()), versions.size()).clear();
     }
 
-    private static RangeResult result(RangeQuery query, long revision, List<KeyVersion> found, long count) {
+    private static RangeResult result(RangeQuery query, long revision, List<KeyVersion> found, long count, LongPredicate mayCopy) {
         if (query.detail() == RangeQuery.Detail.COUNT_ONLY) {
             return new RangeResult(revision, List.of(), false, count);
         }
         boolean more = query.limit() > 0 && found.size() > query.limit();
         boolean withValue = query.detail() == RangeQuery.Detail.KEYS_AND_VALUES;
-        List<KeyValue> kvs = new ArrayList<>();
-        for (KeyVersion version : more ? found.subList(0, (int) query.limit()) : found) {
+        List<KeyVersion> returned = more ? found.subList(0, (int) query.limit()) : found;
+        return new RangeResult(revision, copy(returned, withValue, mayCopy), more, count);
+    }
+
+    /// Converts versions to key-values; returns none if `mayCopy` rejects their size.
+    static List<KeyValue> copy(List<KeyVersion> versions, boolean withValue, LongPredicate mayCopy) {
+        long bytes = 0;
+        for (KeyVersion version : versions) {
+            bytes += version.size() - (withValue ? 0 : version.valueSize());
+        }
+        if (!mayCopy.test(bytes)) {
+            return List.of();
+        }
+        List<KeyValue> kvs = new ArrayList<>(versions.size());
+        for (KeyVersion version : versions) {
             kvs.add(keyValue(version, withValue));
         }
-        return new RangeResult(revision, kvs, more, count);
+        return kvs;
     }
 
     static KeyValue keyValue(KeyVersion version) {

@@ -8,11 +8,15 @@ import dev.raftd.server.mvcc.View;
 import dev.raftd.server.mvcc.Visitor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The store as of an applied index, readable on any thread. It never changes, and must be closed.
 public final class StoreView implements AutoCloseable {
+    /// Maximum size of the key-values in one response.
+    public static final long RESPONSE_BYTES_MAX = 64 << 20;
+
     /// A lower bound for [KeyVersion#size].
     private static final int VERSION_BYTES_MIN = 88;
     /// The size charged for each examined key. With a limit of 64 MiB, a request can sort or filter two million keys.
@@ -145,10 +149,12 @@ public final class StoreView implements AutoCloseable {
 
     /// Reads the result of a write whose ranges were not read when it was applied.
     public WriteResult read(WriteResult.DeferredRead deferred) {
-        Evaluation evaluation = new Evaluation(view, deferred.before(), compactedRevision());
-        return deferred.before() < compactedRevision() || evaluation.readsCompacted(deferred.write())
-                ? new WriteResult.AppliedBefore(deferred.revision())
-                : evaluation.run(deferred.write());
+        Evaluation evaluation = new Evaluation(view, deferred.before(), compactedRevision()).limitBytes(RESPONSE_BYTES_MAX);
+        if (deferred.before() < compactedRevision() || evaluation.readsCompacted(deferred.write())) {
+            return new WriteResult.AppliedBefore(deferred.revision());
+        }
+        WriteResult result = evaluation.run(deferred.write());
+        return evaluation.isComplete() ? result : new WriteResult.AppliedTooLarge(deferred.revision());
     }
 
     /// Visits puts and tombstones of all keys in the order of their revisions, starting at a revision that passes [#check].
@@ -190,25 +196,43 @@ public final class StoreView implements AutoCloseable {
         return bytes[0];
     }
 
-    /// Maximum size of the key-values that the ranges of a transaction return, for any combination of branches. Stops counting above
-    /// `bytesMax`.
+    /// An upper bound for the size of the key-values that a transaction returns, for any combination of branches. Includes the values that
+    /// it puts and then reads. Stops counting above `bytesMax`.
     public long sizeBytes(Write transaction, long bytesMax) {
-        return Math.max(sizeBytes(transaction.operations(), bytesMax), sizeBytes(transaction.otherwise(), bytesMax));
+        return Math.max(sizeBytes(transaction.operations(), new TreeMap<>(), bytesMax),
+                sizeBytes(transaction.otherwise(), new TreeMap<>(), bytesMax));
     }
 
-    private long sizeBytes(List<Operation> operations, long bytesMax) {
+    /// @param puts the largest value that earlier operations may have put, by key; this method adds the puts of `operations`
+    private long sizeBytes(List<Operation> operations, TreeMap<Bytes, Integer> puts, long bytesMax) {
         long bytes = 0;
         for (Operation operation : operations) {
-            if (bytes <= bytesMax) {
-                bytes += switch (operation) {
-                    case RangeQuery query -> check(query.revision()) == null ? sizeBytes(query, bytesMax - bytes) : 0;
-                    case Write nested -> sizeBytes(nested, bytesMax - bytes);
-                    case Operation.Put put -> 0;
-                    case Operation.Delete delete -> delete.previous() ? sizeBytes(RangeQuery.of(delete.keys()), bytesMax - bytes) : 0;
-                };
+            long left = bytesMax - bytes;
+            if (left < 0) {
+                break;
             }
+            bytes += switch (operation) {
+                case RangeQuery query -> check(query.revision()) == null ? sizeBytes(query, puts, left) : 0;
+                case Write nested -> Math.max(sizeBytes(nested.operations(), puts, left), sizeBytes(nested.otherwise(), puts, left));
+                case Operation.Put put -> {
+                    puts.merge(put.key(), put.value() == null ? 0 : put.value().size(), Math::max);
+                    yield put.previous() ? sizeBytes(RangeQuery.of(KeyRange.of(put.key())), left) : 0;
+                }
+                case Operation.Delete delete -> delete.previous() ? sizeBytes(RangeQuery.of(delete.keys()), puts, left) : 0;
+            };
         }
         return bytes;
+    }
+
+    private long sizeBytes(RangeQuery query, TreeMap<Bytes, Integer> puts, long bytesMax) {
+        long stored = sizeBytes(query, bytesMax);
+        if (stored > bytesMax || query.revision() != 0 || query.detail() == RangeQuery.Detail.COUNT_ONLY) {
+            return stored;
+        }
+        boolean withValues = query.detail() == RangeQuery.Detail.KEYS_AND_VALUES;
+        long put = query.keys().select(puts).entrySet().stream()
+                .mapToLong(e -> VERSION_BYTES_MIN + e.getKey().size() + (withValues ? e.getValue() : 0)).sum();
+        return query.keys().isSingle() ? Math.max(stored, put) : stored + put;
     }
 
     /// Visits every version that is not compacted, including tombstones, sorted by key and from old to new.

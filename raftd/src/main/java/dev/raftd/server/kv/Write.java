@@ -54,24 +54,27 @@ public record Write(List<Compare> compares, List<Operation> operations, List<Ope
         return false;
     }
 
-    /// Whether the result of any operation, including nested ones, contains a range of keys.
-    public boolean readsRanges() {
-        return readsRanges(operations) || readsRanges(otherwise);
+    /// Whether the result may contain more than one key-value. If so, its size must be checked before the write is proposed.
+    public boolean mayReturnManyKeys() {
+        return keysReturned() > 1;
     }
 
-    private static boolean readsRanges(List<Operation> operations) {
+    /// Maximum number of key-values in the result; a range counts as two.
+    private int keysReturned() {
+        return Math.max(keysReturned(operations), keysReturned(otherwise));
+    }
+
+    private static int keysReturned(List<Operation> operations) {
+        int keys = 0;
         for (Operation o : operations) {
-            boolean reads = switch (o) {
-                case Operation.Put put -> false;
-                case Operation.Delete delete -> delete.previous() && !delete.keys().isSingle();
-                case RangeQuery range -> !range.keys().isSingle();
-                case Write write -> write.readsRanges();
+            keys += switch (o) {
+                case Operation.Put put -> put.previous() ? 1 : 0;
+                case Operation.Delete delete -> !delete.previous() ? 0 : delete.keys().isSingle() ? 1 : 2;
+                case RangeQuery range -> range.keys().isSingle() ? 1 : 2;
+                case Write write -> write.keysReturned();
             };
-            if (reads) {
-                return true;
-            }
         }
-        return false;
+        return keys;
     }
 
     /// Whether no operation, including nested ones, can change a key. Such a write does not need the log; a view can answer it.

@@ -61,6 +61,22 @@ final class EtcdServicesTest {
                 .getID();
     }
 
+    // transactions
+
+    @Test
+    void aTransactionThatReadsItsOwnLargePutTooOftenIsRejectedBeforeItIsApplied() throws InterruptedException {
+        ByteString key = ByteString.copyFromUtf8("large/a");
+        EtcdApi.TxnRequest.Builder request = EtcdApi.TxnRequest.newBuilder().addSuccess(EtcdApi.RequestOp.newBuilder()
+                .setRequestPut(EtcdApi.PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFrom(new byte[1_000_000]))));
+        for (int i = 0; i < 70; i++) {
+            request.addSuccess(EtcdApi.RequestOp.newBuilder().setRequestRange(EtcdApi.RangeRequest.newBuilder().setKey(key)));
+        }
+        TestCall call = open("etcdserverpb.KV/Txn").request(request);
+        call.pending();
+        assertThat(count("large")).isZero();
+        assertThat(call.end().code()).isEqualTo(GrpcStatus.GrpcCode.RESOURCE_EXHAUSTED);
+    }
+
     // elections and locks
 
     private TestCall campaign(long lease, String value) {

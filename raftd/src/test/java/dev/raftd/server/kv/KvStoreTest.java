@@ -172,7 +172,8 @@ class KvStoreTest {
             assertThat(sizeOfAll).isBetween(6_000L, 6_200L);
             Write nested = new Write(List.of(), List.of(all, a), List.of(a));
             Write write = new Write(List.of(), List.of(a), List.of(new Operation.Put(A, B), all, nested, all.at(99)));
-            assertThat(view.sizeBytes(write, Long.MAX_VALUE)).isEqualTo(2 * sizeOfAll + sizeOfA);
+            long sizeOfPut = sizeOfA - 1_000 + B.size();
+            assertThat(view.sizeBytes(write, Long.MAX_VALUE)).isEqualTo(2 * (sizeOfAll + sizeOfPut) + sizeOfA);
             assertThat(view.sizeBytes(write, 3_000)).as("counting stops at the limit").isBetween(3_001L, sizeOfAll);
         }
     }

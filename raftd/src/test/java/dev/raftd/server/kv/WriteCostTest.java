@@ -53,4 +53,61 @@ final class WriteCostTest {
         driver.apply(times(10_000, i -> new Operation.Put(key(i), A)));
         assertThat(allocatedMib(() -> driver.apply(times(128, _ -> new Operation.Delete(KEYS, false))))).isLessThan(64);
     }
+
+    // results
+
+    @Test
+    void applyingAndRepeatingAWriteCopiesFewValues() {
+        Write write = all(PUT_LARGE, times(127, _ -> GET));
+        RequestId id = new RequestId.IdempotencyKey(A);
+        assertThat(allocatedMib(() -> driver.write(write, id))).isLessThan(32);
+        driver.store.publish();
+        assertThat(allocatedMib(() -> driver.write(write, id))).as("repeated").isLessThan(32);
+    }
+
+    @Test
+    void rangesAndPreviousValuesCountTowardsTheLimitOfCopiedBytes() {
+        for (Write write : List.of(all(RangeQuery.of(KEYS)), times(40, i -> new Operation.Put(key(i), A, 0L, true)),
+                times(40, i -> new Operation.Delete(KeyRange.of(key(i)), true)), all(new Operation.Delete(KEYS, true)))) {
+            putLargeValues(40);
+            driver.store.publish();
+            assertThat(allocatedMib(() -> driver.apply(write))).isLessThan(16);
+        }
+    }
+
+    /// A member keeps the results of a batch of entries until it has applied all of them.
+    @Test
+    void theWritesOfABatchShareTheLimitOfCopiedBytes() {
+        driver.apply(all(PUT_LARGE));
+        assertThat(allocatedMib(() -> IntStream.range(0, 100).forEach(_ -> driver.apply(all(GET))))).isLessThan(16);
+        driver.store.publish();
+        assertThat(driver.apply(all(GET)) instanceof WriteResult.Applied).as("in the next batch").isTrue();
+    }
+
+    @Test
+    void aDeferredResultIsOnlyReadIfItFitsIntoAResponse() {
+        driver.apply(all(PUT_LARGE));
+        List<WriteResult> results = new ArrayList<>();
+        for (int gets : new int[] {20, 200}) {
+            WriteResult result = driver.apply(times(gets, _ -> GET));
+            try (StoreView view = driver.view()) {
+                assertThat(allocatedMib(() -> results.add(view.read((WriteResult.DeferredRead) result)))).isLessThan(70);
+            }
+        }
+        assertThat(((WriteResult.Applied) results.getFirst()).results().stream().map(r -> ((RangeResult) r).kvs().getFirst().value())
+                .filter(LARGE::equals).count()).isEqualTo(20);
+        assertThat(results.getLast()).isEqualTo(new WriteResult.AppliedTooLarge(2));
+    }
+
+    @Test
+    void theSizeOfAResponseIncludesEarlierPutsAndPreviousValues() {
+        putLargeValues(1);
+        try (StoreView view = driver.view()) {
+            assertThat(view.sizeBytes(all(PUT_LARGE, times(10, _ -> GET)), Long.MAX_VALUE) / MIB).isEqualTo(10);
+            assertThat(view.sizeBytes(all(all(PUT_LARGE), RangeQuery.of(KeyRange.ALL)), Long.MAX_VALUE) / MIB).isEqualTo(2);
+            assertThat(view.sizeBytes(all(new Operation.Put(key(0), A, 0L, true)), Long.MAX_VALUE) / MIB).isEqualTo(1);
+            assertThat(view.sizeBytes(all(new Operation.Put(key(0), LARGE), RangeQuery.of(KeyRange.of(key(0)))), Long.MAX_VALUE) / MIB)
+                    .as("a replaced value").isEqualTo(1);
+        }
+    }
 }
