@@ -180,10 +180,18 @@ final class GrpcStream implements GrpcCall {
             finish(e.status());
         } catch (InvalidProtocolBufferException e) {
             cancel();
-            finish(new GrpcStatus(GrpcStatus.GrpcCode.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage()));
+            finish(undecodable(e));
         } catch (RuntimeException e) {
             fault(e);
         }
+    }
+
+    private static GrpcStatus undecodable(InvalidProtocolBufferException e) {
+        // protobuf has no exception type for its limit of 100 nested messages; each transaction takes two of them
+        return String.valueOf(e.getMessage()).contains("too many levels of nesting")
+                ? new GrpcStatus(GrpcStatus.GrpcCode.INVALID_ARGUMENT,
+                        "raftd: the request is nested too deeply; nest transactions at most 50 levels deep")
+                : new GrpcStatus(GrpcStatus.GrpcCode.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage());
     }
 
     void halfClosed() {

@@ -1,6 +1,8 @@
 package dev.raftd.server.http;
 
 import dev.raftd.server.etcd.EtcdApi.KeyValue;
+import dev.raftd.server.etcd.EtcdApi.RequestOp;
+import dev.raftd.server.etcd.EtcdApi.TxnRequest;
 import dev.raftd.server.http.HttpConfig.ClientTimeouts;
 import dev.raftd.server.http.HttpConfig.Connections;
 import dev.raftd.server.http.HttpConfig.HttpLimits;
@@ -52,6 +54,7 @@ final class Http2BadInputTest {
     private static final String ECHO = "/test.Service/Echo";
     private static final String SILENT = "/test.Service/Silent";
     private static final String LARGE = "/test.Service/Range";
+    private static final String TXN = "/test.Service/Txn";
     private static final int LARGE_BYTES = 60_000;
     private static final int FLOODS_MAX = 100;
     private static final int BUFFERED_BYTES_MAX = 4 << 20;
@@ -68,6 +71,7 @@ final class Http2BadInputTest {
     private void start(Times times) throws IOException {
         Map<String, GrpcMethod> methods = Map.of(
                 ECHO, GrpcMethod.unary(KeyValue.parser(), (request, call) -> call.respond(request)),
+                TXN, GrpcMethod.unary(TxnRequest.parser(), (request, call) -> call.respond(request)),
                 SILENT, call -> message -> {},
                 LARGE, GrpcMethod.unary(KeyValue.parser(), (request, call) -> call
                         .respond(KeyValue.newBuilder().setValue(ByteString.copyFrom(new byte[LARGE_BYTES])).build())));
@@ -99,6 +103,19 @@ final class Http2BadInputTest {
         assertThat(end).as("headers that end stream %d", stream).isNotNull();
         assertThat(end.grpcStatus()).isEqualTo(status);
         return end;
+    }
+
+    @Test
+    void aDeeplyNestedTransactionIsAnInvalidArgument() throws IOException {
+        TxnRequest request = TxnRequest.getDefaultInstance();
+        for (int i = 0; i < 60; i++) {
+            request = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestTxn(request)).build();
+        }
+        byte[] body = join(message(0, request.getSerializedSize()), request.toByteArray());
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            client.send(join(frame(HEADERS, END_HEADERS, 1, call(TXN)), frame(DATA, END_STREAM, 1, body)));
+            assertStatus(client, 1, GrpcStatus.GrpcCode.INVALID_ARGUMENT.ordinal());
+        }
     }
 
     @Test
