@@ -74,6 +74,7 @@ final class TxnEndpoint {
         if (fault != null) {
             throw BadRequestException.invalid(switch (fault) {
                 case TOO_MANY_OPERATIONS -> "a list of conditions or steps has more than " + STEPS_MAX + " items";
+                case TOO_MANY_RANGES -> "the transaction reads more than " + 3 * STEPS_MAX + " prefixes; split it";
                 case DUPLICATE_KEY -> "the transaction changes a key more than once";
             });
         }

@@ -7,6 +7,7 @@ import dev.raftd.server.mvcc.VersionMetadata;
 import dev.raftd.server.mvcc.View;
 import dev.raftd.server.mvcc.Visitor;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.SortedMap;
@@ -42,6 +43,7 @@ final class Evaluation implements RangeReader {
     private long bytesLeft = Long.MAX_VALUE;
     private boolean isComplete = true;
     private int keysCompared;
+    private long keptBytes;
 
     /// @param revision  the store's revision at which the write runs: the current one, or an earlier one to reproduce a result
     /// @param compacted the oldest revision that is readable
@@ -107,11 +109,20 @@ final class Evaluation implements RangeReader {
     }
 
     private @Nullable StoreRefusal check(Operation.Put put) {
-        if (put.needsExistingKey() && before.get(put.key()) == null) {
-            return StoreRefusal.KEY_NOT_FOUND;
+        if (put.needsExistingKey()) {
+            KeyVersion existing = before.get(put.key());
+            if (existing == null) {
+                return StoreRefusal.KEY_NOT_FOUND;
+            }
+            keptBytes += put.value() == null ? existing.size() : 0;
         }
         Long lease = put.lease();
         return lease == null || lease == 0 || LeaseTable.exists(view, lease) ? null : StoreRefusal.LEASE_NOT_FOUND;
+    }
+
+    /// The size of the versions that [#run] will copy for puts that keep their value. Known after [#check(Write)].
+    long keptBytes() {
+        return keptBytes;
     }
 
     /// Why a revision cannot be read, null if it can.
@@ -169,7 +180,8 @@ final class Evaluation implements RangeReader {
             case Compare.CreateRevision o -> holds(compare.relation(), Long.compare(v == null ? 0 : v.createRevision(), o.revision()));
             case Compare.ModRevision o -> holds(compare.relation(), Long.compare(v == null ? 0 : v.modRevision(), o.revision()));
             case Compare.LeaseOperand o -> holds(compare.relation(), Long.compare(v == null ? 0 : v.lease(), o.lease()));
-            case Compare.Value o -> v != null && holds(compare.relation(), v.value().compareTo(o.value()));
+            case Compare.Value o -> v != null && holds(compare.relation(),
+                    Arrays.compareUnsigned(v.array(), v.valueOffset(), v.array().length, o.value().array(), 0, o.value().size()));
         };
     }
 
@@ -248,7 +260,25 @@ final class Evaluation implements RangeReader {
     }
 
     private boolean mayScan(RangeQuery query) {
-        return keysLeft == Long.MAX_VALUE || chargeReads(cost(query));
+        if (keysLeft == Long.MAX_VALUE) {
+            return true;
+        }
+        // a scan also examines the write's own changes
+        long ownChanges = puts.size() + cleared.size();
+        return chargeBytes(ownChanges * StoreView.EXAMINED_KEY_BYTES) && chargeReads(cost(query)) && chargeBytes(sortedBytes(query));
+    }
+
+    /// The size of the data that a query may compare to sort its keys.
+    private long sortedBytes(RangeQuery query) {
+        long[] bytes = new long[1];
+        if (!query.order().equals(RangeQuery.RangeOrder.BY_KEY)) {
+            boolean byValue = query.order().target() == RangeQuery.Target.VALUE;
+            visit(query.keys(), version -> {
+                bytes[0] += version.keySize() + (byValue ? version.valueSize() : 0);
+                return true;
+            });
+        }
+        return bytes[0];
     }
 
     /// Counts keys against the read limit. Returns false if they exceed it; the result must then leave them out.

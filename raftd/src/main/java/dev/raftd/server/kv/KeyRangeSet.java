@@ -12,6 +12,11 @@ final class KeyRangeSet {
     /// The ranges by their first key. They are not empty and do not overlap.
     private final TreeMap<Bytes, KeyRange> ranges = new TreeMap<>();
 
+    /// The number of separate ranges.
+    int size() {
+        return ranges.size();
+    }
+
     void add(KeyRange keys) {
         if (keys.isEmpty()) {
             return;

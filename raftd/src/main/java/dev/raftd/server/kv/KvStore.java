@@ -276,6 +276,8 @@ public final class KvStore {
             long before = revision;
             Evaluation evaluation = new Evaluation(view, before, compacted).limitReads(KEYS_READ_MAX).limitBytes(resultBytesLeft);
             StoreRefusal refusal = evaluation.check(write);
+            // a short put can keep a large value, so check the space before the values are copied
+            refusal = refusal != null ? refusal : checkSpace(view, evaluation.keptBytes());
             if (refusal != null) {
                 return new WriteResult.WriteRefused(revision, refusal);
             }

@@ -20,7 +20,7 @@ public final class StoreView implements AutoCloseable {
     /// A lower bound for [KeyVersion#size].
     private static final int VERSION_BYTES_MIN = 88;
     /// The size charged for each examined key. With a limit of 64 MiB, a request can sort or filter two million keys.
-    private static final int EXAMINED_KEY_BYTES = 32;
+    static final int EXAMINED_KEY_BYTES = 32;
 
     private final View view;
 

@@ -5,16 +5,19 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Validates a transaction without reading the store. Only writes that pass are proposed. The rules are etcd's.
+/// Validates a transaction without reading the store. Only writes that pass are proposed. Most rules are etcd's.
 ///
 /// 1. No key is put twice, or both put and deleted. Mutually exclusive branches may put the same key. Nested writes are checked together
 ///    with their parents.
 /// 2. As in etcd, a delete without an upper bound is exempt from the first rule: a key that it deletes may be put.
 /// 3. However, such a put must not keep the key's value or lease, because the delete has removed them.
+/// 4. Unlike in etcd, nesting does not allow more range scans than a flat transaction can contain. A scan may have to skip every deleted
+///    key that is not compacted yet, and no other limit counts those.
 public final class WriteCheck {
     /// The kinds of errors in a transaction.
     public enum Fault {
         TOO_MANY_OPERATIONS,
+        TOO_MANY_RANGES,
         DUPLICATE_KEY
     }
 
@@ -38,6 +41,10 @@ public final class WriteCheck {
     public static @Nullable Fault of(Write write, int operationsMax) {
         if (!fits(write, operationsMax, 1)) {
             return Fault.TOO_MANY_OPERATIONS;
+        }
+        // a flat transaction has three lists
+        if (rangeScans(write) > 3L * operationsMax) {
+            return Fault.TOO_MANY_RANGES;
         }
         try {
             rejectDuplicates(write.operations());
@@ -64,6 +71,28 @@ public final class WriteCheck {
             }
         }
         return true;
+    }
+
+    /// The number of compares and reads of more than one key, in all branches.
+    private static long rangeScans(Write write) {
+        long scans = rangeScans(write.operations()) + rangeScans(write.otherwise());
+        for (Compare compare : write.compares()) {
+            scans += compare.keys().isSingle() ? 0 : 1;
+        }
+        return scans;
+    }
+
+    private static long rangeScans(List<Operation> operations) {
+        long scans = 0;
+        for (Operation operation : operations) {
+            scans += switch (operation) {
+                case Operation.Put put -> 0;
+                case Operation.Delete delete -> delete.previous() && !delete.keys().isSingle() ? 1 : 0;
+                case RangeQuery query -> query.keys().isSingle() ? 0 : 1;
+                case Write nested -> rangeScans(nested);
+            };
+        }
+        return scans;
     }
 
     /// Checks the first two rules, in the same order as etcd.

@@ -64,4 +64,12 @@ final class WriteCheckTest {
         }
         assertThat(WriteCheck.of(branches(operations, List.of()), operations.size())).isNull();
     }
+
+    @Test
+    void nestingDoesNotAllowMoreRangeScansThanAFlatWrite() {
+        List<Operation> ranges = Collections.nCopies(64, RangeQuery.of(KeyRange.ALL));
+        Write nested = branches(ranges, ranges);
+        assertThat(check(nested, nested, nested)).isNull();
+        assertThat(check(nested, nested, nested, ranges.getFirst())).isEqualTo(Fault.TOO_MANY_RANGES);
+    }
 }

@@ -110,4 +110,34 @@ final class WriteCostTest {
                     .as("a replaced value").isEqualTo(1);
         }
     }
+
+    // other work
+
+    @Test
+    void comparesDoNotCopyValues() {
+        driver.apply(all(PUT_LARGE));
+        Compare differs = new Compare(KeyRange.of(A), Compare.Relation.NOT_EQUAL, new Compare.Value(A));
+        assertThat(allocatedMib(() -> driver.apply(new Write(Collections.nCopies(128, differs), List.of(), List.of())))).isLessThan(8);
+    }
+
+    @Test
+    void keptValuesAreNotCopiedIfTheStoreHasNoSpaceForThem() {
+        putLargeValues(40);
+        driver.apply(new Command.SetAlarm(new StoreAlarm(1, StoreAlarm.AlarmCause.NO_SPACE), true));
+        Write keep = times(40, i -> new Operation.Put(key(i), null, 0L, false));
+        assertThat(allocatedMib(() -> assertThat(driver.refusal(keep)).isEqualTo(StoreRefusal.SPACE_ALARM))).isLessThan(16);
+    }
+
+    @Test
+    void largeValuesAreNotSortedWhileAWriteIsApplied() {
+        putLargeValues(40);
+        RangeQuery smallest = RangeQuery.of(KEYS).order(new RangeQuery.RangeOrder(RangeQuery.Target.VALUE, false)).limit(1).keysOnly();
+        assertThat(driver.apply(all(smallest))).isInstanceOf(WriteResult.DeferredRead.class);
+    }
+
+    @Test
+    void rangesOverManyChangesAreNotReadWhileAWriteIsApplied() {
+        Write write = all(times(10_000, i -> new Operation.Put(key(i), A)), times(100, _ -> RangeQuery.of(KEYS).countOnly()));
+        assertThat(driver.apply(write) instanceof WriteResult.DeferredRead).isTrue();
+    }
 }
