@@ -2,21 +2,18 @@ package dev.raftd.why;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.Evidence.Cpu;
+import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.Why.WhyQuestion;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Members that do not hear from each other, for reasons that are easy to confuse.
-class LinkTroubleTest {
-    private final EvidenceBuilder one = new EvidenceBuilder(1);
-    private final EvidenceBuilder two = new EvidenceBuilder(2);
-    private final EvidenceBuilder three = new EvidenceBuilder(3);
-
+class LinkTroubleTest extends ThreeMembers {
     private static Cause first(WhyQuestion question, List<SilentMember> silent, EvidenceBuilder... members) {
-        return Why.diagnose(new ClusterEvidence(Stream.of(members).map(EvidenceBuilder::evidence).toList(), silent), question).first();
+        return why(question, silent, members).first();
     }
 
     @Test
@@ -96,5 +93,102 @@ class LinkTroubleTest {
     void readsInAJointConfigurationNameTheHalfWithoutAMajority() {
         one.votersOutgoing = two.votersOutgoing = three.votersOutgoing = List.of(1L, 4L, 5L);
         assertThat(first(new WhyQuestion.AboutReads(), List.of(), one, two, three).sentence()).contains("needs 2 of {1,4,5}; has {1}");
+    }
+
+    @Test
+    void aOneWayFaultIsReportedWithTheMemberWhoseMessagesAreLost() {
+        one.lastHeard(3, 60_000);
+        assertThat(newest().first().sentence())
+                .isEqualTo("messages from member 3 do not reach member 1, while messages in the other direction arrive");
+        one.lastHeard(3, 0);
+        three.lastHeard(1, 60_000);
+        assertThat(newest().first().sentence())
+                .isEqualTo("messages from member 1 do not reach member 3, while messages in the other direction arrive");
+        one.connectMillis = Link.CONNECT_MILLIS_MAX;
+        one.link(3, "no_answer", "");
+        assertThat(newest().first().sentence())
+                .isEqualTo("member 3 is running, but does not answer member 1 at its peer URL http://peer3 for 9.0 s");
+    }
+
+    @Test
+    void connectionsInOnlyOneDirectionIndicateAClosedPort() {
+        one.match(3, 0).lastHeard(3, 60_000).link(3, "connection_refused", "Connection refused");
+        three.lastHeard(1, 60_000);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.PEER_PORT_SILENT);
+        assertThat(newest().first().sentence())
+                .isEqualTo("member 3 is running, but refuses member 1 at its peer URL http://peer3 for 9.0 s");
+        assertThat(newest().first().next()).contains("do not restart");
+        one.link(3, "no_answer", "");
+        three.link(1, "no_answer", "");
+        assertThat(newest().first().code()).as("neither connects").isEqualTo(CauseCode.PARTITION);
+    }
+
+    @Test
+    void aPartitionBetweenFollowersIsReportedAlthoughNoRequestWaits() {
+        two.link(3, "no_answer", "");
+        three.link(2, "silent", "");
+        assertThat(newest().first().code()).isEqualTo(CauseCode.PARTITION);
+        assertThat(newest().first().sentence()).isEqualTo("members 2 and 3 are running, but the network between them is cut");
+    }
+
+    @Test
+    void connectionsSlowerThanAHeartbeatIntervalAreReported() {
+        one.connectMillis = 99;
+        one.link(3, "", "");
+        assertThat(newest().healthy()).isTrue();
+        one.connectMillis = 100;
+        one.link(3, "", "");
+        assertThat(newest().first().code()).isEqualTo(CauseCode.SLOW_NETWORK);
+    }
+
+    @Test
+    void packetLossIsReportedUnlessAPauseExplainsIt() {
+        one.lossPercent = 20;
+        one.link(3, "", "");
+        assertThat(newest().first().sentence()).isEqualTo("connections from member 1 to member 3 lose about 20 % of their packets");
+        one.cpu = new Cpu(1, 950, 0, 0, 950, 0, 0, 0);
+        assertThat(newest().healthy()).isTrue();
+    }
+
+    @Test
+    void theLeaderIsNamedIfOnlyItsConnectionsAreSlow() {
+        one.connectMillis = 150;
+        one.link(2, "", "").link(3, "", "");
+        assertThat(newest().causes()).extracting(Cause::member).containsOnly(1L);
+    }
+
+    @Test
+    void aNewConnectionThatFallsSilentAtTheFirstAppendIsReported() {
+        one.breaks = 1;
+        one.link(3, "", "").match(3, 100).state = "StateProbe";
+        three.last = three.applied = 100;
+        assertThat(newest().first().code()).isEqualTo(CauseCode.PROBING);
+        three.lastHeard(1, 400);
+        assertThat(newest().first().next()).contains("MTU");
+    }
+
+    @Test
+    void silenceOnALossyLinkIsNotAPartition() {
+        one.lossPercent = 50;
+        one.link(3, "", "").lastHeard(3, 2_000);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.SLOW_NETWORK);
+    }
+
+    @Test
+    void aSlowNetworkIsReportedEvenIfTheMemberHasTheUncommittedEntry() {
+        one.committed = one.applied = two.committed = two.applied = 100;
+        one.match(1, 100).match(2, 100).connectMillis = 300;
+        one.link(3, "", "");
+        Diagnosis diagnosis = why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.NO_ANSWER)), one, two);
+        assertThat(diagnosis.first().code()).isEqualTo(CauseCode.SLOW_NETWORK);
+    }
+
+    @Test
+    void aFirewallThatDropsOnlyNewConnectionsIsNotASlowNetwork() {
+        one.connectMillis = Link.CONNECT_MILLIS_MAX;
+        one.link(3, "", "");
+        assertThat(newest().first().code()).isEqualTo(CauseCode.PEER_PORT_SILENT);
+        one.lags = List.of(new Evidence.Lag(3, 20, 2_000, false, 2_000));
+        assertThat(newest().first().code()).as("the existing connection is slow, too").isEqualTo(CauseCode.SLOW_NETWORK);
     }
 }

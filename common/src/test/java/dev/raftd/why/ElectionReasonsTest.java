@@ -1,0 +1,98 @@
+package dev.raftd.why;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.api.Evidence.Link;
+import dev.raftd.why.ClusterEvidence.SilentMember;
+import dev.raftd.why.Why.WhyQuestion;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Clusters without a leader.
+class ElectionReasonsTest extends ThreeMembers {
+    @Test
+    void aFailedLeaderIsNotReportedAsLeader() {
+        two.lastHeard(1, 600);
+        three.link(1, "connection_refused", "");
+        List<SilentMember> silent = List.of(silent(1, SilentMember.FailureKind.REFUSED));
+        assertThat(why(new WhyQuestion.Newest(), silent, two, three).answer()).isEqualTo("the leader did not answer, and may have stopped");
+        two.link(1, "connection_refused", "");
+        assertThat(why(new WhyQuestion.Newest(), silent, two, three).answer()).startsWith("there is no leader");
+    }
+
+    /// A leader without enough CPU sends its heartbeats late, but its followers keep it and entries are committed.
+    @Test
+    void aLateLeaderIsNotReportedAsMissing() {
+        two.lastHeard(1, 600);
+        three.lastHeard(1, 600);
+        Diagnosis diagnosis = why(new WhyQuestion.Newest(), List.of(silent(1, SilentMember.FailureKind.NO_ANSWER)), two, three);
+        assertThat(diagnosis.first().code()).isEqualTo(CauseCode.CLIENT_PORT_SILENT);
+        assertThat(diagnosis.answer()).isEqualTo("the leader did not answer, and may have stopped");
+    }
+
+    @Test
+    void anIsolatedMemberDoesNotProveThatTheQuorumIsLost() {
+        three.lead = 0;
+        three.link(1, "no_answer", "").link(2, "no_answer", "").lastHeard(1, 60_000).lastHeard(2, 60_000);
+        // loopback addresses lead to this machine, where another process or none may listen
+        for (SilentMember.FailureKind how : List.of(SilentMember.FailureKind.UNREACHABLE, SilentMember.FailureKind.REFUSED)) {
+            Diagnosis diagnosis = why(new WhyQuestion.Newest(), List.of(silent(1, how), silent(2, how)), three);
+            assertThat(diagnosis.first().code()).isEqualTo(CauseCode.ISOLATED);
+            assertThat(diagnosis.first().sentence()).isEqualTo(
+                    "no majority is reachable from here: needs 2 of {1,2,3}; has {3}; members 1 and 2 may be running with a leader of their own");
+            assertThat(diagnosis.answer()).isEqualTo("the members that answered do not know of a leader");
+        }
+        three.link(1, "connection_refused", "").link(2, "connection_refused", "");
+        assertThat(why(new WhyQuestion.Newest(),
+                List.of(silent(1, SilentMember.FailureKind.REFUSED), silent(2, SilentMember.FailureKind.REFUSED)), three)
+                .first().code()).isEqualTo(CauseCode.QUORUM_LOST);
+    }
+
+    /// A member that accepts connections without answering may run, and only lack file descriptors.
+    @Test
+    void aSilentMemberIsDownOnlyIfAnotherMemberReachesItsMachine() {
+        List<SilentMember> silent = List.of(silent(1, SilentMember.FailureKind.NO_ANSWER), silent(2, SilentMember.FailureKind.NO_ANSWER));
+        three.lead = 0;
+        three.lastHeard(1, 60_000).lastHeard(2, 60_000);
+        three.link(1, "no_answer", "").link(2, "no_answer", "");
+        assertThat(why(new WhyQuestion.Newest(), silent, three).first().code()).isEqualTo(CauseCode.QUORUM_LOST);
+        three.connectMillis = Link.CONNECT_MILLIS_MAX;
+        three.link(1, "no_answer", "").link(2, "no_answer", "");
+        assertThat(why(new WhyQuestion.Newest(), silent, three).first().code()).isEqualTo(CauseCode.ISOLATED);
+        three.connectMillis = -1;
+        three.link(1, "no_answer", "").link(2, "no_answer", "");
+        assertThat(why(new WhyQuestion.Newest(), silent, three).first().code()).as("not measured yet").isEqualTo(CauseCode.ISOLATED);
+    }
+
+    @Test
+    void votersAreKnownFromTheMemberListOfABusyMember() {
+        two.lead = 0;
+        two.loopAnswers = false;
+        Diagnosis diagnosis = why(new WhyQuestion.Newest(),
+                List.of(silent(1, SilentMember.FailureKind.REFUSED), silent(3, SilentMember.FailureKind.REFUSED)),
+                two.lastHeard(1, 60_000).lastHeard(3, 60_000));
+        assertThat(diagnosis.first().code()).isEqualTo(CauseCode.QUORUM_LOST);
+        assertThat(diagnosis.quorum()).containsExactly("needs 2 of {1,2,3}; has {2}");
+    }
+
+    @Test
+    void aLeaderWithoutAMajorityIsNotTheLeader() {
+        two.term = 6;
+        two.lead = 0;
+        assertThat(newest().answer()).startsWith("entry 120, the newest,");
+        three.term = 6;
+        three.lead = 0;
+        assertThat(newest().answer()).startsWith("there is no leader");
+    }
+
+    /// Member 2 stopped, and member 3 was paused a moment later: member 1 does not know yet that member 3 is silent.
+    @Test
+    void aPausedMemberThatWasHeardRecentlyIsNotReportedAsPartitioned() {
+        one.lead = 0;
+        one.link(2, "connection_refused", "").lastHeard(2, 60_000).lastHeard(3, 500);
+        List<SilentMember> silent = List.of(silent(2, SilentMember.FailureKind.REFUSED), silent(3, SilentMember.FailureKind.NO_ANSWER));
+        assertThat(why(new WhyQuestion.Newest(), silent, one).first().code()).isEqualTo(CauseCode.ELECTION_RUNNING);
+        one.lastHeard(3, 1_100);
+        assertThat(why(new WhyQuestion.Newest(), silent, one).first().code()).isEqualTo(CauseCode.QUORUM_LOST);
+    }
+}

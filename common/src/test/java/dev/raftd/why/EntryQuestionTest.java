@@ -1,0 +1,130 @@
+package dev.raftd.why;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.api.Evidence.EntryPlace;
+import dev.raftd.api.Evidence.Link;
+import dev.raftd.api.Evidence.SnapshotProgress;
+import dev.raftd.api.Evidence;
+import dev.raftd.why.ClusterEvidence.SilentMember;
+import dev.raftd.why.Diagnosis.VoterReason;
+import dev.raftd.why.Why.WhyQuestion;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Entries that are not committed, or not applied everywhere.
+class EntryQuestionTest extends ThreeMembers {
+    @Test
+    void aLostQuorumIsReportedBeforeMissingMembers() {
+        one.committed = 100;
+        one.applied = 100;
+        one.match(2, 100).match(3, 100).lastHeard(2, 60_000).lastHeard(3, 60_000);
+        Diagnosis diagnosis = why(new WhyQuestion.AboutEntry(120),
+                List.of(silent(2, SilentMember.FailureKind.REFUSED), silent(3, SilentMember.FailureKind.NO_ANSWER)), one);
+        assertThat(diagnosis.answer()).isEqualTo("entry 120 is not committed");
+        assertThat(diagnosis.quorum()).containsExactly("needs 2 of {1,2,3}; has {1}");
+        assertThat(diagnosis.causes()).extracting(Cause::code).containsExactly(CauseCode.QUORUM_LOST, CauseCode.PAUSED,
+                CauseCode.UNREACHABLE);
+        assertThat(diagnosis.voters()).extracting(VoterReason::code).containsExactly(null, CauseCode.UNREACHABLE, CauseCode.PAUSED);
+    }
+
+    @Test
+    void aSnapshotIsReportedWithItsProgress() {
+        one.match(3, 0).match(2, EvidenceBuilder.LAST).state = "StateSnapshot";
+        one.link(new Link(3, "http://peer3", true, 9_000, 0, "", "", 0, 100, -1, 1, 0, new SnapshotProgress(90, 250, 1_000, 700), null,
+                null));
+        three.applied = 0;
+        three.last = 0;
+        assertThat(newest().first().code()).isEqualTo(CauseCode.SNAPSHOT_PENDING);
+        assertThat(newest().first().sentence()).isEqualTo("member 3 is receiving the snapshot of index 90: 25 % of 1000 bytes");
+    }
+
+    @Test
+    void aFullQueueToAMemberIsReported() {
+        one.match(3, 0).link(new Link(3, "http://peer3", true, 9_000, 0, "", "", 100, 100, 10, 1, 0, null, null, null));
+        three.applied = 0;
+        three.last = 0;
+        assertThat(newest().first().code()).isEqualTo(CauseCode.SEND_QUEUE_FULL);
+    }
+
+    @Test
+    void aMemberThatAppliesEntriesSlowlyIsReported() {
+        three.applied = 10;
+        assertThat(newest().healthy()).as("one batch under load").isTrue();
+        three.committed = three.last = three.stable = 20_000;
+        assertThat(newest().first().code()).isEqualTo(CauseCode.APPLY_BEHIND);
+        assertThat(newest().first().sentence()).isEqualTo("member 3 has entry 120, but has applied only up to 10");
+        assertThat(newest().healthy()).isFalse();
+    }
+
+    /// Under load, members always have a few entries that they have not applied yet.
+    @Test
+    void aMemberThatAppliesTheNewestEntriesIsNotReported() {
+        three.applied = 118;
+        assertThat(newest().healthy()).isTrue();
+    }
+
+    @Test
+    void aJointConfigurationWithoutBothMajoritiesIsReported() {
+        one.votersOutgoing = two.votersOutgoing = three.votersOutgoing = List.of(1L, 3L);
+        one.committed = two.committed = three.committed = 100;
+        one.match(3, 100);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.JOINT_CONFIGURATION);
+        assertThat(newest().first().sentence())
+                .isEqualTo("a membership change is in progress and waits for member 3: needs 2 of {1,3}; has {1}");
+        one.match(2, 100);
+        assertThat(newest().causes()).extracting(Cause::code).doesNotContain(CauseCode.JOINT_CONFIGURATION);
+    }
+
+    @Test
+    void theLimitOfUncommittedBytesIsReportedForThreeElectionTimeouts() {
+        one.limitHitAgoMillis = 3_000;
+        assertThat(newest().first().code()).isEqualTo(CauseCode.UNCOMMITTED_LIMIT);
+        one.limitHitAgoMillis = 3_001;
+        assertThat(newest().first().code()).isEqualTo(CauseCode.NOTHING_WAITS);
+    }
+
+    @Test
+    void aMemberThatLacks100EntriesIsBehind() {
+        one.match(3, 21);
+        three.last = three.applied = 21;
+        assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.IN_FLIGHT);
+        one.match(3, 20);
+        three.last = three.applied = 20;
+        assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.BEHIND);
+        one.inflightsFull = true;
+        assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.WINDOW_FULL);
+    }
+
+    /// Raft paper, section 5.4.2: a majority is not sufficient for such an entry.
+    @Test
+    void anEntryOfAnEarlierTermWaitsForAnEntryOfTheCurrentTerm() {
+        one.committed = two.committed = three.committed = 100;
+        one.firstIndexOfTerm = 115;
+        one.match(2, 112).match(3, 112);
+        Diagnosis diagnosis = why(new WhyQuestion.AboutEntry(110), List.of(), one, two, three);
+        assertThat(diagnosis.quorum()).containsExactly("needs 2 of {1,2,3}; has {1}");
+    }
+
+    @Test
+    void anEntryThatTheLeaderWillOverwriteIsReported() {
+        one.entry = new EntryPlace(110, 5, "stable");
+        two.entry = new EntryPlace(110, 5, "stable");
+        three.entry = new EntryPlace(110, 4, "stable");
+        assertThat(why(new WhyQuestion.AboutEntry(110), List.of(), one, two, three).causes())
+                .filteredOn(c -> c.code() == CauseCode.OVERWRITTEN)
+                .extracting(Cause::member).containsExactly(3L);
+    }
+
+    @Test
+    void theAgeOfMissingEntriesDecidesWhetherAMemberIsBehind() {
+        one.match(3, 1);
+        three.last = three.applied = 1;
+        one.lags = List.of(new Evidence.Lag(3, 119, 9_000, false, 0));
+        assertThat(newest().healthy()).as("many clients write at once").isTrue();
+        one.lags = List.of(new Evidence.Lag(3, 119, 9_000, false, 60_000));
+        assertThat(newest().first().code()).as("older than the connection").isEqualTo(CauseCode.BEHIND);
+        one.lags = List.of(new Evidence.Lag(3, 119, 9_000, false, 3_000));
+        assertThat(newest().first().code()).as("it fell behind while it was connected").isEqualTo(CauseCode.SLOW_NETWORK);
+    }
+}

@@ -1,0 +1,56 @@
+package dev.raftd.why;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import dev.raftd.api.Evidence.Link;
+import dev.raftd.api.Evidence.Writer;
+import dev.raftd.api.Evidence;
+import dev.raftd.why.Why.WhyQuestion;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Processes, leaders and connections that fail repeatedly.
+class InstabilityTest extends ThreeMembers {
+    @Test
+    void repeatedLeaderChangesAreReportedBetweenElections() {
+        two.leaderChanges = 4;
+        assertThat(newest().healthy()).isTrue();
+        two.leaderChanges = 5;
+        assertThat(newest().healthy()).isFalse();
+        assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.LEADER_UNSTABLE);
+        assertThat(newest().first().sentence()).isEqualTo("the leader changed 5 times in the last minute");
+        assertThat(why(new WhyQuestion.AboutEntry(110), List.of(), one, two, three).healthy()).as("an entry that is applied").isTrue();
+        one.lead = two.lead = three.lead = 0;
+        assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.LEADER_UNSTABLE, CauseCode.ELECTION_RUNNING);
+        one.lead = two.lead = three.lead = 1;
+        three.writer = new Writer(true, 0, 4, 0, new Evidence.RecentSyncs(3, 3, 0));
+        assertThat(newest().causes()).extracting(Cause::code).as("a problem that lasts comes first")
+                .containsExactly(CauseCode.DISK_FULL, CauseCode.LEADER_UNSTABLE);
+    }
+
+    @Test
+    void aFlappingConnectionIsReportedOnce() {
+        one.breaks = three.breaks = 8;
+        one.link(3, "", "");
+        three.link(1, "", "");
+        assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.LINK_UNSTABLE);
+        assertThat(newest().first().member()).isEqualTo(3);
+        assertThat(newest().first().sentence()).isEqualTo("the connection from member 1 to member 3 broke 8 times in the last minute");
+        one.link(new Link(3, "http://peer3", true, 20_000, 8, "", "", 0, 100, -1, 1, 0, null, null, null));
+        three.link(new Link(1, "http://peer1", true, 20_000, 8, "", "", 0, 100, -1, 1, 0, null, null, null));
+        assertThat(newest().healthy()).as("repaired").isTrue();
+    }
+
+    @Test
+    void connectionsThatBreakBecauseAMemberRestartsAreNotBlamedOnTheNetwork() {
+        one.breaks = two.breaks = 8;
+        one.link(3, "", "");
+        two.link(3, "", "");
+        three.uptimeMillis = 2_000;
+        three.starts = 1;
+        assertThat(newest().first().code()).as("one restart").isEqualTo(CauseCode.LINK_UNSTABLE);
+        three.starts = 8;
+        assertThat(newest().causes()).extracting(Cause::code, Cause::member).containsExactly(tuple(CauseCode.CRASH_LOOP, 3L));
+    }
+}

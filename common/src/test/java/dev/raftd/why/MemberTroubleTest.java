@@ -1,0 +1,117 @@
+package dev.raftd.why;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.api.Evidence.Exit;
+import dev.raftd.api.Evidence.Shortage;
+import dev.raftd.api.Evidence;
+import dev.raftd.why.ClusterEvidence.SilentMember;
+import dev.raftd.why.Why.WhyQuestion;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Members that do not answer raftctl, or that belong to another cluster.
+class MemberTroubleTest extends ThreeMembers {
+    @Test
+    void aMemberOfAnotherClusterIsReported() {
+        three.clusterId = "c2";
+        one.match(3, 0).lastHeard(3, 60_000);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.WRONG_CLUSTER);
+        assertThat(newest().first().member()).isEqualTo(3);
+        assertThat(newest().first().next()).contains("--peers", "--cluster-token");
+    }
+
+    @Test
+    void refusalsOfAPeerPortAreReportedWithTheirCause() {
+        one.match(3, 0).lastHeard(3, 60_000);
+        assertThat(refused("wrong_cluster")).isEqualTo(CauseCode.WRONG_CLUSTER);
+        assertThat(refused("receiver_lost_data")).isEqualTo(CauseCode.LOST_DATA);
+        assertThat(refused("wrong_receiver")).isEqualTo(CauseCode.HANDSHAKE_REFUSED);
+        assertThat(refused("http_404")).as("another port").isEqualTo(CauseCode.HANDSHAKE_REFUSED);
+        assertThat(refused("member_removed")).isEqualTo(CauseCode.REMOVED);
+        assertThat(refused("connection_refused")).isEqualTo(CauseCode.UNREACHABLE);
+    }
+
+    private CauseCode refused(String cause) {
+        one.link(3, cause, "it answered 409");
+        return why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.UNREACHABLE)), one, two).first().code();
+    }
+
+    @Test
+    void aMemberThatOtherMembersReachIsNotUnreachable() {
+        one.match(3, 100);
+        Diagnosis diagnosis = why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.UNREACHABLE)), one, two);
+        assertThat(diagnosis.first().code()).isEqualTo(CauseCode.CLIENT_PORT_SILENT);
+        assertThat(diagnosis.causes()).extracting(Cause::code).doesNotContain(CauseCode.UNREACHABLE);
+    }
+
+    @Test
+    void aMemberStartedWithOtherPeersIsDistinguishedFromAMemberOfAnotherCluster() {
+        three.clusterId = "c2";
+        three.lead = 0;
+        three.peerUrl = "http://typo";
+        one.match(3, 0).lastHeard(3, 60_000);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.PEERS_DIFFER);
+        assertThat(newest().first().sentence()).isEqualTo("member 3 was started with a different --peers than member 1");
+        assertThat(newest().first().evidence())
+                .contains("member 2 is at http://peer2 according to member 1, but at http://typo2 according to member 3");
+        three.peerUrl = "http://peer";
+        assertThat(newest().first().sentence()).isEqualTo("member 3 was started with a different --cluster-token than member 1");
+    }
+
+    @Test
+    void theReasonOfAnExitIsReported() {
+        one.match(3, 0).lastHeard(3, 60_000);
+        two.exit = new Exit(78, "corrupt", "a record is damaged", 5_000);
+        two.link(3, "connection_refused", "");
+        List<SilentMember> silent = List.of(silent(3, SilentMember.FailureKind.REFUSED));
+        Diagnosis damaged = why(new WhyQuestion.Newest(), silent, one.link(3, "connection_refused", ""), two);
+        assertThat(damaged.first().code()).isEqualTo(CauseCode.EXITED);
+        assertThat(damaged.first().sentence()).isEqualTo("member 3 exited 5.0 s ago with status 78 (corrupt): a record is damaged");
+        two.exit = new Exit(76, "data_missing", "nothing is stored", 5_000);
+        assertThat(why(new WhyQuestion.Newest(), silent, one, two.link(3, "connection_refused", "")).first().code())
+                .isEqualTo(CauseCode.LOST_DATA);
+        two.exit = null;
+        assertThat(why(new WhyQuestion.Newest(), silent, one, two.link(3, "connection_refused", "")).first().code())
+                .isEqualTo(CauseCode.UNREACHABLE);
+    }
+
+    @Test
+    void aMemberThatReportedTooLittleCpuIsNotReportedAsPaused() {
+        List<SilentMember> silent = List.of(silent(3, SilentMember.FailureKind.NO_ANSWER));
+        one.match(3, 0).lastHeard(3, 5_000);
+        assertThat(why(new WhyQuestion.Newest(), silent, one, two).first().code()).isEqualTo(CauseCode.PAUSED);
+        two.shortage = new Shortage("cpu_starved", "it waited for a processor for 4000 ms of the last 10 s", 2_000);
+        two.link(3, "", "");
+        Cause cause = why(new WhyQuestion.Newest(), silent, one, two).first();
+        assertThat(cause.code()).isEqualTo(CauseCode.CPU_STARVED);
+        assertThat(cause.member()).isEqualTo(3);
+        assertThat(cause.evidence()).contains("member 3 reported 2.0 s ago: it waited for a processor for 4000 ms of the last 10 s");
+    }
+
+    @Test
+    void aSlowNetworkExplainsWhyAMemberDoesNotAnswer() {
+        one.lossPercent = 50;
+        one.link(3, "", "").lastHeard(3, 900);
+        assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.NO_ANSWER)), one, two).first().code())
+                .isEqualTo(CauseCode.SLOW_NETWORK);
+    }
+
+    @Test
+    void aMissingLearnerIsReportedWhileTheNewestEntryIsInFlight() {
+        one.learners = two.learners = three.learners = List.of(4L);
+        one.committed = two.committed = three.committed = 100;
+        one.match(2, 110).match(3, 110);
+        Cause first = why(new WhyQuestion.Newest(), List.of(silent(4, SilentMember.FailureKind.NO_URL)), one, two, three).first();
+        assertThat(first.sentence()).isEqualTo("no member has heard from member 4 yet");
+    }
+
+    @Test
+    void aMemberThatLagsAndAnswersLateOverAFastNetworkLacksCpu() {
+        one.match(3, 100).lags = List.of(new Evidence.Lag(3, 20, 2_000, false, 2_000));
+        assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.NO_ANSWER)), one, two).first().code())
+                .isEqualTo(CauseCode.CPU_STARVED);
+        assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.UNREACHABLE)), one, two).first().code())
+                .as("a firewall blocks the client port").isEqualTo(CauseCode.BEHIND);
+    }
+}
