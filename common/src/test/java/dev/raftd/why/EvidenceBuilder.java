@@ -68,6 +68,10 @@ final class EvidenceBuilder {
     Cpu cpu = Cpu.IDLE;
     long connectMillis = 1;
     int lossPercent;
+    int timeouts;
+    int gaps;
+    long linkSinceMillis = 9_000;
+    long lastTerm = 5;
     long steadySyncMillis;
     List<Evidence.Lag> lags = List.of();
     List<Long> learners = List.of();
@@ -95,9 +99,8 @@ final class EvidenceBuilder {
 
     EvidenceBuilder link(long to, String cause, String detail) {
         links.put(to,
-                new Link(to, "http://peer" + to, cause.isEmpty(), 9_000, breaks, cause, detail, 0, 100, -1, connectMillis, lossPercent,
-                        null, exit,
-                        shortage));
+                new Link(to, "http://peer" + to, cause.isEmpty(), linkSinceMillis, breaks, cause, detail, 0, 100, -1, connectMillis,
+                        lossPercent, timeouts, gaps, null, exit, shortage));
         return this;
     }
 
@@ -128,7 +131,7 @@ final class EvidenceBuilder {
                 .mapToObj(m -> new Member(m, peerUrl + m, "http://client" + m, false, m == lead)).toList();
         return new Evidence(id, clusterId, tickMillis, 10, notServingReason, role, term, lead, leaderChanges, starts, members,
                 loopAnswers ? status(role) : null,
-                loopAnswers ? new Election(0, 1_500, lead != 0, true, false, 5, List.of(), List.of()) : null,
+                loopAnswers ? new Election(0, 1_500, lead != 0, true, false, lastTerm, List.of(), List.of()) : null,
                 loopAnswers && leads()
                         ? new LeaderEvidence(new UncommittedData(0, 1 << 20, limitHitAgoMillis), 256, 0, firstIndexOfTerm, 0, 0, -1,
                                 List.of(), lags)

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -53,6 +54,10 @@ final class ConnectTimer {
         return loss.percent(System.nanoTime());
     }
 
+    int gaps() {
+        return loss.gaps(System.nanoTime());
+    }
+
     private void run() {
         LockSupport.parkNanos(PERIOD_NANOS);
         while (running) {
@@ -68,11 +73,15 @@ final class ConnectTimer {
         long startNanos = System.nanoTime();
         try (Socket socket = new Socket()) {
             socket.connect(address, (int) Evidence.Link.CONNECT_MILLIS_MAX);
+        } catch (SocketTimeoutException e) {
+            // the JDK rounds its deadline to milliseconds, so the measured time may be just below the timeout
+            recordSeconds.accept((System.nanoTime() - startNanos) / NANOS_PER_SECOND);
+            return Evidence.Link.CONNECT_MILLIS_MAX;
         } catch (NoRouteToHostException e) {
             // a machine that is turned off causes this error after an arbitrary time, which is not a round trip
             return Evidence.Link.CONNECT_MILLIS_MAX;
         } catch (IOException e) {
-            // a refused connection takes one round trip as well; a timeout counts as the maximum
+            // a refused connection takes one round trip as well
         }
         recordSeconds.accept((System.nanoTime() - startNanos) / NANOS_PER_SECOND);
         return Math.min(PeerLink.millisSince(startNanos), Evidence.Link.CONNECT_MILLIS_MAX);
@@ -80,6 +89,11 @@ final class ConnectTimer {
 
     synchronized void add(long millis) {
         samplesMillis[count++ % SAMPLES] = millis;
+    }
+
+    /// How many of the last five connections timed out.
+    synchronized int timeouts() {
+        return (int) Arrays.stream(samplesMillis).filter(millis -> millis >= Evidence.Link.CONNECT_MILLIS_MAX).count();
     }
 
     /// The second longest of the last five samples, so that a single lost packet does not count as a slow network. Returns the timeout if

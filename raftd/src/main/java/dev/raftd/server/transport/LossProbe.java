@@ -27,6 +27,7 @@ final class LossProbe {
     private final Executor background;
     private final RecentValues attempts = new RecentValues(Long::sum);
     private final RecentValues lost = new RecentValues(Long::sum);
+    private final RecentValues gaps = new RecentValues(Long::sum);
     private long heardNanos;
     private long lastGapNanos;
     private long seriesEndNanos;
@@ -36,13 +37,17 @@ final class LossProbe {
     LossProbe(LongSupplier connectMillis, Executor background, long nowNanos) {
         this.connectMillis = connectMillis;
         this.background = background;
-        heardNanos = nowNanos - GAP_NANOS_MAX;
+        heardNanos = nowNanos - TimeUnit.MILLISECONDS.toNanos(Evidence.Link.GAP_MILLIS_MAX);
         seriesEndNanos = nowNanos - PAUSE_NANOS;
     }
 
     /// Called when data from the peer arrives.
     synchronized void heard(long nowNanos) {
         long gapNanos = nowNanos - heardNanos;
+        long gapMillis = TimeUnit.NANOSECONDS.toMillis(gapNanos);
+        if (gapMillis >= Evidence.Link.GAP_MILLIS_MIN && gapMillis < Evidence.Link.GAP_MILLIS_MAX) {
+            gaps.add(1, nowNanos);
+        }
         boolean isIrregular = gapNanos >= Math.max(GAP_NANOS_MIN, lastGapNanos * 3 / 2) && gapNanos < GAP_NANOS_MAX;
         lastGapNanos = gapNanos;
         heardNanos = nowNanos;
@@ -71,5 +76,10 @@ final class LossProbe {
     int percent(long nowNanos) {
         long count = lost.at(nowNanos);
         return count < LOST_MIN ? 0 : (int) (100 * count / Math.max(count, attempts.at(nowNanos)));
+    }
+
+    /// See [Evidence.Link#gaps].
+    int gaps(long nowNanos) {
+        return (int) gaps.at(nowNanos);
     }
 }

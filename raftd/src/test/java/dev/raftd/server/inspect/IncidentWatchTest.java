@@ -27,7 +27,7 @@ class IncidentWatchTest {
     private long nowMillis;
 
     private static Link link(String cause, long connectMillis, Exit exit) {
-        return new Link(2, "http://peer2", cause.isEmpty(), 9_000, 0, cause, "", 0, 100, -1, connectMillis, 0, null, exit, null);
+        return new Link(2, "http://peer2", cause.isEmpty(), 9_000, 0, cause, "", 0, 100, -1, connectMillis, 0, 0, 0, null, exit, null);
     }
 
     /// Takes the next second's sample, and returns the incidents that it added.

@@ -67,7 +67,8 @@ class FiringAlertsTest {
         }
 
         static Evidence.Link link(boolean connected, long connectMillis) {
-            return new Evidence.Link(9, "http://peer9", connected, 1, 0, connected ? "" : "silent", "", 0, 1, -1, connectMillis, 0, null,
+            return new Evidence.Link(9, "http://peer9", connected, 1, 0, connected ? "" : "silent", "", 0, 1, -1, connectMillis, 0,
+                    0, 0, null,
                     null,
                     null);
         }

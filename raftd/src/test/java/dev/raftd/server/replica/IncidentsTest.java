@@ -35,6 +35,7 @@ class IncidentsTest {
 
     private static Link link(long peer, boolean connected) {
         return new Link(peer, TestCluster.peerUrl(peer), connected, 2_000, 0, connected ? "" : "connection_refused", "", 0, 100, -1, 1, 0,
+                0, 0,
                 null, null,
                 null);
     }

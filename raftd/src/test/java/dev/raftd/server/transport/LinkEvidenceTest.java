@@ -96,6 +96,7 @@ class LinkEvidenceTest {
         assertThat(timer.millis()).isEqualTo(150);
         timer.add(Link.CONNECT_MILLIS_MAX);
         assertThat(timer.millis()).as("a single failed connection").isEqualTo(2);
+        assertThat(timer.timeouts()).isOne();
         timer.add(Link.CONNECT_MILLIS_MAX);
         assertThat(timer.millis()).isEqualTo(Link.CONNECT_MILLIS_MAX);
         timer.add(1);

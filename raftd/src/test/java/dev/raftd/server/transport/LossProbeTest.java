@@ -58,4 +58,14 @@ class LossProbeTest {
         assertThat(connections).isGreaterThan(40);
         assertThat(probe.percent(nowNanos)).isZero();
     }
+
+    @Test
+    void gapsOfTheLastTenSecondsAreCountedUnlessTheyAreOutages() {
+        receive(10, 100);
+        receiveIrregularly(3);
+        receive(1, 3_000);
+        assertThat(probe.gaps(nowNanos)).isEqualTo(3);
+        receive(100, 100);
+        assertThat(probe.gaps(nowNanos)).isZero();
+    }
 }
