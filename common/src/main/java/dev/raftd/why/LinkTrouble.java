@@ -3,12 +3,16 @@ package dev.raftd.why;
 import dev.raftd.MemberIds;
 import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence;
+import dev.raftd.why.ClusterEvidence.SilentMember;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Why two members cannot exchange messages, even though both answer raftctl.
 final class LinkTrouble {
+    /// Packet loss does not explain a longer silence.
+    private static final long LOSS_SILENCE_MILLIS_MAX = 10_000;
+
     private final ClusterState state;
 
     LinkTrouble(ClusterState state) {
@@ -55,16 +59,18 @@ final class LinkTrouble {
         if (blocked.isPresent()) {
             return blocked;
         }
-        if (out != null && isFailing(out) && (isUp(in) || isRefused(out))) {
+        if (out != null && isFailing(out) && (isReliable(in) || isRefused(out))) {
             return Optional.of(portSilent(one, out, lines));
         }
-        return in != null && isFailing(in) && (isUp(out) || isRefused(in)) ? Optional.of(portSilent(other, in, lines)) : Optional.empty();
+        return in != null && isFailing(in) && (isReliable(out) || isRefused(in))
+                ? Optional.of(portSilent(other, in, lines))
+                : Optional.empty();
     }
 
     /// The caller cannot connect to any member, but a third member connects to the target. So the target's port is open.
     private Optional<Cause> blockedOutbound(Evidence caller, Evidence target, List<String> lines) {
         boolean isBlocked = caller.links().stream().allMatch(link -> isFailing(link) && !isRefused(link) && !ClusterState.canConnect(link));
-        boolean isReached = isUp(ClusterState.link(target, caller.id()).orElse(null)) || state.hears(caller.id(), target.id());
+        boolean isReached = isReliable(ClusterState.link(target, caller.id()).orElse(null)) || state.hears(caller.id(), target.id());
         boolean isTargetOpen = state.members().stream().anyMatch(third -> isUp(ClusterState.link(third, target.id()).orElse(null)));
         return isBlocked && isReached && isTargetOpen
                 ? Optional.of(new Cause(CauseCode.ONE_WAY, caller.id(),
@@ -79,7 +85,7 @@ final class LinkTrouble {
         Link out = ClusterState.link(one, other.id()).orElse(null);
         Link in = ClusterState.link(other, one.id()).orElse(null);
         List<String> lines = List.of(line(one, other.id()), line(other, one.id()));
-        boolean isCut = isFailing(out) && isFailing(in);
+        boolean isCut = isFailing(out) && hasFailures(in) || isFailing(in) && hasFailures(out);
         return portSilent(one, other, out, in, lines).or(() -> isCut
                 ? Optional.of(Cause.of(CauseCode.PARTITION, other.id(), partitionSentence(one, other), lines))
                 : Optional.empty());
@@ -87,6 +93,44 @@ final class LinkTrouble {
 
     private static boolean isFailing(@Nullable Link link) {
         return isDown(link) || link != null && link.connectMillis() >= Link.CONNECT_MILLIS_MAX;
+    }
+
+    /// The two ends of a cut notice it up to a few seconds apart. A single timeout is the first sign.
+    private static boolean hasFailures(@Nullable Link link) {
+        return isFailing(link) || link != null && link.timeouts() > 0;
+    }
+
+    private static boolean isReliable(@Nullable Link link) {
+        return isUp(link) && !hasFailures(link);
+    }
+
+    /// Whether new connections succeed at once.
+    static boolean isFast(Evidence observer, Link link) {
+        return link.connectMillis() >= 0 && link.connectMillis() < observer.tickMillis() && link.lossPercent() == 0 && link.timeouts() == 0;
+    }
+
+    /// Packet loss that is so heavy that a member is silent for seconds and does not answer raftctl. Unlike after a failure of its machine,
+    /// some connections to it succeed.
+    Optional<Cause> heavyLoss(SilentMember silent) {
+        return state.members().stream()
+                .filter(e -> ClusterState.link(e, silent.id()).filter(link -> connectsSometimes(e, link, silent.how())).isPresent())
+                .findFirst().map(e -> Cause.of(CauseCode.SLOW_NETWORK, silent.id(),
+                        "the network to " + MemberIds.member(silent.id()) + " loses many packets: only some connections to it succeed",
+                        line(e, silent.id()), "request to " + silent.url() + ": " + silent.detail()));
+    }
+
+    private boolean connectsSometimes(Evidence observer, Link link, SilentMember.FailureKind request) {
+        long silenceMillis = state.heardAgoMillis(observer, link.peer()).orElse(ClusterState.NEVER_MILLIS);
+        if (silenceMillis > LOSS_SILENCE_MILLIS_MAX || isRefused(link) || wasPaused(observer)) {
+            return false;
+        }
+        boolean hasReconnected = link.connected() && link.sinceMillis() < silenceMillis
+                && ClusterState.isRecent(observer, link.sinceMillis());
+        return switch (request) {
+            case UNREACHABLE -> link.lossPercent() > 0 || hasReconnected;
+            case NO_ANSWER -> link.lossPercent() > 0 || link.timeouts() > 0;
+            case REFUSED, NO_URL, OTHER -> false;
+        };
     }
 
     private static String partitionSentence(Evidence one, Evidence other) {

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds out why a member does not participate, from the evidence of the others.
 final class MemberTrouble {
+    /// An election or a few pauses cause fewer gaps in ten seconds.
+    private static final int GAPS_MIN = 4;
+
     private final ClusterState state;
     private final LinkTrouble links;
 
@@ -141,35 +144,56 @@ final class MemberTrouble {
         if (silent == null || observer != null && isRunning(observer, id)) {
             return Optional.empty(); // only raftctl cannot reach it
         }
-        String name = MemberIds.member(id);
         List<String> lines = List.of(requestLine(id).orElse("no request was sent: " + silent.detail()),
-                observer == null ? "no member that answered has heard from " + name : links.line(observer, id));
-        Optional<Cause> exited = exit(id).map(exit -> exitCause(id, exit, lines));
-        if (exited.isPresent()) {
-            return exited;
+                observer == null ? "no member that answered has heard from " + MemberIds.member(id) : links.line(observer, id));
+        return exit(id).map(exit -> exitCause(id, exit, lines)).or(() -> links.heavyLoss(silent))
+                .or(() -> Optional.of(noResponse(silent, observer, link, lines)));
+    }
+
+    private Cause noResponse(SilentMember silent, @Nullable Evidence observer, @Nullable Link link, List<String> lines) {
+        long id = silent.id();
+        String name = MemberIds.member(id);
+        if (isNew(id) && !LinkTrouble.acceptsWithoutResponse(link)) {
+            return newMember(silent, link, lines);
         }
         // raftctl cannot ask a member without a client URL, but the peer port shows whether it hangs
         boolean hangs = silent.how() == SilentMember.FailureKind.NO_URL
                 ? LinkTrouble.acceptsWithoutResponse(link)
                 : silent.how() == SilentMember.FailureKind.NO_ANSWER && !LinkTrouble.isRefused(link);
         if (hangs) {
-            return Optional.of(
-                    Cause.of(CauseCode.PAUSED, id, name + " accepts connections, but does not respond" + lastHeard(observer, id), lines));
+            return Cause.of(CauseCode.PAUSED, id, name + " accepts connections, but does not respond" + lastHeard(observer, id), lines);
         }
         if (silent.how() == SilentMember.FailureKind.REFUSED && LinkTrouble.isRefused(link)) {
-            return Optional.of(new Cause(CauseCode.UNREACHABLE, id, name + " has been down" + LinkTrouble.since(link)
-                    + ": its machine refuses connections", "start the member; if it exits again, its log says why", lines, 0));
+            return new Cause(CauseCode.UNREACHABLE, id, name + " has been down" + LinkTrouble.since(link)
+                    + ": its machine refuses connections", "start the member; if it exits again, its log says why", lines, 0);
         }
-        if (silent.how() == SilentMember.FailureKind.NO_URL
-                && state.members().stream().allMatch(e -> state.heardAgoMillis(e, id).isEmpty())) {
-            return Optional.of(new Cause(CauseCode.UNREACHABLE, id, "no member has heard from " + name + " yet",
-                    "start that member and open its peer port in the firewall, or remove it: 'raftctl members remove'", lines, 0));
-        }
-        return Optional.of(Cause.of(CauseCode.UNREACHABLE, id, name + " is unreachable"
-                + (LinkTrouble.isDown(link) ? LinkTrouble.since(link) : ""), lines));
+        return Cause.of(CauseCode.UNREACHABLE, id, name + " is unreachable" + (LinkTrouble.isDown(link) ? LinkTrouble.since(link) : ""),
+                lines);
     }
 
-    /// The CPU or memory shortage that a silent member reported to the others. Such a member may answer raftctl too late.
+    /// Whether the member has never sent a message or announced a client URL.
+    private boolean isNew(long id) {
+        return state.members().stream().allMatch(
+                e -> state.heardAgoMillis(e, id).isEmpty() && e.members().stream().noneMatch(m -> m.id() == id && m.clientUrl() != null));
+    }
+
+    /// A machine refuses connections to a member that is not started. If they time out, the machine is down or a firewall drops them.
+    private static Cause newMember(SilentMember silent, @Nullable Link link, List<String> lines) {
+        String name = MemberIds.member(silent.id());
+        boolean timesOut = link != null && link.cause().equals("no_answer");
+        boolean isMachineUp = silent.how() == SilentMember.FailureKind.REFUSED || silent.how() == SilentMember.FailureKind.NO_ANSWER;
+        if (timesOut && isMachineUp) {
+            return new Cause(CauseCode.PEER_PORT_SILENT, silent.id(),
+                    name + "'s machine is up, but connections to its peer URL " + link.url() + " time out",
+                    "open that port in the firewalls; then start the member if it is not running", lines, 0);
+        }
+        String check = timesOut ? "check that its machine is up and that no firewall blocks its peer port; " : "";
+        return new Cause(CauseCode.UNREACHABLE, silent.id(), "no member has heard from " + name + " yet",
+                check + "start the member if it is not running, or remove it: 'raftctl members remove'", lines, 0);
+    }
+
+    /// The CPU or memory shortage that a silent member reported to the others, or that its messages reveal. Such a member may answer
+    /// raftctl too late.
     Optional<Cause> shortage(long id) {
         SilentMember silent = state.silent(id);
         if (silent == null || silent.how() != SilentMember.FailureKind.NO_ANSWER) {
@@ -182,7 +206,31 @@ final class MemberTrouble {
                             MemberIds.member(id) + (isMemory ? "'s heap is too small" : " gets too little CPU") + " and answers late",
                             MemberIds.member(id) + " reported " + Phrases.time(last.agoMillis()) + " ago: " + last.message(),
                             requestLine(id).orElse(silent.detail())).withDelay(lagMillis(id));
-                });
+                }).or(() -> bursts(id));
+    }
+
+    /// A member with very little CPU needs many seconds to report that. But it sends its messages in bursts, while a paused member sends
+    /// none, and a member without free file descriptors sends them on time.
+    private Optional<Cause> bursts(long id) {
+        if (!state.members().stream().allMatch(e -> ClusterState.link(e, id).stream().allMatch(link -> LinkTrouble.isFast(e, link)))) {
+            return Optional.empty();
+        }
+        String name = MemberIds.member(id);
+        return state.members().stream().filter(e -> expectsHeartbeats(e, id))
+                .flatMap(e -> ClusterState.link(e, id).filter(link -> link.gaps() >= GAPS_MIN).stream()
+                        .map(link -> Cause.of(CauseCode.CPU_STARVED, id,
+                                name + " probably gets too little CPU: it answers late and sends its messages in bursts",
+                                MemberIds.member(e.id()) + ": messages from " + name + " stopped " + link.gaps()
+                                        + " times in the last 10 s, although the network is fast",
+                                requestLine(id).orElse(name + " did not answer")).withDelay(lagMillis(id))))
+                .findFirst();
+    }
+
+    /// Whether the observer has recently exchanged heartbeats with the member, and would not see gaps if the member were healthy.
+    private boolean expectsHeartbeats(Evidence observer, long id) {
+        return (observer.lead() == id || observer.lead() == observer.id()) && 2 * observer.tickMillis() <= Link.GAP_MILLIS_MIN
+                && ProcessTrouble.longestPauseMillis(observer) < observer.electionMillis() / 2 && ProcessTrouble.starved(observer).isEmpty()
+                && state.heardAgoMillis(observer, id).filter(ago -> ago < Link.GAP_MILLIS_MAX).isPresent();
     }
 
     /// The age of the oldest entry that a member lacks, according to the leader; 0 if unknown.

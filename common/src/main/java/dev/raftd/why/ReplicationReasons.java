@@ -127,9 +127,7 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
     private Optional<Cause> slowProcess(long id) {
         SilentMember silent = state.silent(id);
         boolean isLate = silent != null && silent.how() == SilentMember.FailureKind.NO_ANSWER;
-        boolean isNetworkFast = ClusterState.link(leader, id)
-                .filter(link -> link.connectMillis() >= 0 && link.connectMillis() < leader.tickMillis() && link.lossPercent() == 0)
-                .isPresent();
+        boolean isNetworkFast = ClusterState.link(leader, id).filter(link -> LinkTrouble.isFast(leader, link)).isPresent();
         PeerStatus p = progress(id).filter(peer -> peer.state().equals("StateReplicate")).orElse(null);
         if (!isLate || !isNetworkFast || p == null) {
             return Optional.empty();

@@ -191,4 +191,14 @@ class LinkTroubleTest extends ThreeMembers {
         one.lags = List.of(new Evidence.Lag(3, 20, 2_000, false, 2_000));
         assertThat(newest().first().code()).as("the existing connection is slow, too").isEqualTo(CauseCode.SLOW_NETWORK);
     }
+
+    @Test
+    void aCutThatOneMemberHasOnlyBegunToNoticeIsNotAClosedPort() {
+        two.connectMillis = Link.CONNECT_MILLIS_MAX;
+        two.link(3, "", "");
+        assertThat(newest().first().code()).isEqualTo(CauseCode.PEER_PORT_SILENT);
+        three.timeouts = 1;
+        three.link(2, "", "");
+        assertThat(newest().first().code()).isEqualTo(CauseCode.PARTITION);
+    }
 }

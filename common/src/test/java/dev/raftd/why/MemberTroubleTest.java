@@ -3,8 +3,10 @@ package dev.raftd.why;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Evidence.Exit;
+import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence.Shortage;
 import dev.raftd.api.Evidence;
+import dev.raftd.why.ClusterEvidence.SilentMember.FailureKind;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.Why.WhyQuestion;
 import java.util.List;
@@ -113,5 +115,56 @@ class MemberTroubleTest extends ThreeMembers {
                 .isEqualTo(CauseCode.CPU_STARVED);
         assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.UNREACHABLE)), one, two).first().code())
                 .as("a firewall blocks the client port").isEqualTo(CauseCode.BEHIND);
+    }
+
+    private Cause firstIfThreeIsSilent(FailureKind how) {
+        return why(new WhyQuestion.Newest(), List.of(silent(3, how)), one, two).first();
+    }
+
+    @Test
+    void aSilentMemberThatHasJustAcceptedAConnectionLosesPackets() {
+        one.match(3, 100).lastHeard(3, 2_700);
+        assertThat(firstIfThreeIsSilent(FailureKind.UNREACHABLE).code()).as("an old connection").isEqualTo(CauseCode.UNREACHABLE);
+        one.linkSinceMillis = 1_400;
+        one.link(3, "", "");
+        assertThat(firstIfThreeIsSilent(FailureKind.UNREACHABLE).code()).isEqualTo(CauseCode.SLOW_NETWORK);
+    }
+
+    @Test
+    void packetLossThatAnyMemberMeasuredExplainsASilentMember() {
+        one.match(3, 100).lastHeard(3, 2_700);
+        two.lossPercent = 50;
+        two.link(3, "", "");
+        assertThat(firstIfThreeIsSilent(FailureKind.UNREACHABLE).code()).isEqualTo(CauseCode.SLOW_NETWORK);
+    }
+
+    @Test
+    void aMemberThatAcceptsOnlySomeConnectionsIsNotPaused() {
+        one.timeouts = 1;
+        one.link(3, "", "").match(3, 100).lastHeard(3, 2_700);
+        assertThat(firstIfThreeIsSilent(FailureKind.NO_ANSWER).code()).isEqualTo(CauseCode.SLOW_NETWORK);
+        one.lastHeard(3, 600_000);
+        assertThat(firstIfThreeIsSilent(FailureKind.NO_ANSWER).code()).as("its backlog is full").isEqualTo(CauseCode.PAUSED);
+    }
+
+    @Test
+    void aMemberWhoseMessagesArriveInBurstsLacksCpu() {
+        one.gaps = 5;
+        one.link(3, "", "").match(3, 100).lastHeard(3, 1_400);
+        assertThat(firstIfThreeIsSilent(FailureKind.NO_ANSWER).code()).isEqualTo(CauseCode.CPU_STARVED);
+        one.lastHeard(3, 5_000);
+        assertThat(firstIfThreeIsSilent(FailureKind.NO_ANSWER).code()).as("it has stopped since").isEqualTo(CauseCode.PAUSED);
+    }
+
+    @Test
+    void aNewMemberWhoseMachineIsUpButDropsPeerConnectionsIsBehindAFirewall() {
+        one.learners = two.learners = three.learners = List.of(4L);
+        one.connectMillis = Link.CONNECT_MILLIS_MAX;
+        one.link(4, "no_answer", "Connect timed out").match(4, 0);
+        assertThat(why(new WhyQuestion.Newest(), List.of(silent(4, FailureKind.REFUSED)), one, two, three).first().code())
+                .isEqualTo(CauseCode.PEER_PORT_SILENT);
+        Cause unknown = why(new WhyQuestion.Newest(), List.of(silent(4, FailureKind.NO_URL)), one, two, three).first();
+        assertThat(unknown.code()).as("its machine may be down").isEqualTo(CauseCode.UNREACHABLE);
+        assertThat(unknown.next()).startsWith("check that its machine is up and that no firewall");
     }
 }

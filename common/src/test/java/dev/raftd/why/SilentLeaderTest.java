@@ -46,4 +46,15 @@ class SilentLeaderTest extends ThreeMembers {
         assertThat(diagnosis.first().code()).isEqualTo(CauseCode.SLOW_NETWORK);
         assertThat(diagnosis.first().member()).isEqualTo(1);
     }
+
+    @Test
+    void aSilentLeaderWhoseHeartbeatsArriveInBurstsLacksCpu() {
+        List<SilentMember> silent = List.of(silent(1, SilentMember.FailureKind.NO_ANSWER));
+        two.gaps = 5;
+        two.link(1, "", "");
+        assertThat(why(new WhyQuestion.Newest(), silent, two, three).first().code()).isEqualTo(CauseCode.CPU_STARVED);
+        two.tickMillis = three.tickMillis = 250;
+        assertThat(why(new WhyQuestion.Newest(), silent, two, three).first().code()).as("gaps are normal with this heartbeat interval")
+                .isEqualTo(CauseCode.CLIENT_PORT_SILENT);
+    }
 }

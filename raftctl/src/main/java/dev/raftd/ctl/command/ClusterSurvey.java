@@ -13,12 +13,15 @@ import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.ClusterEvidence;
 import dev.raftd.why.ReportedLeader;
 import dev.raftd.why.Why;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -239,12 +242,33 @@ final class ClusterSurvey {
     }
 
     private SilentMember silentMember(Member member) {
-        Endpoint endpoint = endpoint(member);
+        Endpoint endpoint = member.clientUrl() == null ? endpointOnMachineOf(member) : endpoint(member);
         Attempt<Evidence> attempt = endpoint == null ? null : attempts.get(endpoint);
         if (endpoint == null || attempt == null) {
             return new SilentMember(member.id(), member.clientUrl(), FailureKind.NO_URL, "it has not announced a client URL");
         }
-        return new SilentMember(member.id(), member.clientUrl(), failureKind(attempt), reason(endpoint, attempt));
+        return new SilentMember(member.id(), endpoint.url(), failureKind(attempt), reason(endpoint, attempt));
+    }
+
+    /// A given endpoint on the machine of a member that has not announced a client URL. Its response shows whether the machine is up.
+    /// Returns null if there is none, or if the member shares its machine with another member.
+    private @Nullable Endpoint endpointOnMachineOf(Member member) {
+        String host = host(member.peerUrl());
+        boolean isShared = members().values().stream().anyMatch(other -> other.id() != member.id() && host(other.peerUrl()).equals(host));
+        if (host.isEmpty() || isShared) {
+            return null;
+        }
+        return asked.stream().filter(endpoint -> host(endpoint.url()).equals(host) && !(attempts.get(endpoint) instanceof Attempt.Answered))
+                .findFirst().orElse(null);
+    }
+
+    /// Empty if the URL has no valid host.
+    private static String host(String url) {
+        try {
+            return Objects.requireNonNullElse(new URI(url).getHost(), "");
+        } catch (URISyntaxException e) {
+            return "";
+        }
     }
 
     private static FailureKind failureKind(Attempt<Evidence> attempt) {

@@ -280,4 +280,12 @@ class WhyCommandTest {
         assertThat(Ctl.alone().run("why", "--explain", "nonsense").err())
                 .isEqualTo("raftctl: usage: unknown code 'nonsense'; 'raftctl why --explain' lists them\n");
     }
+
+    @Test
+    void anEndpointOnTheMachineOfANewMemberCountsAsItsClientUrl() {
+        String closed = FakeMember.closedUrl().replace("127.0.0.1", "localhost");
+        one.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, one.url(), true),
+                new Member(3, "http://localhost:2380", null, true, false)));
+        assertThat(Ctl.at(one.url(), closed).run("why").out()).contains("member 3 did not answer").doesNotContain("has not announced");
+    }
 }
