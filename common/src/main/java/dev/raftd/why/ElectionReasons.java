@@ -112,9 +112,9 @@ final class ElectionReasons {
         if (connected || justStarted) {
             return Optional.empty();
         }
-        Optional<Cause> port = closedPort();
-        if (port.isPresent()) {
-            return port;
+        Optional<Cause> specific = blockedConnection();
+        if (specific.isPresent()) {
+            return specific;
         }
         List<String> lines = new ArrayList<>();
         boolean oneWay = false;
@@ -135,10 +135,13 @@ final class ElectionReasons {
                 : Cause.of(CauseCode.PARTITION, 0, "the voters are running, but no majority of them can reach one another", lines));
     }
 
-    private Optional<Cause> closedPort() {
-        return state.members().stream().flatMap(one -> state.members().stream().filter(other -> other != one)
-                .map(other -> trouble.links().between(one, other)).flatMap(Optional::stream))
-                .filter(c -> c.code() == CauseCode.PEER_PORT_SILENT).findFirst();
+    /// A cause that names one member. It relies on the state of the connections, because members without a leader rarely send messages.
+    private Optional<Cause> blockedConnection() {
+        LinkTrouble links = trouble.links();
+        return state.members().stream()
+                .flatMap(one -> state.members().stream().filter(other -> other != one && links.between(one, other).isPresent())
+                        .map(other -> links.disconnected(one, other)).flatMap(Optional::stream))
+                .filter(c -> c.code() != CauseCode.PARTITION).min(CauseOrder.BY_URGENCY);
     }
 
     /// Whether `one` probably receives messages from `other`. Followers rarely send messages to each other, so an open connection is

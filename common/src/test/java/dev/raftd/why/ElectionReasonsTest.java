@@ -95,4 +95,15 @@ class ElectionReasonsTest extends ThreeMembers {
         one.lastHeard(3, 1_100);
         assertThat(why(new WhyQuestion.Newest(), silent, one).first().code()).isEqualTo(CauseCode.QUORUM_LOST);
     }
+
+    @Test
+    void aMemberThatReceivesNoLargePacketsIsNamedWithoutALeader() {
+        one.lead = three.lead = 0;
+        one.link(2, "connection_refused", "").lastHeard(2, 60_000).link(3, "no_answer", "the peer accepted no data for 5000 ms");
+        three.link(2, "connection_refused", "").lastHeard(2, 60_000).lastHeard(1, 60_000);
+        one.lastHeard(3, 60_000);
+        Cause cause = why(new WhyQuestion.Newest(), List.of(silent(2, SilentMember.FailureKind.REFUSED)), one, three).first();
+        assertThat(cause.sentence()).isEqualTo("member 1 can connect to member 3, but its messages do not arrive");
+        assertThat(cause.member()).isEqualTo(3);
+    }
 }
