@@ -22,6 +22,9 @@ final class ElectionReasons {
     /// They explain a lost quorum, so they are listed before it.
     private static final Set<CauseCode> SETUP_ERRORS = Set.of(CauseCode.PEERS_DIFFER, CauseCode.WRONG_CLUSTER, CauseCode.HANDSHAKE_REFUSED,
             CauseCode.LOST_DATA);
+    /// A silent member with one of these causes does not need to be started.
+    private static final Set<CauseCode> SIGNS_OF_LIFE = Set.of(CauseCode.PEER_PORT_SILENT, CauseCode.SLOW_NETWORK, CauseCode.CPU_STARVED,
+            CauseCode.MEMORY_SHORT);
 
     private final ClusterState state;
     private final MemberTrouble trouble;
@@ -83,12 +86,13 @@ final class ElectionReasons {
     /// Whether the member is running, even if it has other problems.
     private boolean isRunning(long id) {
         Cause cause = troubles.get(id);
-        return cause == null || state.member(id) != null;
+        return cause == null || state.member(id) != null || SIGNS_OF_LIFE.contains(cause.code());
     }
 
     private List<Cause> electionCauses() {
         List<Cause> causes = new ArrayList<>();
         partitioned().ifPresent(causes::add);
+        causes.addAll(delays());
         splitVote().ifPresent(causes::add);
         rejectedVotes().ifPresent(causes::add);
         changeUnapplied().ifPresent(causes::add);
@@ -97,6 +101,20 @@ final class ElectionReasons {
             causes.add(Cause.of(CauseCode.ELECTION_RUNNING, 0, "an election is in progress, and nothing blocks it", memberLines()));
         }
         return causes;
+    }
+
+    /// A vote needs a round trip and a sync. If they take a large part of the election timeout, candidates give up before they have won.
+    private List<Cause> delays() {
+        List<Cause> causes = new ArrayList<>();
+        for (Evidence e : state.members()) {
+            if (state.voters().contains(e.id()) && isHealthy(e.id())) {
+                ProcessTrouble.stallingDisk(e).or(() -> ProcessTrouble.slowDisk(e)).ifPresent(causes::add);
+                e.links().stream().filter(link -> isHealthy(link.peer()) && state.voters().contains(link.peer()))
+                        .filter(link -> LinkTrouble.isCongested(e, link.peer()))
+                        .forEach(link -> trouble.links().slow(e, link.peer()).ifPresent(causes::add));
+            }
+        }
+        return causes.stream().sorted(CauseOrder.BY_URGENCY).toList();
     }
 
     private List<String> memberLines() {

@@ -3,6 +3,7 @@ package dev.raftd.why;
 import dev.raftd.MemberIds;
 import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence;
+import dev.raftd.api.StatusResponse;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Why two members cannot exchange messages, even though both answer raftctl.
 final class LinkTrouble {
+    /// Members retry a connection every second, and a new process responds slowly.
+    private static final long RECONNECT_MILLIS_MAX = 3_000;
     /// Packet loss does not explain a longer silence.
     private static final long LOSS_SILENCE_MILLIS_MAX = 10_000;
 
@@ -42,9 +45,32 @@ final class LinkTrouble {
             return Optional.empty();
         }
         List<String> lines = List.of(line(one, other.id()), line(other, one.id()));
-        return Optional.of(portSilent(one, other, out, in, lines).orElseGet(() -> oneHears == otherHears || isDown(out) || isDown(in)
+        Cause cause = portSilent(one, other, out, in, lines).orElseGet(() -> oneHears == otherHears || isDown(out) || isDown(in)
                 ? Cause.of(CauseCode.PARTITION, other.id(), partitionSentence(one, other) + (isDown(out) ? since(out) : ""), lines)
-                : oneWay(otherHears ? other : one, otherHears ? one : other, other.id(), lines)));
+                : oneWay(otherHears ? other : one, otherHears ? one : other, other.id(), lines));
+        return Optional.of(unlessStarting(cause, one, other));
+    }
+
+    /// After a member has started, the others need a second or two to connect to it again. Until then, the network looks broken.
+    private static Cause unlessStarting(Cause cause, Evidence one, Evidence other) {
+        return starting(other).or(() -> starting(one)).orElse(cause);
+    }
+
+    private static Optional<Cause> starting(Evidence e) {
+        StatusResponse status = e.status();
+        return status == null || status.uptimeMillis() >= RECONNECT_MILLIS_MAX
+                ? Optional.empty()
+                : Optional.of(new Cause(CauseCode.BEHIND, e.id(),
+                        MemberIds.member(e.id()) + " started " + Phrases.time(status.uptimeMillis()) + " ago and is still connecting",
+                        "check again in a few seconds", List.of(), 0));
+    }
+
+    /// A member that does not answer raftctl and accepts no connection, but has sent a message since the connection to it failed.
+    Optional<Cause> sendsOnly(Evidence observer, long id, List<String> lines) {
+        long agoMillis = state.heardAgoMillis(observer, id).orElse(ClusterState.NEVER_MILLIS);
+        return ClusterState.link(observer, id).filter(link -> isRefused(link) || isDown(link) && !ClusterState.canConnect(link))
+                .filter(link -> ClusterState.isRecent(observer, agoMillis) && agoMillis + RECONNECT_MILLIS_MAX < link.sinceMillis())
+                .map(link -> portSilent(observer, link, lines));
     }
 
     private static Cause oneWay(Evidence from, Evidence to, long affected, List<String> lines) {
@@ -55,7 +81,9 @@ final class LinkTrouble {
     /// A connection needs packets in both directions. So if only one of the two members can connect, the network works, and
     /// either a port is closed or a URL is wrong.
     private Optional<Cause> portSilent(Evidence one, Evidence other, @Nullable Link out, @Nullable Link in, List<String> lines) {
-        Optional<Cause> blocked = blockedOutbound(one, other, lines).or(() -> blockedOutbound(other, one, lines));
+        Optional<Cause> blocked = Optional.ofNullable(out).map(link -> refused(link, one))
+                .or(() -> Optional.ofNullable(in).map(link -> refused(link, other)))
+                .or(() -> blockedOutbound(one, other, lines)).or(() -> blockedOutbound(other, one, lines));
         if (blocked.isPresent()) {
             return blocked;
         }
@@ -67,16 +95,44 @@ final class LinkTrouble {
                 : Optional.empty();
     }
 
+    /// The peer port rejects the connection.
+    static @Nullable Cause refused(Link link, Evidence observer) {
+        String name = MemberIds.member(link.peer());
+        String line = MemberIds.member(observer.id()) + ": " + name + " at " + link.url() + " rejected the connection: " + link.detail();
+        return switch (link.cause()) {
+            case "wrong_cluster" ->
+                Cause.of(CauseCode.WRONG_CLUSTER, link.peer(),
+                        "a member of another cluster answers at " + name + "'s peer URL " + link.url(),
+                        line);
+            case "member_removed" ->
+                Cause.of(CauseCode.REMOVED, observer.id(), name + " reports that " + MemberIds.member(observer.id()) + " was removed",
+                        line);
+            case "data_missing", "data_rolled_back" ->
+                Cause.of(CauseCode.LOST_DATA, observer.id(), name + " reports that " + MemberIds.member(observer.id()) + " has lost data",
+                        line);
+            case "receiver_lost_data" -> Cause.of(CauseCode.LOST_DATA, link.peer(), name + " has lost data", line);
+            case "malformed", "wrong_version", "wrong_receiver", "own_id", "unknown_member" ->
+                Cause.of(CauseCode.HANDSHAKE_REFUSED, link.peer(), name + " rejects the connection: " + link.cause(), line);
+            default -> !link.cause().startsWith("http_4")
+                    ? null
+                    : Cause.of(CauseCode.HANDSHAKE_REFUSED, link.peer(),
+                            "the server at " + name + "'s peer URL " + link.url() + " is not a member's peer port", line);
+        };
+    }
+
     /// The caller cannot connect to any member, but a third member connects to the target. So the target's port is open.
     private Optional<Cause> blockedOutbound(Evidence caller, Evidence target, List<String> lines) {
         boolean isBlocked = caller.links().stream().allMatch(link -> isFailing(link) && !isRefused(link) && !ClusterState.canConnect(link));
         boolean isReached = isReliable(ClusterState.link(target, caller.id()).orElse(null)) || state.hears(caller.id(), target.id());
-        boolean isTargetOpen = state.members().stream().anyMatch(third -> isUp(ClusterState.link(third, target.id()).orElse(null)));
-        return isBlocked && isReached && isTargetOpen
+        return isBlocked && isReached && isReachedByAny(target.id())
                 ? Optional.of(new Cause(CauseCode.ONE_WAY, caller.id(),
                         MemberIds.member(caller.id()) + " cannot connect to any other member, although they can connect to it",
                         "check that member's firewall rules for outgoing connections and their responses", lines, 0))
                 : Optional.empty();
+    }
+
+    private boolean isReachedByAny(long id) {
+        return state.members().stream().anyMatch(e -> isUp(ClusterState.link(e, id).orElse(null)));
     }
 
     /// Why two followers are disconnected. Uses only the state of their connections, because followers do not regularly send messages to
@@ -88,7 +144,7 @@ final class LinkTrouble {
         boolean isCut = isFailing(out) && hasFailures(in) || isFailing(in) && hasFailures(out);
         return portSilent(one, other, out, in, lines).or(() -> isCut
                 ? Optional.of(Cause.of(CauseCode.PARTITION, other.id(), partitionSentence(one, other), lines))
-                : Optional.empty());
+                : Optional.empty()).map(cause -> unlessStarting(cause, one, other));
     }
 
     private static boolean isFailing(@Nullable Link link) {
@@ -137,7 +193,13 @@ final class LinkTrouble {
         return MemberIds.members(List.of(one.id(), other.id())) + " are running, but the network between them is cut";
     }
 
-    private static Cause portSilent(Evidence caller, Link link, List<String> lines) {
+    private Cause portSilent(Evidence caller, Link link, List<String> lines) {
+        if (isUnresolved(link)) {
+            return new Cause(CauseCode.PEER_PORT_SILENT, isReachedByAny(link.peer()) ? caller.id() : link.peer(),
+                    MemberIds.member(caller.id()) + " cannot resolve the host name in " + MemberIds.member(link.peer()) + "'s peer URL "
+                            + link.url(),
+                    "check that name in DNS, and the resolver of " + MemberIds.member(caller.id()) + "'s machine", lines, 0);
+        }
         // the port is open if it accepts connections; the network probably drops large packets
         if (link.cause().equals("no_answer") && ClusterState.canConnect(link)) {
             return Cause.of(CauseCode.ONE_WAY, link.peer(), MemberIds.member(caller.id()) + " can connect to "
@@ -163,7 +225,11 @@ final class LinkTrouble {
     }
 
     static boolean isRefused(@Nullable Link link) {
-        return link != null && (link.cause().equals("connection_refused") || link.cause().equals("unknown_host"));
+        return link != null && (link.cause().equals("connection_refused") || isUnresolved(link));
+    }
+
+    static boolean isUnresolved(@Nullable Link link) {
+        return link != null && link.cause().equals("unknown_host");
     }
 
     /// The network works, but delays or loses packets.

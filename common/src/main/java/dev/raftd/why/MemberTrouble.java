@@ -56,7 +56,7 @@ final class MemberTrouble {
             return Optional.of(foreign(foreign, observer));
         }
         Link link = ClusterState.link(observer, id).orElse(null);
-        Cause refused = observer == null || link == null ? null : refused(link, observer);
+        Cause refused = observer == null || link == null ? null : LinkTrouble.refused(link, observer);
         if (refused != null) {
             return Optional.of(refused);
         }
@@ -101,31 +101,6 @@ final class MemberTrouble {
         return e.members().stream().filter(m -> m.id() == id).map(Member::peerUrl).findFirst().orElse(null);
     }
 
-    /// The peer port rejects the connection.
-    private static @Nullable Cause refused(Link link, Evidence observer) {
-        String name = MemberIds.member(link.peer());
-        String line = MemberIds.member(observer.id()) + ": " + name + " at " + link.url() + " rejected the connection: " + link.detail();
-        return switch (link.cause()) {
-            case "wrong_cluster" ->
-                Cause.of(CauseCode.WRONG_CLUSTER, link.peer(),
-                        "a member of another cluster answers at " + name + "'s peer URL " + link.url(),
-                        line);
-            case "member_removed" ->
-                Cause.of(CauseCode.REMOVED, observer.id(), name + " reports that " + MemberIds.member(observer.id()) + " was removed",
-                        line);
-            case "data_missing", "data_rolled_back" ->
-                Cause.of(CauseCode.LOST_DATA, observer.id(), name + " reports that " + MemberIds.member(observer.id()) + " has lost data",
-                        line);
-            case "receiver_lost_data" -> Cause.of(CauseCode.LOST_DATA, link.peer(), name + " has lost data", line);
-            case "malformed", "wrong_version", "wrong_receiver", "own_id", "unknown_member" ->
-                Cause.of(CauseCode.HANDSHAKE_REFUSED, link.peer(), name + " rejects the connection: " + link.cause(), line);
-            default -> !link.cause().startsWith("http_4")
-                    ? null
-                    : Cause.of(CauseCode.HANDSHAKE_REFUSED, link.peer(),
-                            "the server at " + name + "'s peer URL " + link.url() + " is not a member's peer port", line);
-        };
-    }
-
     private Optional<Cause> absent(long id, @Nullable Evidence observer, @Nullable Link link) {
         SilentMember silent = state.silent(id);
         Optional<Cause> shortage = shortage(id);
@@ -147,12 +122,17 @@ final class MemberTrouble {
         List<String> lines = List.of(requestLine(id).orElse("no request was sent: " + silent.detail()),
                 observer == null ? "no member that answered has heard from " + MemberIds.member(id) : links.line(observer, id));
         return exit(id).map(exit -> exitCause(id, exit, lines)).or(() -> links.heavyLoss(silent))
+                .or(() -> observer == null ? Optional.empty() : links.sendsOnly(observer, id, lines))
                 .or(() -> Optional.of(noResponse(silent, observer, link, lines)));
     }
 
     private Cause noResponse(SilentMember silent, @Nullable Evidence observer, @Nullable Link link, List<String> lines) {
         long id = silent.id();
         String name = MemberIds.member(id);
+        if (LinkTrouble.isUnresolved(link)) {
+            return new Cause(CauseCode.UNREACHABLE, id, "the host name in " + name + "'s peer URL " + link.url() + " cannot be resolved",
+                    "check that name in DNS; start the member if it is not running", lines, 0);
+        }
         if (isNew(id) && !LinkTrouble.acceptsWithoutResponse(link)) {
             return newMember(silent, link, lines);
         }

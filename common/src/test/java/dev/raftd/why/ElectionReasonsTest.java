@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 class ElectionReasonsTest extends ThreeMembers {
     @Test
     void aFailedLeaderIsNotReportedAsLeader() {
+        two.linkSinceMillis = three.linkSinceMillis = 0;
         two.lastHeard(1, 600);
         three.link(1, "connection_refused", "");
         List<SilentMember> silent = List.of(silent(1, SilentMember.FailureKind.REFUSED));
@@ -105,5 +106,32 @@ class ElectionReasonsTest extends ThreeMembers {
         Cause cause = why(new WhyQuestion.Newest(), List.of(silent(2, SilentMember.FailureKind.REFUSED)), one, three).first();
         assertThat(cause.sentence()).isEqualTo("member 1 can connect to member 3, but its messages do not arrive");
         assertThat(cause.member()).isEqualTo(3);
+    }
+
+    @Test
+    void rejectedHandshakesExplainWhyThereIsNoLeader() {
+        one.lead = three.lead = 0;
+        one.link(2, "connection_refused", "").lastHeard(2, 60_000).link(3, "wrong_version", "").lastHeard(3, 60_000);
+        three.link(2, "connection_refused", "").lastHeard(2, 60_000).link(1, "wrong_version", "").lastHeard(1, 60_000);
+        assertThat(why(new WhyQuestion.Newest(), List.of(silent(2, SilentMember.FailureKind.REFUSED)), one, three).first().code())
+                .isEqualTo(CauseCode.HANDSHAKE_REFUSED);
+    }
+
+    @Test
+    void aSlowNetworkOrDiskExplainsWhyNoElectionSucceeds() {
+        one.lead = two.lead = three.lead = 0;
+        one.connectMillis = 1_500;
+        one.link(2, "", "").link(3, "", "");
+        assertThat(newest().first().code()).isEqualTo(CauseCode.SLOW_NETWORK);
+        two.slowSyncMillis = 3_000;
+        assertThat(newest().first().code()).isEqualTo(CauseCode.DISK_STALLED);
+    }
+
+    @Test
+    void membersThatStillSendMessagesDoNotCountAsDown() {
+        one.lead = 0;
+        one.link(2, "connection_refused", "").link(3, "connection_refused", "").lastHeard(2, 1_200).lastHeard(3, 1_200);
+        List<SilentMember> silent = List.of(silent(2, SilentMember.FailureKind.REFUSED), silent(3, SilentMember.FailureKind.REFUSED));
+        assertThat(why(new WhyQuestion.Newest(), silent, one).causes()).extracting(Cause::code).containsOnly(CauseCode.PEER_PORT_SILENT);
     }
 }

@@ -201,4 +201,28 @@ class LinkTroubleTest extends ThreeMembers {
         three.link(2, "", "");
         assertThat(newest().first().code()).isEqualTo(CauseCode.PARTITION);
     }
+
+    @Test
+    void aMemberThatHasJustStartedIsNotBlamedOnAFirewall() {
+        three.uptimeMillis = 800;
+        one.link(3, "connection_refused", "").match(3, 100).lastHeard(3, 9_000);
+        two.link(3, "connection_refused", "");
+        three.lastHeard(1, 60_000);
+        assertThat(newest().causes()).extracting(Cause::sentence).containsExactly("member 3 started 800 ms ago and is still connecting");
+    }
+
+    @Test
+    void aHandshakeThatAFollowerRejectsIsNotAClosedPort() {
+        two.link(3, "wrong_version", "it answered 409");
+        assertThat(newest().first().code()).isEqualTo(CauseCode.HANDSHAKE_REFUSED);
+    }
+
+    @Test
+    void aNameThatOnlyOneMemberCannotResolveIsThatMembersProblem() {
+        three.link(1, "unknown_host", "peer1").link(2, "unknown_host", "peer2");
+        one.lastHeard(3, 60_000);
+        assertThat(newest().first().member()).isEqualTo(3);
+        assertThat(newest().first().sentence()).isEqualTo("member 3 cannot resolve the host name in member 1's peer URL http://peer1");
+        assertThat(newest().first().next()).contains("DNS");
+    }
 }

@@ -167,4 +167,20 @@ class MemberTroubleTest extends ThreeMembers {
         assertThat(unknown.code()).as("its machine may be down").isEqualTo(CauseCode.UNREACHABLE);
         assertThat(unknown.next()).startsWith("check that its machine is up and that no firewall");
     }
+
+    /// For example, it listens on localhost only, or a firewall rejects all incoming connections.
+    @Test
+    void aMemberThatRefusesAllConnectionsButSendsMessagesIsRunning() {
+        one.link(3, "connection_refused", "").match(3, 100).lastHeard(3, 1_200);
+        assertThat(firstIfThreeIsSilent(FailureKind.REFUSED).code()).isEqualTo(CauseCode.PEER_PORT_SILENT);
+        one.linkSinceMillis = 1_200;
+        one.link(3, "connection_refused", "");
+        assertThat(firstIfThreeIsSilent(FailureKind.REFUSED).code()).as("it was killed").isEqualTo(CauseCode.UNREACHABLE);
+    }
+
+    @Test
+    void anUnknownHostNameIsReported() {
+        one.link(3, "unknown_host", "peer3").match(3, 100).lastHeard(3, 60_000);
+        assertThat(firstIfThreeIsSilent(FailureKind.UNREACHABLE).next()).contains("DNS");
+    }
 }
