@@ -260,6 +260,7 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
     private List<Cause> writeBlockers() {
         List<Cause> causes = new ArrayList<>();
         ProcessTrouble.of(leader.evidence()).ifPresent(causes::add);
+        ProcessTrouble.alarms(leader.evidence()).stream().filter(alarm -> alarm.code() == CauseCode.STORE_FULL).forEach(causes::add);
         Evidence.LeaderEvidence l = leader.leading();
         String name = MemberIds.member(leader.id());
         if (leader.status().raft().leadTransferee() != 0) {

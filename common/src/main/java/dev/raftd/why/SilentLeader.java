@@ -22,9 +22,16 @@ record SilentLeader(ClusterState state, MemberTrouble trouble, ReportedLeader le
         causes.add(trouble.shortage(leader.id()).or(this::slowNetwork)
                 .orElseGet(() -> Cause.of(CauseCode.CLIENT_PORT_SILENT, leader.id(), leader.sentence(), evidence)));
         state.members().stream().map(ProcessTrouble::of).flatMap(Optional::stream).sorted(CauseOrder.BY_URGENCY).forEach(causes::add);
+        state.voters().stream().filter(id -> id != leader.id()).map(this::disconnected).flatMap(Optional::stream).forEach(causes::add);
         return new Diagnosis(question instanceof WhyQuestion.AboutEntry(long index) ? index : 0, leader.sentence() + committed(question),
                 false,
                 List.of(), state.voters().stream().map(this::voter).toList(), causes, silent);
+    }
+
+    /// Followers do not regularly send messages to each other, so only a failed connection shows that one has a problem.
+    private Optional<Cause> disconnected(long id) {
+        return state.members().stream().filter(e -> LinkTrouble.isDown(ClusterState.link(e, id).orElse(null)))
+                .map(e -> trouble.observed(id, e)).flatMap(Optional::stream).min(CauseOrder.BY_URGENCY);
     }
 
     /// A slow network also delays the leader's answer to raftctl.

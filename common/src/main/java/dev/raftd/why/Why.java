@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /// Finds out why an entry, an election or a read is waiting.
@@ -23,6 +24,9 @@ public final class Why {
         /// Why linearizable reads wait.
         record AboutReads() implements WhyQuestion {}
     }
+
+    private static final Set<CauseCode> CATCHING_UP = Set.of(CauseCode.SNAPSHOT_PENDING, CauseCode.PROBING, CauseCode.WINDOW_FULL,
+            CauseCode.APPLY_BEHIND, CauseCode.BEHIND);
 
     private Why() {}
 
@@ -42,6 +46,9 @@ public final class Why {
         // a learner never delays writes
         Predicate<Cause> concernsLearner = cause -> cause.member() != 0 && !state.voters().contains(cause.member());
         demote(causes, concernsLearner, concernsLearner.negate().and(cause -> cause.code().compareTo(CauseCode.LOG_WRITER_QUEUE) <= 0));
+        // catching up ends without help, and is often the result of another cause
+        demote(causes, cause -> CATCHING_UP.contains(cause.code()),
+                concernsLearner.negate().and(cause -> cause.code().compareTo(CauseCode.LEADER_UNSTABLE) <= 0));
         // a slow member also answers raftctl late, so other causes may explain a silent client port
         demote(causes, cause -> cause.code() == CauseCode.CLIENT_PORT_SILENT,
                 cause -> cause.code().compareTo(CauseCode.CLIENT_PORT_SILENT) < 0);

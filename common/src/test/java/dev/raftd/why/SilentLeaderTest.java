@@ -57,4 +57,12 @@ class SilentLeaderTest extends ThreeMembers {
         assertThat(why(new WhyQuestion.Newest(), silent, two, three).first().code()).as("gaps are normal with this heartbeat interval")
                 .isEqualTo(CauseCode.CLIENT_PORT_SILENT);
     }
+
+    @Test
+    void aSilentLeaderDoesNotHideAFollowerThatIsDown() {
+        two.link(3, "connection_refused", "").lastHeard(3, 60_000);
+        List<SilentMember> silent = List.of(silent(1, SilentMember.FailureKind.UNREACHABLE), silent(3, SilentMember.FailureKind.REFUSED));
+        assertThat(why(new WhyQuestion.Newest(), silent, two).causes()).extracting(Cause::code).containsExactly(CauseCode.UNREACHABLE,
+                CauseCode.CLIENT_PORT_SILENT);
+    }
 }

@@ -83,4 +83,24 @@ class WhyTest extends ThreeMembers {
         Diagnosis diagnosis = why(new WhyQuestion.Newest(), List.of(silent(4, SilentMember.FailureKind.REFUSED)), one, two, three);
         assertThat(diagnosis.causes()).extracting(Cause::code).containsExactly(CauseCode.LOG_WRITER_QUEUE, CauseCode.UNREACHABLE);
     }
+
+    @Test
+    void aMemberThatCatchesUpComesAfterProblemsThatLast() {
+        one.match(3, 10);
+        three.last = three.applied = 10;
+        one.steadySyncMillis = 400;
+        assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.LOG_WRITER_QUEUE, CauseCode.BEHIND);
+        one.steadySyncMillis = 0;
+        three.starts = 8;
+        three.uptimeMillis = 4_000;
+        assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.CRASH_LOOP, CauseCode.BEHIND);
+    }
+
+    @Test
+    void aFullStoreComesBeforeAFailureThatTheClusterTolerates() {
+        one.alarms = List.of(new Alarm("store_full", "the store is full", "delete keys"));
+        one.link(3, "connection_refused", "").match(3, 100).lastHeard(3, 60_000);
+        assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.REFUSED)), one, two).causes())
+                .extracting(Cause::code).containsExactly(CauseCode.STORE_FULL, CauseCode.UNREACHABLE);
+    }
 }
