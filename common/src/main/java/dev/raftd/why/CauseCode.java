@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 /// Stable cause codes, each with the next safe step. If several apply, the one declared first is reported first.
 public enum CauseCode {
     // the cluster as a whole
-    JOINT_CONFIGURATION("start the missing voters, or cancel the change: 'raftctl members' shows it"),
-    QUORUM_LOST("start voters until a majority is running; the causes below explain what is wrong with each voter"),
+    JOINT_CONFIGURATION("restore the missing voters, or cancel the change: 'raftctl members' shows it"),
+    QUORUM_LOST("restore a majority of the voters; the causes below give the next step for each voter"),
     ISOLATED("from another machine, run 'raftctl why -e URL' against the silent members; change nothing until then"),
     PARTITION("repair the network between the voters' peer URLs"),
 
@@ -69,7 +69,7 @@ public enum CauseCode {
     NOT_A_VOTER("nothing: a quorum does not need this member"),
 
     // elections
-    LOG_TOO_OLD("start the voter with the newest log"),
+    LOG_TOO_OLD("wait for the voter with the newest log to campaign; if it does not, its line in the output says why"),
     SPLIT_VOTE("wait: the next election uses new random timeouts"),
     PRE_VOTE_REJECTED("wait: the voters accept a new leader after an election timeout"),
     CHANGE_UNAPPLIED("wait until that member has applied the change"),

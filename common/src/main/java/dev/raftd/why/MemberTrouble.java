@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class MemberTrouble {
     /// An election or a few pauses cause fewer gaps in ten seconds.
     private static final int GAPS_MIN = 4;
+    /// The term of the entries that a member writes before its cluster has elected a leader.
+    private static final long BOOTSTRAP_TERM = 1;
 
     private final ClusterState state;
     private final LinkTrouble links;
@@ -63,8 +65,8 @@ final class MemberTrouble {
         return state.member(id) == null ? absent(id, observer, link) : Optional.empty();
     }
 
-    /// If the member is a leader or has one, it belongs to another cluster. Otherwise, it was meant to join this cluster, but was started
-    /// with the wrong options.
+    /// If the member has ever had a leader, it belongs to another cluster, and its data may matter. Otherwise, it was meant to join this
+    /// cluster, but was started with the wrong options.
     private Cause foreign(Evidence foreign, @Nullable Evidence observer) {
         String name = MemberIds.member(foreign.id());
         String line = name + " belongs to cluster " + foreign.clusterId()
@@ -72,7 +74,8 @@ final class MemberTrouble {
                         ? ""
                         : ", " + MemberIds.member(observer.id()) + " to "
                                 + observer.clusterId());
-        if (foreign.lead() != 0 || observer == null) {
+        boolean mayHaveData = foreign.lead() != 0 || foreign.election() == null || foreign.election().lastTerm() > BOOTSTRAP_TERM;
+        if (mayHaveData || observer == null) {
             return Cause.of(CauseCode.WRONG_CLUSTER, foreign.id(), "the endpoint of " + name + " belongs to another cluster", line);
         }
         List<String> lines = new ArrayList<>(differences(foreign, observer));

@@ -51,6 +51,7 @@ class MemberTroubleTest extends ThreeMembers {
     void aMemberStartedWithOtherPeersIsDistinguishedFromAMemberOfAnotherCluster() {
         three.clusterId = "c2";
         three.lead = 0;
+        three.lastTerm = 1;
         three.peerUrl = "http://typo";
         one.match(3, 0).lastHeard(3, 60_000);
         assertThat(newest().first().code()).isEqualTo(CauseCode.PEERS_DIFFER);
@@ -182,5 +183,14 @@ class MemberTroubleTest extends ThreeMembers {
     void anUnknownHostNameIsReported() {
         one.link(3, "unknown_host", "peer3").match(3, 100).lastHeard(3, 60_000);
         assertThat(firstIfThreeIsSilent(FailureKind.UNREACHABLE).next()).contains("DNS");
+    }
+
+    /// For example, the other members were recovered without it, or its own cluster has lost its quorum.
+    @Test
+    void aForeignMemberThatOnceHadALeaderIsNotAdvisedToDropItsData() {
+        three.clusterId = "c2";
+        three.lead = 0;
+        one.match(3, 0).lastHeard(3, 60_000);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.WRONG_CLUSTER);
     }
 }

@@ -103,4 +103,11 @@ class WhyTest extends ThreeMembers {
         assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.REFUSED)), one, two).causes())
                 .extracting(Cause::code).containsExactly(CauseCode.STORE_FULL, CauseCode.UNREACHABLE);
     }
+
+    /// The missing voters may be paused, and the voter with the newest log is running if it rejects votes.
+    @Test
+    void causesThatMayConcernRunningMembersDoNotSimplyAdviseAStart() {
+        assertThat(List.of(CauseCode.QUORUM_LOST, CauseCode.LOG_TOO_OLD, CauseCode.JOINT_CONFIGURATION)).extracting(CauseCode::next)
+                .noneMatch(next -> next.startsWith("start"));
+    }
 }
