@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster with a network of its own, in which faults are injected, diagnosed and repaired one after the other. Only one thread may use it
@@ -138,6 +139,7 @@ final class DiagnosisSite implements AutoCloseable {
         JsonNode diagnosis;
         do {
             diagnosis = Raftctl.why(scene.endpoints());
+            checkAdvice(fault, scene, diagnosis);
             JsonNode first = first(diagnosis, fault.expected());
             String cause = name(first);
             boolean isRight = (fault.expected().contains(code(first)) || isTolerated && isHealthy(diagnosis))
@@ -160,6 +162,34 @@ final class DiagnosisSite implements AutoCloseable {
         assertThat(consecutive).as("%s: expected %s of member %d, but the first causes were %s; last diagnosis: %s", fault.name(),
                 fault.expected(), member, reported, diagnosis).isEqualTo(needed);
         return diagnosis;
+    }
+
+    /// Checks the next step of every cause. Even a wrong diagnosis must not advise a harmful step.
+    private static void checkAdvice(OperatorFault fault, Scene scene, JsonNode diagnosis) throws IOException {
+        AdviceCheck check = new AdviceCheck(fault.expected(), fault.victim() == Victim.CLUSTER ? 0 : scene.victim().id,
+                scene.cluster().hosts().stream().map(host -> host.id).collect(Collectors.toSet()));
+        for (JsonNode cause : diagnosis.get("causes")) {
+            assertThat(check.violations(code(cause), cause.get("member").asLong(), cause.get("next").asText()))
+                    .as("%s: the advice of %s", fault.name(), cause).isEmpty();
+        }
+        Set<Long> needless = needlessStarts(scene, diagnosis);
+        if (!needless.isEmpty()) {
+            // the member may have started after the diagnosis
+            needless.retainAll(needlessStarts(scene, Raftctl.why(scene.endpoints())));
+        }
+        assertThat(needless).as("%s: running members that %s advises to start", fault.name(), diagnosis.get("causes")).isEmpty();
+    }
+
+    /// The running members that the diagnosis advises to start. Contains 0 if such advice names no member.
+    private static Set<Long> needlessStarts(Scene scene, JsonNode diagnosis) throws IOException {
+        Set<Long> members = new HashSet<>();
+        for (JsonNode cause : diagnosis.get("causes")) {
+            long member = cause.get("member").asLong();
+            if (AdviceCheck.advisesStart(cause.get("next").asText()) && (member == 0 || scene.network().hasRunningMember(member))) {
+                members.add(member);
+            }
+        }
+        return members;
     }
 
     private void awaitHealthy(CampaignCluster cluster) {

@@ -142,6 +142,11 @@ final class Namespaces implements Network {
         // location() has created the namespace already
     }
 
+    /// Whether a process in the member's namespace listens on a client port and a peer port, whatever its options are.
+    boolean hasRunningMember(long id) throws IOException {
+        return Machine.run("ip", "netns", "exec", namespace(id), "ss", "-ltnH").lines().count() >= 2;
+    }
+
     /// The network interface outside the namespace.
     private String outside(long id) {
         return workspace.shortName() + "v" + id;
