@@ -171,7 +171,7 @@ final class LinkTrouble {
         return state.members().stream()
                 .filter(e -> ClusterState.link(e, silent.id()).filter(link -> connectsSometimes(e, link, silent.how())).isPresent())
                 .findFirst().map(e -> Cause.of(CauseCode.SLOW_NETWORK, silent.id(),
-                        "the network to " + MemberIds.member(silent.id()) + " loses many packets: only some connections to it succeed",
+                        "the network to " + MemberIds.member(silent.id()) + " loses many packets: only some of them arrive",
                         line(e, silent.id()), "request to " + silent.url() + ": " + silent.detail()));
     }
 
@@ -183,10 +183,16 @@ final class LinkTrouble {
         boolean hasReconnected = link.connected() && link.sinceMillis() < silenceMillis
                 && ClusterState.isRecent(observer, link.sinceMillis());
         return switch (request) {
-            case UNREACHABLE -> link.lossPercent() > 0 || hasReconnected;
+            case UNREACHABLE -> link.lossPercent() > 0 || hasReconnected || trickles(link, silenceMillis);
             case NO_ANSWER -> link.lossPercent() > 0 || link.timeouts() > 0;
             case REFUSED, NO_URL, OTHER -> false;
         };
+    }
+
+    /// Whether messages resumed after earlier gaps, or arrived while a connection attempt was failing. A failed machine falls silent once.
+    private static boolean trickles(Link link, long silenceMillis) {
+        boolean resumes = link.gaps() > 1 && silenceMillis < Link.GAP_MILLIS_MAX;
+        return link.connected() && (resumes || link.timeouts() > 0 && silenceMillis < Link.CONNECT_MILLIS_MAX);
     }
 
     private static String partitionSentence(Evidence one, Evidence other) {

@@ -193,4 +193,18 @@ class MemberTroubleTest extends ThreeMembers {
         one.match(3, 0).lastHeard(3, 60_000);
         assertThat(newest().first().code()).isEqualTo(CauseCode.WRONG_CLUSTER);
     }
+
+    @Test
+    void aMemberWhoseMessagesStillTrickleInIsNotUnreachable() {
+        one.gaps = 2;
+        one.link(3, "", "").match(3, 100).lastHeard(3, 1_200);
+        assertThat(firstIfThreeIsSilent(FailureKind.UNREACHABLE).code()).isEqualTo(CauseCode.SLOW_NETWORK);
+        one.gaps = 0;
+        one.timeouts = 1;
+        one.link(3, "", "");
+        assertThat(firstIfThreeIsSilent(FailureKind.UNREACHABLE).code()).isEqualTo(CauseCode.SLOW_NETWORK);
+        one.lastHeard(3, 2_500);
+        assertThat(firstIfThreeIsSilent(FailureKind.UNREACHABLE).code()).as("nothing arrived since the attempt that timed out began")
+                .isEqualTo(CauseCode.UNREACHABLE);
+    }
 }
