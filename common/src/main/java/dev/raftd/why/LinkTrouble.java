@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Why two members cannot exchange messages, even though both answer raftctl.
 final class LinkTrouble {
-    /// Members retry a connection every second, and a new process responds slowly.
+    /// The longest pause before a member retries a connection.
+    private static final long RETRY_MILLIS_MAX = 1_000;
+    /// A new process responds slowly, so the others may need several attempts to connect to it.
     private static final long RECONNECT_MILLIS_MAX = 3_000;
     /// Packet loss does not explain a longer silence.
     private static final long LOSS_SILENCE_MILLIS_MAX = 10_000;
@@ -148,7 +150,11 @@ final class LinkTrouble {
     }
 
     private static boolean isFailing(@Nullable Link link) {
-        return isDown(link) || link != null && link.connectMillis() >= Link.CONNECT_MILLIS_MAX;
+        if (link == null) {
+            return false;
+        }
+        boolean isReconnecting = link.cause().equals("connection_broken") && link.sinceMillis() < RETRY_MILLIS_MAX;
+        return isDown(link) && !isReconnecting || link.connectMillis() >= Link.CONNECT_MILLIS_MAX;
     }
 
     /// The two ends of a cut notice it up to a few seconds apart. A single timeout is the first sign.

@@ -225,4 +225,14 @@ class LinkTroubleTest extends ThreeMembers {
         assertThat(newest().first().sentence()).isEqualTo("member 3 cannot resolve the host name in member 1's peer URL http://peer1");
         assertThat(newest().first().next()).contains("DNS");
     }
+
+    @Test
+    void aConnectionThatBrokeAMomentAgoIsNotAClosedPort() {
+        two.linkSinceMillis = 28;
+        two.link(3, "connection_broken", "the connection was closed");
+        assertThat(newest().healthy()).isTrue();
+        two.linkSinceMillis = 1_000;
+        two.link(3, "connection_broken", "the connection was closed");
+        assertThat(newest().first().code()).as("reconnecting fails").isEqualTo(CauseCode.PEER_PORT_SILENT);
+    }
 }
