@@ -40,7 +40,8 @@ class ElectionReasonsTest extends ThreeMembers {
             Diagnosis diagnosis = why(new WhyQuestion.Newest(), List.of(silent(1, how), silent(2, how)), three);
             assertThat(diagnosis.first().code()).isEqualTo(CauseCode.ISOLATED);
             assertThat(diagnosis.first().sentence()).isEqualTo(
-                    "no majority is reachable from here: needs 2 of {1,2,3}; has {3}; members 1 and 2 may be running with a leader of their own");
+                    "no majority is reachable from here: needs 2 of {1,2,3}; has {3}; "
+                            + "members 1 and 2 may be running with a leader of their own");
             assertThat(diagnosis.answer()).isEqualTo("the members that answered do not know of a leader");
         }
         three.link(1, "connection_refused", "").link(2, "connection_refused", "");
