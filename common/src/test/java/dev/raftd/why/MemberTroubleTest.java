@@ -1,0 +1,210 @@
+package dev.raftd.why;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.api.Evidence.Exit;
+import dev.raftd.api.Evidence.Link;
+import dev.raftd.api.Evidence.Shortage;
+import dev.raftd.api.Evidence;
+import dev.raftd.why.ClusterEvidence.SilentMember.FailureKind;
+import dev.raftd.why.ClusterEvidence.SilentMember;
+import dev.raftd.why.Why.WhyQuestion;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Members that do not answer raftctl, or that belong to another cluster.
+class MemberTroubleTest extends ThreeMembers {
+    @Test
+    void aMemberOfAnotherClusterIsReported() {
+        three.clusterId = "c2";
+        one.match(3, 0).lastHeard(3, 60_000);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.WRONG_CLUSTER);
+        assertThat(newest().first().member()).isEqualTo(3);
+        assertThat(newest().first().next()).contains("--peers", "--cluster-token");
+    }
+
+    @Test
+    void refusalsOfAPeerPortAreReportedWithTheirCause() {
+        one.match(3, 0).lastHeard(3, 60_000);
+        assertThat(refused("wrong_cluster")).isEqualTo(CauseCode.WRONG_CLUSTER);
+        assertThat(refused("receiver_lost_data")).isEqualTo(CauseCode.LOST_DATA);
+        assertThat(refused("wrong_receiver")).isEqualTo(CauseCode.HANDSHAKE_REFUSED);
+        assertThat(refused("http_404")).as("another port").isEqualTo(CauseCode.HANDSHAKE_REFUSED);
+        assertThat(refused("member_removed")).isEqualTo(CauseCode.REMOVED);
+        assertThat(refused("connection_refused")).isEqualTo(CauseCode.UNREACHABLE);
+    }
+
+    private CauseCode refused(String cause) {
+        one.link(3, cause, "it answered 409");
+        return why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.UNREACHABLE)), one, two).first().code();
+    }
+
+    @Test
+    void aMemberThatOtherMembersReachIsNotUnreachable() {
+        one.match(3, 100);
+        Diagnosis diagnosis = why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.UNREACHABLE)), one, two);
+        assertThat(diagnosis.first().code()).isEqualTo(CauseCode.CLIENT_PORT_SILENT);
+        assertThat(diagnosis.causes()).extracting(Cause::code).doesNotContain(CauseCode.UNREACHABLE);
+    }
+
+    @Test
+    void aMemberStartedWithOtherPeersIsDistinguishedFromAMemberOfAnotherCluster() {
+        three.clusterId = "c2";
+        three.lead = 0;
+        three.lastTerm = 1;
+        three.peerUrl = "http://typo";
+        one.match(3, 0).lastHeard(3, 60_000);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.PEERS_DIFFER);
+        assertThat(newest().first().sentence()).isEqualTo("member 3 was started with a different --peers than member 1");
+        assertThat(newest().first().evidence())
+                .contains("member 2 is at http://peer2 according to member 1, but at http://typo2 according to member 3");
+        three.peerUrl = "http://peer";
+        assertThat(newest().first().sentence()).isEqualTo("member 3 was started with a different --cluster-token than member 1");
+    }
+
+    @Test
+    void theReasonOfAnExitIsReported() {
+        one.match(3, 0).lastHeard(3, 60_000);
+        two.exit = new Exit(78, "corrupt", "a record is damaged", 5_000);
+        two.link(3, "connection_refused", "");
+        List<SilentMember> silent = List.of(silent(3, SilentMember.FailureKind.REFUSED));
+        Diagnosis damaged = why(new WhyQuestion.Newest(), silent, one.link(3, "connection_refused", ""), two);
+        assertThat(damaged.first().code()).isEqualTo(CauseCode.EXITED);
+        assertThat(damaged.first().sentence()).isEqualTo("member 3 exited 5.0 s ago with status 78 (corrupt): a record is damaged");
+        two.exit = new Exit(76, "data_missing", "nothing is stored", 5_000);
+        assertThat(why(new WhyQuestion.Newest(), silent, one, two.link(3, "connection_refused", "")).first().code())
+                .isEqualTo(CauseCode.LOST_DATA);
+        two.exit = null;
+        assertThat(why(new WhyQuestion.Newest(), silent, one, two.link(3, "connection_refused", "")).first().code())
+                .isEqualTo(CauseCode.UNREACHABLE);
+    }
+
+    @Test
+    void aMemberThatReportedTooLittleCpuIsNotReportedAsPaused() {
+        List<SilentMember> silent = List.of(silent(3, SilentMember.FailureKind.NO_ANSWER));
+        one.match(3, 0).lastHeard(3, 5_000);
+        assertThat(why(new WhyQuestion.Newest(), silent, one, two).first().code()).isEqualTo(CauseCode.PAUSED);
+        two.shortage = new Shortage("cpu_starved", "it waited for a processor for 4000 ms of the last 10 s", 2_000);
+        two.link(3, "", "");
+        Cause cause = why(new WhyQuestion.Newest(), silent, one, two).first();
+        assertThat(cause.code()).isEqualTo(CauseCode.CPU_STARVED);
+        assertThat(cause.member()).isEqualTo(3);
+        assertThat(cause.evidence()).contains("member 3 reported 2.0 s ago: it waited for a processor for 4000 ms of the last 10 s");
+    }
+
+    @Test
+    void aSlowNetworkExplainsWhyAMemberDoesNotAnswer() {
+        one.lossPercent = 50;
+        one.link(3, "", "").lastHeard(3, 900);
+        assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.NO_ANSWER)), one, two).first().code())
+                .isEqualTo(CauseCode.SLOW_NETWORK);
+    }
+
+    @Test
+    void aMissingLearnerIsReportedWhileTheNewestEntryIsInFlight() {
+        one.learners = two.learners = three.learners = List.of(4L);
+        one.committed = two.committed = three.committed = 100;
+        one.match(2, 110).match(3, 110);
+        Cause first = why(new WhyQuestion.Newest(), List.of(silent(4, SilentMember.FailureKind.NO_URL)), one, two, three).first();
+        assertThat(first.sentence()).isEqualTo("no member has heard from member 4 yet");
+    }
+
+    @Test
+    void aMemberThatLagsAndAnswersLateOverAFastNetworkLacksCpu() {
+        one.match(3, 100).lags = List.of(new Evidence.Lag(3, 20, 2_000, false, 2_000));
+        assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.NO_ANSWER)), one, two).first().code())
+                .isEqualTo(CauseCode.CPU_STARVED);
+        assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.UNREACHABLE)), one, two).first().code())
+                .as("a firewall blocks the client port").isEqualTo(CauseCode.BEHIND);
+    }
+
+    private Cause firstIfThreeIsSilent(FailureKind how) {
+        return why(new WhyQuestion.Newest(), List.of(silent(3, how)), one, two).first();
+    }
+
+    @Test
+    void aSilentMemberThatHasJustAcceptedAConnectionLosesPackets() {
+        one.match(3, 100).lastHeard(3, 2_700);
+        assertThat(firstIfThreeIsSilent(FailureKind.UNREACHABLE).code()).as("an old connection").isEqualTo(CauseCode.UNREACHABLE);
+        one.linkSinceMillis = 1_400;
+        one.link(3, "", "");
+        assertThat(firstIfThreeIsSilent(FailureKind.UNREACHABLE).code()).isEqualTo(CauseCode.SLOW_NETWORK);
+    }
+
+    @Test
+    void packetLossThatAnyMemberMeasuredExplainsASilentMember() {
+        one.match(3, 100).lastHeard(3, 2_700);
+        two.lossPercent = 50;
+        two.link(3, "", "");
+        assertThat(firstIfThreeIsSilent(FailureKind.UNREACHABLE).code()).isEqualTo(CauseCode.SLOW_NETWORK);
+    }
+
+    @Test
+    void aMemberThatAcceptsOnlySomeConnectionsIsNotPaused() {
+        one.timeouts = 1;
+        one.link(3, "", "").match(3, 100).lastHeard(3, 2_700);
+        assertThat(firstIfThreeIsSilent(FailureKind.NO_ANSWER).code()).isEqualTo(CauseCode.SLOW_NETWORK);
+        one.lastHeard(3, 600_000);
+        assertThat(firstIfThreeIsSilent(FailureKind.NO_ANSWER).code()).as("its backlog is full").isEqualTo(CauseCode.PAUSED);
+    }
+
+    @Test
+    void aMemberWhoseMessagesArriveInBurstsLacksCpu() {
+        one.gaps = 5;
+        one.link(3, "", "").match(3, 100).lastHeard(3, 1_400);
+        assertThat(firstIfThreeIsSilent(FailureKind.NO_ANSWER).code()).isEqualTo(CauseCode.CPU_STARVED);
+        one.lastHeard(3, 5_000);
+        assertThat(firstIfThreeIsSilent(FailureKind.NO_ANSWER).code()).as("it has stopped since").isEqualTo(CauseCode.PAUSED);
+    }
+
+    @Test
+    void aNewMemberWhoseMachineIsUpButDropsPeerConnectionsIsBehindAFirewall() {
+        one.learners = two.learners = three.learners = List.of(4L);
+        one.connectMillis = Link.CONNECT_MILLIS_MAX;
+        one.link(4, "no_answer", "Connect timed out").match(4, 0);
+        assertThat(why(new WhyQuestion.Newest(), List.of(silent(4, FailureKind.REFUSED)), one, two, three).first().code())
+                .isEqualTo(CauseCode.PEER_PORT_SILENT);
+        Cause unknown = why(new WhyQuestion.Newest(), List.of(silent(4, FailureKind.NO_URL)), one, two, three).first();
+        assertThat(unknown.code()).as("its machine may be down").isEqualTo(CauseCode.UNREACHABLE);
+        assertThat(unknown.next()).startsWith("check that its machine is up and that no firewall");
+    }
+
+    /// For example, it listens on localhost only, or a firewall rejects all incoming connections.
+    @Test
+    void aMemberThatRefusesAllConnectionsButSendsMessagesIsRunning() {
+        one.link(3, "connection_refused", "").match(3, 100).lastHeard(3, 1_200);
+        assertThat(firstIfThreeIsSilent(FailureKind.REFUSED).code()).isEqualTo(CauseCode.PEER_PORT_SILENT);
+        one.linkSinceMillis = 1_200;
+        one.link(3, "connection_refused", "");
+        assertThat(firstIfThreeIsSilent(FailureKind.REFUSED).code()).as("it was killed").isEqualTo(CauseCode.UNREACHABLE);
+    }
+
+    @Test
+    void anUnknownHostNameIsReported() {
+        one.link(3, "unknown_host", "peer3").match(3, 100).lastHeard(3, 60_000);
+        assertThat(firstIfThreeIsSilent(FailureKind.UNREACHABLE).next()).contains("DNS");
+    }
+
+    /// For example, the other members were recovered without it, or its own cluster has lost its quorum.
+    @Test
+    void aForeignMemberThatOnceHadALeaderIsNotAdvisedToDropItsData() {
+        three.clusterId = "c2";
+        three.lead = 0;
+        one.match(3, 0).lastHeard(3, 60_000);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.WRONG_CLUSTER);
+    }
+
+    @Test
+    void aMemberWhoseMessagesStillTrickleInIsNotUnreachable() {
+        one.gaps = 2;
+        one.link(3, "", "").match(3, 100).lastHeard(3, 1_200);
+        assertThat(firstIfThreeIsSilent(FailureKind.UNREACHABLE).code()).isEqualTo(CauseCode.SLOW_NETWORK);
+        one.gaps = 0;
+        one.timeouts = 1;
+        one.link(3, "", "");
+        assertThat(firstIfThreeIsSilent(FailureKind.UNREACHABLE).code()).isEqualTo(CauseCode.SLOW_NETWORK);
+        one.lastHeard(3, 2_500);
+        assertThat(firstIfThreeIsSilent(FailureKind.UNREACHABLE).code()).as("nothing arrived since the attempt that timed out began")
+                .isEqualTo(CauseCode.UNREACHABLE);
+    }
+}
