@@ -47,8 +47,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Client for a cluster. Sends each request to the endpoint that answered last. If that fails, tries the others in turn, as long as a retry
-/// is safe and may help.
+/// Client for a cluster. Sends each request to the endpoint that answered last. If that fails or is slow, tries the others in turn, as
+/// long as a retry is safe and may help.
 public final class Cluster {
     /// Errors after which another member may still serve the request.
     private static final Set<String> RETRIABLE_ERRORS = Stream
@@ -452,8 +452,24 @@ public final class Cluster {
     }
 
     private <T> T send(ApiRequest<T> request, Duration timeLimit) throws RequestException {
-        Failures failures = new Failures();
         long deadlineNanos = System.nanoTime() + timeLimit.toNanos();
+        if (request.safety() == Safety.WRITE || endpoints.size() == 1) {
+            return sendInTurn(request, deadlineNanos);
+        }
+        ParallelRequests<EndpointAttempt<T>> attempts = new ParallelRequests<>();
+        try {
+            return sendHedged(request, deadlineNanos, attempts);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw RequestException.interrupted(request.safety() != Safety.READ);
+        } finally {
+            attempts.cancel();
+        }
+    }
+
+    /// Tries the next endpoint only after the previous one has failed.
+    private <T> T sendInTurn(ApiRequest<T> request, long deadlineNanos) throws RequestException {
+        Failures failures = new Failures();
         int first = preferred;
         for (int i = 0; i < endpoints.size(); i++) {
             int position = (first + i) % endpoints.size();
@@ -461,9 +477,7 @@ public final class Cluster {
             if (leftNanos <= 0) {
                 break;
             }
-            // A repeatable request leaves time to try the remaining endpoints.
-            long shareNanos = request.safety() == Safety.WRITE ? leftNanos : leftNanos / (endpoints.size() - i);
-            Attempt<T> attempt = transport.attempt(endpoints.get(position), request, Duration.ofNanos(shareNanos));
+            Attempt<T> attempt = transport.attempt(endpoints.get(position), request, Duration.ofNanos(leftNanos));
             if (attempt instanceof Attempt.Answered<T>(T answer)) {
                 preferred = position;
                 return answer;
@@ -473,10 +487,44 @@ public final class Cluster {
         throw failures.toException(request.safety());
     }
 
+    private record EndpointAttempt<T>(int position, Attempt<T> attempt) {}
+
+    /// Also tries the next endpoint when an attempt has used its share of the time. The slow attempt continues until the deadline, because
+    /// a member without a leader waits for an election before it answers `no_leader`.
+    private <T> T sendHedged(ApiRequest<T> request, long deadlineNanos, ParallelRequests<EndpointAttempt<T>> attempts)
+            throws RequestException, InterruptedException {
+        Failures failures = new Failures();
+        int first = preferred;
+        for (int i = 0;; i++) {
+            long leftNanos = deadlineNanos - System.nanoTime();
+            EndpointAttempt<T> done;
+            if (i < endpoints.size() && leftNanos > 0) {
+                int position = (first + i) % endpoints.size();
+                attempts.start(() -> new EndpointAttempt<>(position,
+                        transport.attempt(endpoints.get(position), request, Duration.ofNanos(leftNanos))));
+                done = attempts.poll(leftNanos / (endpoints.size() - i));
+            } else if (attempts.hasPending()) {
+                done = attempts.take();
+            } else {
+                throw failures.toException(request.safety());
+            }
+            if (done == null) {
+                continue;
+            }
+            if (done.attempt instanceof Attempt.Answered<T>(T answer)) {
+                preferred = done.position;
+                return answer;
+            }
+            failures.hasRunningAttempt = attempts.hasPending();
+            failures.add(endpoints.get(done.position), done.attempt, request.safety());
+        }
+    }
+
     /// Collects the failures of the endpoints tried so far.
     private static final class Failures {
         private final StringBuilder reasons = new StringBuilder();
         private boolean hasLostAttempt;
+        private boolean hasRunningAttempt;
         /// The last error with an unknown outcome; if there is none, the first error.
         private @Nullable Problem refusal;
 
@@ -498,9 +546,9 @@ public final class Cluster {
             }
         }
 
-        /// Whether an earlier attempt may have been applied, or may still be applied.
+        /// Whether another attempt may have been applied, or may still be applied.
         private boolean mayBeApplied() {
-            return hasLostAttempt || refusal != null && refusal.outcome() == Outcome.UNKNOWN;
+            return hasLostAttempt || hasRunningAttempt || refusal != null && refusal.outcome() == Outcome.UNKNOWN;
         }
 
         void add(Endpoint endpoint, String reason) {

@@ -62,6 +62,11 @@ public final class ParallelRequests<T> implements AutoCloseable {
         }
     }
 
+    /// Interrupts the requests that are still running, which closes their connections. Does not wait for them.
+    void cancel() {
+        executor.shutdownNow();
+    }
+
     /// Waits for the requests that are still running.
     @Override
     public void close() {

@@ -438,4 +438,21 @@ class ClusterTest {
         one.on("GET /v1/kv/a%2Fb%25%20%C3%A9", Samples.got(VALUE));
         assertThat(cluster(one).get(Bytes.utf8("a/b% é"), false).kv().value()).isEqualTo(VALUE);
     }
+
+    /// A member without a leader waits for an election before it answers, which takes most of the client's timeout.
+    @Test
+    void waitsForASlowRejectionWhileItTriesTheOtherEndpoints() {
+        one.refuseAfter(GET, Duration.ofSeconds(2), ErrorCode.NO_LEADER);
+        List<Endpoint> endpoints = List.of(one.endpoint(), new Endpoint(FakeMember.closedUrl()), new Endpoint(FakeMember.closedUrl()));
+        Cluster cluster = new Cluster(transport, endpoints, Duration.ofMillis(3_600));
+        assertThat(failure(() -> cluster.get(KEY, false)).problem().code()).isEqualTo("no_leader");
+    }
+
+    @Test
+    void outcomeIsUnknownIfAWriteIsRejectedWhileAnEarlierAttemptIsRunning() {
+        one.stall(PUT);
+        two.refuse(PUT, ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
+        Cluster cluster = new Cluster(transport, List.of(one.endpoint(), two.endpoint()), Duration.ofSeconds(2));
+        assertThat(failure(() -> cluster.put(KEY, VALUE, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+    }
 }

@@ -91,6 +91,12 @@ public final class FakeMember implements AutoCloseable {
         return on(request, problem(Problem.of(code, "test rejection", outcome, "r-1")));
     }
 
+    /// Rejects the request after a delay.
+    public FakeMember refuseAfter(String request, Duration delay, ErrorCode code) {
+        MockResponse rejection = problem(Problem.of(code, "test rejection", null, "r-1"));
+        return on(request, rejection.newBuilder().headersDelay(delay.toMillis(), TimeUnit.MILLISECONDS).build());
+    }
+
     /// Closes the connection instead of responding.
     public FakeMember hangUp(String request) {
         return on(request, new MockResponse.Builder().onResponseStart(SocketEffect.ShutdownConnection.INSTANCE).build());
