@@ -18,9 +18,9 @@ import picocli.CommandLine.Parameters;
                         "operations to run if not. An empty line ends a part. Conditions compare value,",
                         "version, create, mod or lease with =, !=, < or >. Operations are put, get and",
                         "del; get and del accept --prefix. The JSON body of 'POST /v1/txn' also works.", "",
-                        "Example:",
-                        "  value(\"owner\") = \"\"", "",
-                        "  put owner me --lease 1a2b", "",
+                        "Example: take the key if it does not exist, or else print its owner.",
+                        "  create(\"owner\") = 0", "",
+                        "  put owner me", "",
                         "  get owner"})
 final class TxnCommand implements Callable<Integer> {
     private final Invocation invocation;

@@ -83,7 +83,9 @@ public final class KeyValueView {
     public static void transaction(TxnResponse answer, LineOutput out) {
         out.line((answer.succeeded() ? "all conditions held" : "a condition did not hold") + "  revision " + answer.revision());
         for (TxnResponse.OperationOutput result : answer.results()) {
-            if (result.kvs() != null) {
+            if (result.kvs() != null && result.kvs().isEmpty()) {
+                out.line("(no key found)");
+            } else if (result.kvs() != null) {
                 result.kvs().forEach(kv -> out.line(Printable.word(kv.key()) + " " + Printable.word(kv.value())));
             } else if (result.deleted() != null) {
                 out.line("deleted " + result.deleted());

@@ -602,4 +602,11 @@ class CommandsTest {
         assertThat(run.status()).isEqualTo(ExitCode.USAGE);
         assertThat(run.err()).startsWith("raftctl: malformed_import: line 1 is not of the form ");
     }
+
+    @Test
+    void txnReportsAGetThatFindsNoKey() {
+        member.on("POST /v1/txn", new TxnResponse(7, true, List.of(new TxnResponse.OperationOutput(List.of(), null, null))));
+        assertThat(Ctl.at(member.url()).input("create(\"owner\") = 0\n\nget owner\n").run("txn").out())
+                .isEqualTo("all conditions held  revision 7\n(no key found)\n");
+    }
 }
