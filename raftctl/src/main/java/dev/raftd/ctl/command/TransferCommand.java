@@ -1,13 +1,22 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.MemberIds;
+import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Evidence;
+import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.view.MembersView;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "transfer", description = "Transfers leadership to a member, then prints the new leader.")
+@Command(name = "transfer", description = {"Transfers leadership to a member, then prints the new leader.",
+        "Rejects a member that is down, because writes wait during a transfer."})
 final class TransferCommand implements Callable<Integer> {
+    private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(1);
+
     private final Invocation invocation;
 
     @Parameters(index = "0", paramLabel = "ID", converter = MemberIdConverter.class, description = "Id of the member.")
@@ -19,6 +28,23 @@ final class TransferCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        return invocation.show(invocation.cluster().transfer(id), MembersView::transferred);
+        Cluster cluster = invocation.cluster();
+        if (isDown(cluster)) {
+            throw new CommandException(ExitCode.REFUSED, ErrorCode.TRANSFER_FAILED.toString(),
+                    MemberIds.member(id) + " is down: it does not respond, and the leader has no connection to it",
+                    "start it, or choose a member that responds in 'raftctl status'");
+        }
+        return invocation.show(cluster.transfer(id), MembersView::transferred);
+    }
+
+    /// Requires the leader's evidence too, because a firewall may hide a healthy member from this client.
+    private boolean isDown(Cluster cluster) {
+        try {
+            List<Evidence> answers = ClusterSurvey.within(SURVEY_TIMEOUT, cluster).collect().evidence();
+            return answers.stream().noneMatch(member -> member.id() == id) && answers.stream().filter(member -> member.leading() != null)
+                    .flatMap(leader -> leader.links().stream()).anyMatch(link -> link.peer() == id && !link.connected());
+        } catch (CommandException e) {
+            return false; // no member answered in time; the transfer request has a longer timeout and reports the failure
+        }
     }
 }

@@ -462,7 +462,18 @@ class CommandsTest {
     void transferPrintsTheNewLeader() {
         member.on("POST /v1/transfer", new TransferResponse(2, 4));
         assertThat(run("transfer", "2").out()).isEqualTo("member 2 leads term 4\n");
-        assertThat(sent(0)).isEqualTo("{\"to\":2}");
+        assertThat(sent(1)).isEqualTo("{\"to\":2}");
+    }
+
+    @Test
+    void transferRejectsAMemberThatNeitherTheLeaderNorTheClientCanReach() {
+        String connected = FakeMember.json(Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, member.url(), true),
+                Samples.member(2, FakeMember.closedUrl(), false)));
+        member.text("GET /v1/why?index=0", 200, "application/json", connected.replace("\"connected\":true", "\"connected\":false"))
+                .text("GET /v1/why?index=0", 200, "application/json", connected).on("POST /v1/transfer", new TransferResponse(2, 4));
+        assertThat(run("transfer", "2").err()).startsWith("raftctl: transfer_failed: member 2 is down: ");
+        assertThat(member.requests()).noneMatch(request -> request.getMethod().equals("POST"));
+        assertThat(run("transfer", "2").out()).as("the leader can reach it").isEqualTo("member 2 leads term 4\n");
     }
 
     @Test
