@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "lease", description = {"Lists leases. Subcommands grant, renew, inspect and revoke them.",
+@Command(name = "lease", description = {"Lists leases. Subcommands: grant, keep-alive, ttl, revoke and list.",
         "Keys written with 'put --lease' are deleted when the lease ends."}, synopsisSubcommandLabel = "[COMMAND]")
 final class LeaseCommand implements Callable<Integer>, Configured {
     private final Invocation invocation;
@@ -26,8 +26,8 @@ final class LeaseCommand implements Callable<Integer>, Configured {
     @Override
     public void configure(CommandLine self) {
         self.addSubcommand("grant", new Grant(invocation));
-        self.addSubcommand("keep-alive", new KeepAlive(invocation), "keepalive");
-        self.addSubcommand("ttl", new Ttl(invocation), "timetolive");
+        self.addSubcommand("keep-alive", new KeepAlive(invocation), "keepalive", "renew");
+        self.addSubcommand("ttl", new Ttl(invocation), "timetolive", "inspect");
         self.addSubcommand("revoke", new Revoke(invocation));
         self.addSubcommand("list", new ListLeases(invocation));
     }

@@ -188,4 +188,11 @@ class FailuresTest {
     void rejectsJsonTogetherWithAnotherFormat(String line) {
         assertThat(Ctl.at(FakeMember.closedUrl()).run((line + " -o json").split(" ")).err()).contains("and -o json cannot be combined");
     }
+
+    @ParameterizedTest
+    @CsvSource({"renew, POST", "inspect, GET"})
+    void leaseCommandsHaveAliases(String alias, String method) {
+        run("lease", alias, "1a");
+        assertThat(member.requests()).extracting(request -> request.getMethod()).containsExactly(method);
+    }
 }
