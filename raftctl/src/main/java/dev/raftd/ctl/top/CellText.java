@@ -45,7 +45,9 @@ final class CellText {
     }
 
     static String unreachable(MemberRow row) {
-        return "unreachable for " + Numbers.duration(row.unreachableSeconds()) + ": " + Printable.line(row.reason());
+        long seconds = row.unreachableSeconds();
+        String duration = seconds == MemberRow.UNKNOWN_SECONDS ? "" : " for " + Numbers.duration(seconds);
+        return "unreachable" + duration + ": " + Printable.line(row.reason());
     }
 
     /// Unusual states of a peer.
@@ -59,8 +61,9 @@ final class CellText {
         }
         if (peer.pendingSnapshot() != 0) {
             remarks.append(" snapshot ").append(peer.pendingSnapshot());
-        } else if (peer.paused() && !peer.inflightsFull()) {
-            remarks.append(" paused");
+        } else if (peer.paused() && !peer.inflightsFull() && peer.recentActive()) {
+            // Raft calls this state "paused", but 'raftctl why' uses that word for a frozen process.
+            remarks.append(" throttled");
         }
         return remarks.toString().strip();
     }

@@ -25,9 +25,11 @@ record Frame(List<MemberRow> rows) {
     ///
     /// @param status             the member's response, null if it did not respond
     /// @param rates              null if there is no previous response to compare with
-    /// @param unreachableSeconds time since the first failed poll
+    /// @param unreachableSeconds time since the first failed poll; [#UNKNOWN_SECONDS] if the member has never responded
     /// @param reason             why the member did not respond
     record MemberRow(long id, @Nullable StatusResponse status, @Nullable Rates rates, long unreachableSeconds, String reason) {
+        static final long UNKNOWN_SECONDS = -1;
+
         static MemberRow of(StatusResponse status, @Nullable Rates rates) {
             return new MemberRow(status.self().id(), status, rates, 0, "");
         }

@@ -53,4 +53,10 @@ class ChangeTrackerTest {
         assertThat(tracker.add(new Poll(2 * SECOND, List.of())).rows()).isEmpty();
         assertThat(poll(3, Poll.PolledMember.of(counted(400))).rates()).isNull();
     }
+
+    @Test
+    void outageThatBeganBeforeTheFirstPollHasNoDuration() {
+        poll(1, Poll.PolledMember.unreachable(2, "refused"));
+        assertThat(CellText.unreachable(poll(2, Poll.PolledMember.unreachable(2, "refused")))).isEqualTo("unreachable: refused");
+    }
 }

@@ -2,6 +2,7 @@ package dev.raftd.ctl.top;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.StatusResponse.PeerStatus;
 import dev.raftd.ctl.top.Frame.MemberRow;
 import dev.raftd.ctl.top.ViewState.Mode;
 import java.io.IOException;
@@ -148,5 +149,11 @@ class PainterTest {
     void escapesControlCharactersFromMembers() {
         Frame frame = new Frame(List.of(MemberRow.unreachable(1, 3, "\u001b[2J bad \n events")));
         assertThat(text(paint(frame, ViewState.START, 80, 10, PLAIN))).doesNotContain("\u001b").contains("bad");
+    }
+
+    @Test
+    void peerThatTheLeaderWaitsForIsNotCalledPaused() {
+        assertThat(CellText.remarks(new PeerStatus(2, "StateProbe", 5, 6, 0, false, 0, 0, false, true, false))).isEqualTo("silent");
+        assertThat(CellText.remarks(new PeerStatus(2, "StateProbe", 5, 6, 0, false, 0, 0, true, true, false))).isEqualTo("throttled");
     }
 }

@@ -11,6 +11,8 @@ import dev.raftd.api.Paths;
 import dev.raftd.api.Problem;
 import dev.raftd.server.transport.ForwardingSockets;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.ConnectException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -73,7 +75,7 @@ final class JourneyClient {
         client.newCall(new okhttp3.Request.Builder().url(url).header("Host", "localhost").build()).enqueue(new Callback() {
             @Override
             public void onFailure(Call call, IOException e) {
-                result.complete(missing(member, "did not answer at " + member.peerUrl() + " within " + timeoutMillis + " ms"));
+                result.complete(missing(member, "did not answer at " + member.peerUrl() + failureReason(e)));
             }
 
             @Override
@@ -82,6 +84,14 @@ final class JourneyClient {
             }
         });
         return result;
+    }
+
+    private String failureReason(IOException e) {
+        return switch (e) {
+            case InterruptedIOException _ -> " within " + timeoutMillis + " ms";
+            case ConnectException _ -> ": connection refused";
+            default -> ": the connection failed";
+        };
     }
 
     private static PartResult missing(Member member, String reason) {

@@ -108,7 +108,8 @@ class JourneyEndpointTest extends ServerTest {
             members("http://127.0.0.1:1", "http://127.0.0.1:" + silent.getLocalPort(), "");
             List<JourneyMissing> missing = journey("index=7").missing();
             assertThat(missing).extracting(JourneyMissing::member).containsExactly(2L, 3L, 4L);
-            assertThat(missing).extracting(JourneyMissing::reason).containsExactly("did not answer at http://127.0.0.1:1 within 100 ms",
+            assertThat(missing).extracting(JourneyMissing::reason).containsExactly(
+                    "did not answer at http://127.0.0.1:1: connection refused",
                     "did not answer at http://127.0.0.1:" + silent.getLocalPort() + " within 100 ms",
                     "has an invalid peer URL");
         }
