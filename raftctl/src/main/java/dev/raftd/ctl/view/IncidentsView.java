@@ -14,15 +14,21 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// The incidents of all members as one timeline, the number of incidents by code, and the peak measurements.
 public final class IncidentsView {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT).withZone(ZoneId.systemDefault());
+    /// Reports of the same incident by several members are at most this far apart. The page uses the same limit.
+    private static final long SAME_INCIDENT_MILLIS = 10_000;
 
     /// @param sinceMillis milliseconds since 1970, 0 for all incidents
     /// @param silent      ids of the members that did not answer
@@ -34,7 +40,14 @@ public final class IncidentsView {
     }
 
     /// An incident and the member that noticed it.
-    private record ObservedIncident(long observer, Incident incident) {}
+    private record ObservedIncident(long observer, Incident incident) {
+        String subject() {
+            return incident.code() + " " + incident.member();
+        }
+    }
+
+    /// One incident and all members that noticed it.
+    private record MergedIncident(long atMillis, Set<Long> observers) {}
 
     private record Peak(long value, String unit, long atMillis) {}
 
@@ -62,10 +75,18 @@ public final class IncidentsView {
         counts(all, out);
         out.line("");
         TextTable table = new TextTable("TIME", "NOTICED BY", "CODE", "MEMBER", "DETAIL");
+        Map<String, String> ongoing = new HashMap<>();
         for (ObservedIncident n : all) {
+            String key = n.observer + " " + n.subject();
+            String detail = n.incident.detail();
+            if (n.incident.endsProblem()) {
+                detail += ": " + Objects.requireNonNullElse(ongoing.remove(key), "a problem that began before this period");
+            } else {
+                ongoing.put(key, detail);
+            }
             table.row(TIME.format(Instant.ofEpochMilli(n.incident.atMillis())), Long.toUnsignedString(n.observer),
                     Printable.line(n.incident.code()),
-                    MemberIds.orDash(n.incident.member()), Printable.line(n.incident.detail()));
+                    MemberIds.orDash(n.incident.member()), Printable.line(detail));
         }
         out.table(table);
     }
@@ -99,10 +120,19 @@ public final class IncidentsView {
         }
     }
 
+    /// Counts an incident once, even if several members noticed it.
     private static void counts(List<ObservedIncident> all, LineOutput out) {
         Map<String, Long> counts = new TreeMap<>();
-        all.stream().filter(n -> !n.incident.endsProblem())
-                .forEach(n -> counts.merge(n.incident.code(), 1L, Long::sum));
+        Map<String, MergedIncident> latest = new HashMap<>();
+        for (ObservedIncident n : all.stream().filter(each -> !each.incident.endsProblem()).toList()) {
+            MergedIncident same = latest.get(n.subject());
+            if (same == null || n.incident.atMillis() - same.atMillis >= SAME_INCIDENT_MILLIS || same.observers.contains(n.observer)) {
+                same = new MergedIncident(n.incident.atMillis(), new HashSet<>());
+                latest.put(n.subject(), same);
+                counts.merge(n.incident.code(), 1L, Long::sum);
+            }
+            same.observers.add(n.observer);
+        }
         TextTable table = new TextTable("COUNT", "CODE");
         counts.entrySet().stream().sorted(Map.Entry.<String, Long>comparingByValue().reversed())
                 .forEach(e -> table.row(e.getValue(), Printable.line(e.getKey())));

@@ -2,6 +2,7 @@ package dev.raftd.ctl.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.IncidentsResponse.Incident;
 import dev.raftd.api.IncidentsResponse.LinkSample;
 import dev.raftd.api.IncidentsResponse.LoadSample;
 import dev.raftd.api.IncidentsResponse;
@@ -40,5 +41,21 @@ class IncidentsViewTest {
                 "1       round trip to member 2                     40 ms    30",
                 "1       bytes not acknowledged by member 2         9000     20",
                 "1       oldest entry not acknowledged by member 2  4000 ms  20");
+    }
+
+    @Test
+    void incidentThatSeveralMembersNoticedCountsOnce() {
+        List<Incident> changes = List.of(new Incident(1_000, "leader_changed", 1, "member 1 leads term 2"),
+                new Incident(3_000, "leader_changed", 2, "member 2 leads term 3"),
+                new Incident(5_000, "leader_changed", 1, "member 1 leads term 4"));
+        assertThat(printed(0, new IncidentsResponse(1, changes, List.of()), new IncidentsResponse(2, changes, List.of())))
+                .containsPattern("\n +3  leader_changed\n");
+    }
+
+    @Test
+    void endOfAProblemNamesTheProblem() {
+        Incident down = new Incident(1_000, "why", 2, "unreachable: member 2 is down");
+        assertThat(printed(0, new IncidentsResponse(1, List.of(down, down.ended(60_000)), List.of())))
+                .endsWith("ended after 59 s: unreachable: member 2 is down\n");
     }
 }
