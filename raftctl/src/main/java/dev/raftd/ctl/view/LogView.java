@@ -16,10 +16,12 @@ public final class LogView {
 
     public static void print(LogResponse answer, LineOutput out) {
         out.line(Style.HEADING, MemberIds.member(answer.node()) + "  " + ViewText.logPositions(answer.log()));
-        TextTable table = new TextTable("INDEX", "TERM", "TYPE", "SIZE", "STATE", "COMMITTED", "APPLIED", "TEXT");
+        TextTable table = new TextTable("INDEX", "TERM", "TYPE", "SIZE", "STATE", "DURABLE", "TEXT");
         for (LogEntry entry : answer.entries()) {
-            table.row(entry.index(), entry.term(), entry.type(), entry.sizeBytes(), entry.place(), ViewText.yesOrNo(entry.committed()),
-                    ViewText.yesOrNo(entry.applied()), Printable.cut(entry.text(), TEXT_CHARACTERS_MAX));
+            // A majority can commit an entry before this member has written it, so the state does not imply durability.
+            String state = entry.applied() ? "applied" : entry.committed() ? "committed" : entry.place();
+            table.row(entry.index(), entry.term(), entry.type(), entry.sizeBytes(), state,
+                    ViewText.yesOrNo(entry.place().equals("stable")), Printable.cut(entry.text(), TEXT_CHARACTERS_MAX));
         }
         out.table(table);
     }

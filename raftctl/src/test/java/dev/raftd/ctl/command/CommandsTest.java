@@ -386,9 +386,9 @@ class CommandsTest {
         member.on("GET /v1/log?from=120&to=121&limit=5", answer);
         assertThat(run("log", "--from", "120", "--to", "121", "--limit", "5").out()).isEqualTo("""
                 member 1  first 2  snapshot 1 (term 1)  committed 121  applying 121  applied 121  stable 120  unstable 121..122
-                INDEX  TERM  TYPE               SIZE  STATE     COMMITTED  APPLIED  TEXT
-                  120     3  EntryNormal          14  stable    yes        yes      put "a" "1"
-                  121     3  EntryConfChangeV2     0  unstable  no         no
+                INDEX  TERM  TYPE               SIZE  STATE     DURABLE  TEXT
+                  120     3  EntryNormal          14  applied   yes      put "a" "1"
+                  121     3  EntryConfChangeV2     0  unstable  no
                 """);
         assertThat(run("log", "--from", "120", "--to", "121", "--limit", "5", "-o", "json").out()).contains("\"place\":\"unstable\"");
     }
