@@ -5,6 +5,8 @@ import dev.raftd.backup.BackupReader;
 import dev.raftd.backup.StoreTally;
 import dev.raftd.ctl.view.SnapshotView;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -12,6 +14,10 @@ import java.util.Locale;
 
 /// Verifies snapshot files.
 final class SnapshotVerifier {
+    /// An etcd snapshot is a bbolt database, which has this little-endian number after the first page header.
+    private static final int BOLT_MAGIC = 0xED0CDAED;
+    private static final int BOLT_MAGIC_OFFSET = 16;
+
     private SnapshotVerifier() {}
 
     /// Reads the whole file and checks it.
@@ -19,6 +25,10 @@ final class SnapshotVerifier {
     /// @param name name to show to the user; the file itself may still have a temporary name
     static SnapshotView.SnapshotSummary verify(Path file, Path name) throws CommandException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            if (isEtcdSnapshot(channel)) {
+                throw new CommandException(ExitCode.DAMAGED, "etcd_snapshot", name + " is in etcd's format, which raftctl cannot verify",
+                        "restore it with 'raftd restore', or inspect it with 'etcdutl snapshot status'");
+            }
             BackupReader reader = new BackupReader(channel::read, channel.size());
             StoreTally tally = new StoreTally();
             for (byte[] piece = reader.next(); piece != null; piece = reader.next()) {
@@ -32,6 +42,11 @@ final class SnapshotVerifier {
         } catch (IOException e) {
             throw FileDownload.ioError("cannot read " + name, e);
         }
+    }
+
+    private static boolean isEtcdSnapshot(FileChannel channel) throws IOException {
+        ByteBuffer magic = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        return channel.read(magic, BOLT_MAGIC_OFFSET) == Integer.BYTES && magic.getInt(0) == BOLT_MAGIC;
     }
 
     private static CommandException damaged(Path name, BackupException e) {

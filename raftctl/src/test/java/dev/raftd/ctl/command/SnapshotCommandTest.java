@@ -34,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -264,5 +265,13 @@ class SnapshotCommandTest {
             Files.write(dir.resolve("t"), Arrays.copyOf(small, size));
             assertThat(Ctl.alone().run("snapshot", "status", dir.resolve("t").toString()).status()).as("%d bytes", size).isEqualTo(78);
         }
+    }
+
+    @Test
+    void statusRecognizesASnapshotOfEtcd() throws IOException {
+        byte[] metaPage = HexFormat.of().parseHex("00000000000000000400000000000000" + "edda0ced0200000000100000");
+        Path file = Files.write(dir.resolve("etcd.db"), Arrays.copyOf(metaPage, 4096));
+        assertThat(Ctl.alone().run("snapshot", "status", file.toString()).err()).startsWith("raftctl: etcd_snapshot: ")
+                .contains("'raftd restore'");
     }
 }
