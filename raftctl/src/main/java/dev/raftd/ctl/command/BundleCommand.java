@@ -2,6 +2,7 @@ package dev.raftd.ctl.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.raftd.MemberIds;
 import dev.raftd.api.ApiJson;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.IncidentsResponse;
@@ -10,6 +11,7 @@ import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.command.CommandTree.Configured;
+import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.recording.Recording;
 import dev.raftd.recording.RecordingException;
 import dev.raftd.why.ClusterEvidence;
@@ -57,7 +59,14 @@ final class BundleCommand implements Callable<Integer>, Configured {
     private boolean withValues;
 
     /// @param members number of members that responded
-    record SavedBundle(String file, int members, long sizeBytes) {}
+    /// @param missing ids of the members whose data is not in the bundle
+    record SavedBundle(String file, int members, List<Long> missing, long sizeBytes) {
+        void print(LineOutput out) {
+            out.line(file + ": " + members + (members == 1 ? " member, " : " members, ") + sizeBytes
+                    + " bytes; to view it: raftctl bundle open " + file);
+            missing.forEach(id -> out.line(MemberIds.member(id) + " did not answer; its data is missing"));
+        }
+    }
 
     BundleCommand(Invocation invocation) {
         this.invocation = invocation;
@@ -94,9 +103,10 @@ final class BundleCommand implements Callable<Integer>, Configured {
         } catch (IOException e) {
             throw FileDownload.ioError("cannot write " + target, e);
         }
-        return invocation.show(new SavedBundle(target.toString(), survey.evidence().size(), target.toFile().length()),
-                (saved, out) -> out.line(saved.file() + ": " + saved.members() + (saved.members() == 1 ? " member, " : " members, ")
-                        + saved.sizeBytes() + " bytes; to view it: raftctl bundle open " + saved.file()));
+        List<Long> missing = survey.silent().stream().map(ClusterEvidence.SilentMember::id)
+                .filter(id -> survey.evidence().stream().noneMatch(evidence -> evidence.id() == id)).toList();
+        return invocation.show(new SavedBundle(target.toString(), survey.evidence().size(), missing, target.toFile().length()),
+                SavedBundle::print);
     }
 
     /// Fetches the contents of one file in the bundle from a member.

@@ -7,7 +7,8 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-@Command(name = "members", description = "Lists the members. Subcommands add, replace, promote and remove them.", synopsisSubcommandLabel = "[COMMAND]")
+@Command(name = "members", description = {"Lists the members. Subcommands add, replace, promote and remove them.",
+        "The list includes members that are down; 'raftctl status' shows which ones respond."}, synopsisSubcommandLabel = "[COMMAND]")
 final class MembersCommand implements Callable<Integer>, Configured {
     private final Invocation invocation;
 

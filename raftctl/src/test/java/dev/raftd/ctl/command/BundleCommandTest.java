@@ -157,4 +157,14 @@ class BundleCommandTest {
         assertThat(open(file, "why", "").status()).isEqualTo(ExitCode.DAMAGED);
         assertThat(Ctl.at(member.url()).run("bundle", file.toString()).err()).contains("file_exists");
     }
+
+    @Test
+    void namesTheMembersThatAreMissing() {
+        try (FakeMember survivor = new FakeMember()) {
+            survivor.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, survivor.url(), true),
+                    Samples.member(2, FakeMember.closedUrl(), false)));
+            assertThat(Ctl.at(survivor.url()).run("bundle", dir.resolve("b.zip").toString()).out())
+                    .endsWith("\nmember 2 did not answer; its data is missing\n");
+        }
+    }
 }
