@@ -11,10 +11,11 @@ import picocli.CommandLine.Command;
 
 @Command(name = "shell", description = {"Reads commands from the terminal, or one per line from standard input.",
         "On a terminal, the shell has completion, history and a prompt that shows the leader and the connected "
-                + "member's commit and applied index. 'exit' or Ctrl-D ends the shell; Ctrl-C stops the running command.",
+                + "member's commit and applied index. '*' after the id means that the connected member is the leader.",
+        "'exit' or Ctrl-D ends the shell; Ctrl-C stops the running command.",
         "Without a terminal, '#' starts a comment, and the script continues after a failed command. The exit "
                 + "status is that of the last command that failed, or 0.",
-        "Quoting works as in a POSIX shell, without expansion."})
+        "Quoting works as in a POSIX shell, without expansion. There is no redirection, and there are no pipes."})
 final class ShellCommand implements Callable<Integer> {
     private final Invocation invocation;
 

@@ -58,6 +58,12 @@ public final class Shell {
             if (words.unclosed() != null) {
                 return reportUnclosedQuote(line);
             }
+            String operator = words.firstOperator(line);
+            if (operator != null) {
+                err.line(Printable.line("raftctl: usage: this shell has no redirection or pipes ('" + operator
+                        + "'); run the command in your system shell, or quote the argument"));
+                return 2;
+            }
             return words.texts().isEmpty() ? 0 : runner.execute(words.texts());
         }
 

@@ -2,6 +2,7 @@ package dev.raftd.ctl.shell;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A line split into words as in a POSIX shell, without expansion. Text in `'...'` is literal. In `"..."`, a backslash escapes `"`, `\`,
@@ -11,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 public record ShellWords(List<Word> words, @Nullable Character unclosed) {
     private static final String ESCAPED_IN_DOUBLE_QUOTES = "\"\\$`";
     private static final String SAFE_PUNCTUATION = "-._~/:,=@%+";
+    /// Does not match a value such as `<html>` or `a|b`.
+    private static final Pattern OPERATOR = Pattern.compile("<|\\|.*|[12&]?>.*");
 
     /// @param start position of its first character in the line
     /// @param end   position after its last character
@@ -18,6 +21,13 @@ public record ShellWords(List<Word> words, @Nullable Character unclosed) {
 
     public List<String> texts() {
         return words.stream().map(Word::text).toList();
+    }
+
+    /// The first unquoted word of the parsed line that looks like a redirection or a pipe, or null.
+    @Nullable
+    String firstOperator(String line) {
+        return words.stream().map(word -> line.substring(word.start, word.end)).filter(OPERATOR.asMatchPredicate()).findFirst()
+                .orElse(null);
     }
 
     public static ShellWords of(String line) {

@@ -278,4 +278,12 @@ class ShellTest {
         assertThat(screen()).containsSubsequence("revision 7  index 12  term 3",
                 "the write is applied, but the previous value was not read: the request was cancelled");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"export config/ > y.jsonl", "export >y.jsonl", "ls | head", "import < y.jsonl"})
+    void explainsThatItHasNoRedirectionOrPipes(String line) throws IOException {
+        type(line + "\nput a '>'\nput a <b>\nexit\n");
+        assertThat(screen()).containsOnlyOnce("this shell has no redirection or pipes");
+        assertThat(sent("PUT")).hasSize(2);
+    }
 }
