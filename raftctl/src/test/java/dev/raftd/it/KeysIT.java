@@ -90,9 +90,9 @@ final class KeysIT {
 
     @Test
     void ctrlCReleasesALockAndTheStatusOfTheCommandIsReturned() throws Exception {
-        try (BackgroundProcess first = start("lock", "job").awaitErr("reject the old holder's late writes");
+        try (BackgroundProcess first = start("lock", "job").awaitErr("reject its late writes");
                 BackgroundProcess second = start("lock", "job", "--", "sh", "-c", "echo \"token $RAFTCTL_TOKEN\"; exit 42")) {
-            assertThat(first.err()).contains("lock job held", "pauses for more than 10 s");
+            assertThat(first.err()).contains("lock job held", "pauses for over 10 s");
             awaitClients("job", 2);
             assertThat(second.out()).isEmpty();
             first.signal("INT");
@@ -106,7 +106,7 @@ final class KeysIT {
 
     @Test
     void theLockOfAKilledHolderExpiresAndACommandIsStoppedWithoutItsLock() throws Exception {
-        try (BackgroundProcess killed = start("lock", "fragile").awaitErr("reject the old holder's late writes");
+        try (BackgroundProcess killed = start("lock", "fragile").awaitErr("reject its late writes");
                 BackgroundProcess next = start("lock", "fragile", "--", "sh", "-c", "echo begun; sleep 1000")) {
             awaitClients("fragile", 2);
             killed.signal("KILL");
@@ -121,7 +121,7 @@ final class KeysIT {
     @Test
     void killedLeaderOfAnElectionIsReplaced() throws Exception {
         assertThat(run("elect", "db").status()).isEqualTo(6);
-        try (BackgroundProcess first = start("elect", "db", "10.0.0.1").awaitErr("reject the old holder's late writes");
+        try (BackgroundProcess first = start("elect", "db", "10.0.0.1").awaitErr("reject its late writes");
                 BackgroundProcess second = start("elect", "db", "10.0.0.2")) {
             awaitClients("db", 2);
             assertThat(out("elect", "db")).isEqualTo("10.0.0.1\n");
@@ -131,7 +131,7 @@ final class KeysIT {
             leader.start();
             cluster.awaitLeader();
             first.signal("TERM");
-            second.awaitErr("reject the old holder's late writes");
+            second.awaitErr("reject its late writes");
             assertThat(out("elect", "db")).isEqualTo("10.0.0.2\n");
             assertThat(first.err()).contains("elected leader of db, fencing token ");
             assertThat(second.err()).contains("elected leader of db, fencing token ");

@@ -41,7 +41,7 @@ public final class JsonLines<T> implements AutoCloseable {
                 return null;
             }
             throw RequestException.unreachable(
-                    e instanceof InterruptedIOException ? "the member stopped responding" : "the member ended the stream");
+                    e instanceof InterruptedIOException ? "the member stopped responding" : "the connection to the member was lost");
         }
     }
 

@@ -58,6 +58,9 @@ final class LeaseCommand implements Callable<Integer>, Configured {
 
         @Override
         public Integer call() throws CommandException, RequestException {
+            if (seconds < 1) {
+                throw CommandException.usage("usage", "SECONDS must be 1 or more", "see 'raftctl lease grant --help'");
+            }
             return invocation.show(invocation.cluster().grantLease(seconds), LeaseView::granted);
         }
     }

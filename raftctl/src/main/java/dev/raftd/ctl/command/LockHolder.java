@@ -43,6 +43,10 @@ final class LockHolder {
         if (request.name.isEmpty()) {
             throw CommandException.usage("usage", "the name of the " + request.kind + " is empty", "check the variable that contains it");
         }
+        if (request.ttlSeconds < 1) {
+            throw CommandException.usage("usage", "--ttl must be 1 or more",
+                    "use the number of seconds after which a dead client is replaced");
+        }
         Cluster cluster = invocation.cluster();
         Runnable stop = () -> {
             end.countDown();
@@ -93,8 +97,8 @@ final class LockHolder {
         }
         String held = owned.what.equals(ELECTION) ? "elected leader of " + owned.name : owned.what + " " + owned.name + " held";
         invocation.session().err().line(Printable.line(held + ", fencing token " + owned.token));
-        invocation.session().err().line("Exclusive while this client renews its lease. If it pauses for more than " + ttlSeconds
-                + " s, another client can take over; use the token to reject the old holder's late writes.");
+        invocation.session().err().line("This client is the only holder unless it pauses for over " + ttlSeconds
+                + " s; use the token to reject its late writes.");
     }
 
     private int holdUntilStopped() {

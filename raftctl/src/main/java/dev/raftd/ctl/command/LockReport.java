@@ -40,7 +40,7 @@ record LockReport(String name, List<Client> clients) {
             return;
         }
         Client holder = clients.getFirst();
-        out.line(Printable.line(name + " is held by the client of " + Printable.word(holder.key) + "; "
+        out.line(Printable.line(name + " is held by client " + Printable.word(holder.key) + "; "
                 + (clients.size() == 1
                         ? "no client is waiting"
                         : clients.size() - 1 + (clients.size() == 2 ? " client is waiting" : " clients are waiting"))));

@@ -1,6 +1,7 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
@@ -46,9 +47,12 @@ final class PutCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
+        if (value == null && file == null) {
+            throw CommandException.usage("usage", "VALUE is missing", "pass it after the key, or use --file");
+        }
         Bytes bytes = new ValueSource(invocation.session().in()).of(value, file);
         Cluster cluster = invocation.cluster();
-        WriteResponse written = cluster.put(key, bytes, ifRevision, lease);
+        WriteResponse written = put(cluster, bytes);
         if (previous) {
             showWithPrevious(cluster, written);
         } else {
@@ -58,6 +62,18 @@ final class PutCommand implements Callable<Integer> {
             showJourney(cluster, written);
         }
         return ExitCode.OK;
+    }
+
+    private WriteResponse put(Cluster cluster, Bytes bytes) throws CommandException, RequestException {
+        try {
+            return cluster.put(key, bytes, ifRevision, lease);
+        } catch (RequestException e) {
+            if (ifRevision != null && ifRevision == 0 && e.problem().code().equals(ErrorCode.COMPARE_FAILED.toString())) {
+                throw new CommandException(ExitCode.COMPARE_FAILED, e.problem().code(),
+                        "the key already exists (" + e.problem().detail() + ")", "remove --if-revision to overwrite it");
+            }
+            throw e;
+        }
     }
 
     /// The result of a write, with the previous value. `previous` is null if the key did not exist.

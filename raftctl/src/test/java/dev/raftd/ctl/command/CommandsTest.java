@@ -456,6 +456,7 @@ class CommandsTest {
         assertThat(run.out()).isEqualTo("{\"node\":1,\"seq\":7,\"time\":\"T\",\"text\":\"seven\\n\"}\n"
                 + "{\"node\":1,\"seq\":8,\"time\":\"T\",\"text\":\"eight\\n\"}\n");
         assertThat(run.status()).as("the member ended the stream").isEqualTo(3);
+        assertThat(run.err()).contains("the connection to the member was lost");
     }
 
     @Test

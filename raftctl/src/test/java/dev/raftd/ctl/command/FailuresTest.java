@@ -120,7 +120,9 @@ class FailuresTest {
             "members ad 4|unknown command 'ad' (did you mean add?); see 'raftctl members --help'",
             "get .|KEY: '.' cannot be a key because it has a special meaning in URLs; see"
                     + " 'raftctl get --help'",
-            "put k|pass the input either as an argument or with --file; see --help",
+            "put k|VALUE is missing; pass it after the key, or use --file",
+            "lease grant 0|SECONDS must be 1 or more; see 'raftctl lease grant --help'",
+            "lock a --ttl 0|--ttl must be 1 or more; use the number of seconds after which a dead client is replaced",
             "put k v --file f|pass the input either as an argument or with --file; see --help",
             "ls --limit 0|--limit must be 1 or more; see 'raftctl ls --help'",
             "ls --limit x|--limit: 'x' is not a number; see 'raftctl ls --help'",
@@ -194,5 +196,12 @@ class FailuresTest {
     void leaseCommandsHaveAliases(String alias, String method) {
         run("lease", alias, "1a");
         assertThat(member.requests()).extracting(request -> request.getMethod()).containsExactly(method);
+    }
+
+    @Test
+    void creatingAnExistingKeyReportsThatItExists() {
+        member.refuse("PUT /v1/kv/k?ifRevision=0", ErrorCode.COMPARE_FAILED, Outcome.NOT_APPLIED);
+        assertThat(run("put", "k", "v", "--if-revision", "0")).isEqualTo(
+                new Run(5, "", "raftctl: compare_failed: the key already exists (test rejection); remove --if-revision to overwrite it\n"));
     }
 }

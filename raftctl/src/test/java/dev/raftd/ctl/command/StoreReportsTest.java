@@ -44,7 +44,7 @@ class StoreReportsTest {
         lease("b", 2);
         member.refuse("GET /v1/leases/c", ErrorCode.LEASE_NOT_FOUND, null);
         assertThat(why("why", "--lock", "job").out()).isEqualTo("""
-                job is held by the client of job/b; 1 client is waiting
+                job is held by client job/b; 1 client is waiting
 
                 CLIENT  TOKEN  LEASE ENDS IN  RENEWED  VALUE
                 job/b       5  2 of 10 s      8 s ago  host-b
@@ -68,7 +68,7 @@ class StoreReportsTest {
         member.on("GET /v1/kv?prefix=job%2F&limit=1000&serializable=false",
                 new RangeResponse(9, 9, List.of(plain, client(0xa, 8), other), null));
         lease("a", 9);
-        assertThat(why("why", "--lock", "job").out()).startsWith("job is held by the client of job/a; no client is waiting");
+        assertThat(why("why", "--lock", "job").out()).startsWith("job is held by client job/a; no client is waiting");
     }
 
     @Test
