@@ -156,10 +156,10 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
         List<Cause> overwritten = overwritten(index);
         boolean isBlocked = causes.stream().anyMatch(c -> c.code() != CauseCode.IN_FLIGHT);
         causes.addAll(overwritten);
-        String answer = "entry " + index + (newest ? ", the newest," : "") + " is committed and "
+        String answer = "entry " + index + (newest ? ", the newest," : "") + " is committed "
                 + (lagging.isEmpty()
-                        ? "applied everywhere"
-                        : "not applied on " + (lagging.size() == 1 ? "member " : "members ") + MemberIds.list(lagging));
+                        ? "and applied everywhere"
+                        : "but not applied on " + (lagging.size() == 1 ? "member " : "members ") + MemberIds.list(lagging));
         List<VoterReason> voters = state.voters().stream().map(id -> applied(id, index)).toList();
         if (causes.isEmpty()) {
             causes.add(noProblem(index));

@@ -158,14 +158,14 @@ final class MemberTrouble {
         }
         if (silent.how() == SilentMember.FailureKind.REFUSED && LinkTrouble.isRefused(link)) {
             return Optional.of(new Cause(CauseCode.UNREACHABLE, id, name + " has been down" + LinkTrouble.since(link)
-                    + ": its machine refuses connections", "start the member; if it exits again, its log says why", lines, 0));
+                    + ": no process listens on its ports", "start the member; if it exits again, its log says why", lines, 0));
         }
         if (silent.how() == SilentMember.FailureKind.NO_URL
                 && state.members().stream().allMatch(e -> state.heardAgoMillis(e, id).isEmpty())) {
             return Optional.of(new Cause(CauseCode.UNREACHABLE, id, "no member has heard from " + name + " yet",
                     "start that member and open its peer port in the firewall, or remove it: 'raftctl members remove'", lines, 0));
         }
-        return Optional.of(Cause.of(CauseCode.UNREACHABLE, id, name + " is unreachable"
+        return Optional.of(Cause.of(CauseCode.UNREACHABLE, id, name + (LinkTrouble.isDown(link) ? " has been" : " is") + " unreachable"
                 + (LinkTrouble.isDown(link) ? LinkTrouble.since(link) : ""), lines));
     }
 

@@ -107,7 +107,7 @@ public final class Why {
     }
 
     private static String answerWithoutLeader(ClusterState state, WhyQuestion question, Cause first) {
-        String answer = "there is no leader, so no entry is committed and no read is confirmed";
+        String answer = "there is no leader, so no new entry can be committed and no read can be confirmed";
         if (first.code() == CauseCode.ISOLATED) {
             answer = "the members that answered do not know of a leader";
         } else if (first.code() == CauseCode.CLIENT_PORT_SILENT) {
