@@ -65,14 +65,14 @@ final class StartCommand implements Callable<Integer> {
     private String clusterToken = "";
 
     @Option(names = "--listen-client", paramLabel = "URL", defaultValue = "http://127.0.0.1:2379", description = {
-            "URL to listen on for clients (default: ${DEFAULT-VALUE})."})
+            "URL to listen on for clients", "(default: ${DEFAULT-VALUE})."})
     private String listenClient = "";
 
     @Option(names = "--advertise-client", paramLabel = "URL", description = "Client URL to advertise (default: --listen-client).")
     private @Nullable String advertiseClient;
 
     @Option(names = "--listen-peer", paramLabel = "URL", description = {
-            "URL to listen on for other members (default: this member's URL in --peers, else http://127.0.0.1:2380)."})
+            "URL to listen on for other members (default: this member's URL in --peers, else", "http://127.0.0.1:2380)."})
     private @Nullable String listenPeer;
 
     @Option(names = "--data-dir", paramLabel = "DIR", description = "Data directory (default: raftd-ID in the current directory).")

@@ -142,8 +142,9 @@ public final class Recovery {
         stable.snapshot(snapshot);
         raiseCommit(snapshot);
         notes.forEach(LOG::warn);
-        LOG.info("opened the log: {} segments, indexes {} to {}, {}, snapshot of index {}", stable.segments().size(), stable.base() + 1,
-                stable.last(), stable.hardState(), snapshot.index());
+        int segments = stable.segments().size();
+        LOG.info("opened the log: {} {}, indexes {} to {}, {}, snapshot of index {}", segments, segments == 1 ? "segment" : "segments",
+                stable.base() + 1, stable.last(), stable.hardState(), snapshot.index());
         return recovered(end, snapshots, snapshot);
     }
 

@@ -153,7 +153,8 @@ public final class SegmentedLog implements Storage, AutoCloseable {
             return;
         }
         write("cannot release segments", () -> files.release(released, stable::markReleased));
-        LOG.info("released {} segments, the log starts at index {}", released.size(), firstIndex());
+        LOG.info("released {} {}, the log starts at index {}", released.size(), released.size() == 1 ? "segment" : "segments",
+                firstIndex());
     }
 
     /// True if starting the next segment would first have to create a file, which takes as long as writing `segmentBytes`.
