@@ -190,8 +190,10 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} lease grant" ];    then _picocli_raftctl_lease; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} lease keep-alive" ];    then _picocli_raftctl_lease; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} lease keepalive" ];    then _picocli_raftctl_lease; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} lease renew" ];    then _picocli_raftctl_lease; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} lease ttl" ];    then _picocli_raftctl_lease; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} lease timetolive" ];    then _picocli_raftctl_lease; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} lease inspect" ];    then _picocli_raftctl_lease; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} lease revoke" ];    then _picocli_raftctl_lease; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} lease list" ];    then _picocli_raftctl_lease; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bundle open" ];    then _picocli_raftctl_bundle; return $?; fi
@@ -244,39 +246,43 @@ function _complete_raftctl() {
   local cmds33=(lease grant)
   local cmds34=(lease keep-alive)
   local cmds35=(lease keepalive)
-  local cmds36=(lease ttl)
-  local cmds37=(lease timetolive)
-  local cmds38=(lease revoke)
-  local cmds39=(lease list)
-  local cmds40=(bundle open)
-  local cmds41=(members add)
-  local cmds42=(members replace)
-  local cmds43=(members promote)
-  local cmds44=(members remove)
-  local cmds45=(record save)
-  local cmds46=(snapshot save)
-  local cmds47=(snapshot status)
-  local cmds48=(bench put)
-  local cmds49=(bench get)
-  local cmds50=(lab run)
-  local cmds51=(lab learn)
+  local cmds36=(lease renew)
+  local cmds37=(lease ttl)
+  local cmds38=(lease timetolive)
+  local cmds39=(lease inspect)
+  local cmds40=(lease revoke)
+  local cmds41=(lease list)
+  local cmds42=(bundle open)
+  local cmds43=(members add)
+  local cmds44=(members replace)
+  local cmds45=(members promote)
+  local cmds46=(members remove)
+  local cmds47=(record save)
+  local cmds48=(snapshot save)
+  local cmds49=(snapshot status)
+  local cmds50=(bench put)
+  local cmds51=(bench get)
+  local cmds52=(lab run)
+  local cmds53=(lab learn)
 
-  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
-  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_raftctl_lab_run; return $?; fi
-  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_raftctl_bench_get; return $?; fi
-  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_raftctl_bench_put; return $?; fi
-  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_snapshot_status; return $?; fi
-  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_snapshot_save; return $?; fi
-  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_record_save; return $?; fi
-  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_members_remove; return $?; fi
-  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_members_promote; return $?; fi
-  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_members_replace; return $?; fi
-  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_members_add; return $?; fi
-  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_bundle_open; return $?; fi
-  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_raftctl_lease_list; return $?; fi
-  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_lease_revoke; return $?; fi
-  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_lease_timetolive; return $?; fi
-  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_lease_ttl; return $?; fi
+  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
+  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_raftctl_lab_run; return $?; fi
+  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_raftctl_bench_get; return $?; fi
+  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_raftctl_bench_put; return $?; fi
+  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_raftctl_snapshot_status; return $?; fi
+  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_raftctl_snapshot_save; return $?; fi
+  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_record_save; return $?; fi
+  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_members_remove; return $?; fi
+  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_members_promote; return $?; fi
+  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_members_replace; return $?; fi
+  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_members_add; return $?; fi
+  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_bundle_open; return $?; fi
+  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_lease_list; return $?; fi
+  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_lease_revoke; return $?; fi
+  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_raftctl_lease_inspect; return $?; fi
+  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_lease_timetolive; return $?; fi
+  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_lease_ttl; return $?; fi
+  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_lease_renew; return $?; fi
   if CompWordsContainsArray "${cmds35[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
   if CompWordsContainsArray "${cmds34[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
   if CompWordsContainsArray "${cmds33[@]}"; then _picocli_raftctl_lease_grant; return $?; fi
@@ -609,7 +615,7 @@ function _picocli_raftctl_lease() {
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
-  local commands="grant keep-alive keepalive ttl timetolive revoke list"
+  local commands="grant keep-alive keepalive renew ttl timetolive inspect revoke list"
   local flag_opts="'-h' '--help'"
   local arg_opts="'-e' '--endpoints' '-o' '--output' '--timeout'"
   local tablejson_option_args=("table" "json") # --output values
@@ -1777,6 +1783,42 @@ function _picocli_raftctl_lease_keepalive() {
   fi
 }
 
+# Generates completions for the options and subcommands of the `renew` subcommand.
+function _picocli_raftctl_lease_renew() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--once' '-h' '--help'"
+  local arg_opts="'-e' '--endpoints' '-o' '--output' '--timeout'"
+  local tablejson_option_args=("table" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
 # Generates completions for the options and subcommands of the `ttl` subcommand.
 function _picocli_raftctl_lease_ttl() {
   # Get completion data
@@ -1815,6 +1857,42 @@ function _picocli_raftctl_lease_ttl() {
 
 # Generates completions for the options and subcommands of the `timetolive` subcommand.
 function _picocli_raftctl_lease_timetolive() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help'"
+  local arg_opts="'-e' '--endpoints' '-o' '--output' '--timeout'"
+  local tablejson_option_args=("table" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `inspect` subcommand.
+function _picocli_raftctl_lease_inspect() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
