@@ -148,10 +148,10 @@ final class MemberTrouble {
         }
         if (silent.how() == SilentMember.FailureKind.REFUSED && LinkTrouble.isRefused(link)) {
             return new Cause(CauseCode.UNREACHABLE, id, name + " has been down" + LinkTrouble.since(link)
-                    + ": its machine refuses connections", "start the member; if it exits again, its log says why", lines, 0);
+                    + ": no process listens on its ports", "start the member; if it exits again, its log says why", lines, 0);
         }
-        return Cause.of(CauseCode.UNREACHABLE, id, name + " is unreachable" + (LinkTrouble.isDown(link) ? LinkTrouble.since(link) : ""),
-                lines);
+        String outage = LinkTrouble.isDown(link) ? " has been unreachable" + LinkTrouble.since(link) : " is unreachable";
+        return Cause.of(CauseCode.UNREACHABLE, id, name + outage, lines);
     }
 
     /// Whether the member has never sent a message or announced a client URL.

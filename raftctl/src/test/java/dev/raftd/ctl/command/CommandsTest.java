@@ -386,9 +386,9 @@ class CommandsTest {
         member.on("GET /v1/log?from=120&to=121&limit=5", answer);
         assertThat(run("log", "--from", "120", "--to", "121", "--limit", "5").out()).isEqualTo("""
                 member 1  first 2  snapshot 1 (term 1)  committed 121  applying 121  applied 121  stable 120  unstable 121..122
-                INDEX  TERM  TYPE               SIZE  STATE     COMMITTED  APPLIED  TEXT
-                  120     3  EntryNormal          14  stable    yes        yes      put "a" "1"
-                  121     3  EntryConfChangeV2     0  unstable  no         no
+                INDEX  TERM  TYPE               SIZE  STATE     DURABLE  TEXT
+                  120     3  EntryNormal          14  applied   yes      put "a" "1"
+                  121     3  EntryConfChangeV2     0  unstable  no
                 """);
         assertThat(run("log", "--from", "120", "--to", "121", "--limit", "5", "-o", "json").out()).contains("\"place\":\"unstable\"");
     }
@@ -456,13 +456,25 @@ class CommandsTest {
         assertThat(run.out()).isEqualTo("{\"node\":1,\"seq\":7,\"time\":\"T\",\"text\":\"seven\\n\"}\n"
                 + "{\"node\":1,\"seq\":8,\"time\":\"T\",\"text\":\"eight\\n\"}\n");
         assertThat(run.status()).as("the member ended the stream").isEqualTo(3);
+        assertThat(run.err()).contains("the connection to the member was lost");
     }
 
     @Test
     void transferPrintsTheNewLeader() {
         member.on("POST /v1/transfer", new TransferResponse(2, 4));
         assertThat(run("transfer", "2").out()).isEqualTo("member 2 leads term 4\n");
-        assertThat(sent(0)).isEqualTo("{\"to\":2}");
+        assertThat(sent(1)).isEqualTo("{\"to\":2}");
+    }
+
+    @Test
+    void transferRejectsAMemberThatNeitherTheLeaderNorTheClientCanReach() {
+        String connected = FakeMember.json(Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, member.url(), true),
+                Samples.member(2, FakeMember.closedUrl(), false)));
+        member.text("GET /v1/why?index=0", 200, "application/json", connected.replace("\"connected\":true", "\"connected\":false"))
+                .text("GET /v1/why?index=0", 200, "application/json", connected).on("POST /v1/transfer", new TransferResponse(2, 4));
+        assertThat(run("transfer", "2").err()).startsWith("raftctl: transfer_failed: member 2 is down: ");
+        assertThat(member.requests()).noneMatch(request -> request.getMethod().equals("POST"));
+        assertThat(run("transfer", "2").out()).as("the leader can reach it").isEqualTo("member 2 leads term 4\n");
     }
 
     @Test
@@ -601,5 +613,12 @@ class CommandsTest {
         Run run = Ctl.at(member.url()).input("null\n").run("import");
         assertThat(run.status()).isEqualTo(ExitCode.USAGE);
         assertThat(run.err()).startsWith("raftctl: malformed_import: line 1 is not of the form ");
+    }
+
+    @Test
+    void txnReportsAGetThatFindsNoKey() {
+        member.on("POST /v1/txn", new TxnResponse(7, true, List.of(new TxnResponse.OperationOutput(List.of(), null, null))));
+        assertThat(Ctl.at(member.url()).input("create(\"owner\") = 0\n\nget owner\n").run("txn").out())
+                .isEqualTo("all conditions held  revision 7\n(no key found)\n");
     }
 }
