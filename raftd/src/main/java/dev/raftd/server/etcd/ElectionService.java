@@ -44,10 +44,10 @@ final class ElectionService {
     }
 
     Map<String, GrpcMethod> methods() {
-        return Map.of("/v3electionpb.Election/Campaign", GrpcMethod.oneRequest(Campaign::new),
+        return Map.of("/v3electionpb.Election/Campaign", WatchingCall.method(watches.memory(), Campaign::new),
                 "/v3electionpb.Election/Proclaim", GrpcMethod.unary(EtcdApi.ProclaimRequest.parser(), this::proclaim),
                 "/v3electionpb.Election/Leader", GrpcMethod.unary(EtcdApi.LeaderRequest.parser(), this::leader),
-                "/v3electionpb.Election/Observe", GrpcMethod.oneRequest(Observer::new),
+                "/v3electionpb.Election/Observe", WatchingCall.method(watches.memory(), Observer::new),
                 "/v3electionpb.Election/Resign", GrpcMethod.unary(EtcdApi.ResignRequest.parser(), this::resign));
     }
 

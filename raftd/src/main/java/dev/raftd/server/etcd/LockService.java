@@ -23,7 +23,7 @@ final class LockService {
     }
 
     Map<String, GrpcMethod> methods() {
-        return Map.of("/v3lockpb.Lock/Lock", GrpcMethod.oneRequest(LockWaiter::new),
+        return Map.of("/v3lockpb.Lock/Lock", WatchingCall.method(queue.watches().memory(), LockWaiter::new),
                 "/v3lockpb.Lock/Unlock", GrpcMethod.unary(EtcdApi.UnlockRequest.parser(), this::unlock));
     }
 

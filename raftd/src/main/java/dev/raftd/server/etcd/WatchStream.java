@@ -8,6 +8,8 @@ import dev.raftd.server.http.GrpcHandler;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.watch.Watch;
 import dev.raftd.server.watch.WatchEvent;
+import dev.raftd.server.watch.WatchMemory;
+import dev.raftd.server.watch.WatchMemory.WatchReservation;
 import dev.raftd.server.watch.WatchReceiver;
 import dev.raftd.server.watch.WatchRequest;
 import dev.raftd.server.watch.Watches;
@@ -60,39 +62,66 @@ final class WatchStream implements GrpcHandler {
     @Override
     public void message(byte[] message) throws InvalidProtocolBufferException {
         EtcdApi.WatchRequest request = EtcdApi.WatchRequest.parseFrom(message);
-        watches.execute(() -> {
-            switch (request.getRequestUnionCase()) {
-                case CREATE_REQUEST -> create(request.getCreateRequest());
-                case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
-                case PROGRESS_REQUEST -> watches.progressNow(active(), revision -> send(response(ALL_WATCHES_ID, revision)));
-                case REQUESTUNION_NOT_SET -> {
-                    // ignored, as in etcd
-                }
+        switch (request.getRequestUnionCase()) {
+            case CREATE_REQUEST -> reserveAndCreate(request.getCreateRequest());
+            case CANCEL_REQUEST -> {
+                long id = request.getCancelRequest().getWatchId();
+                enqueue(() -> cancel(id));
             }
-        });
+            case PROGRESS_REQUEST -> enqueue(this::answerProgressRequest);
+            case REQUESTUNION_NOT_SET -> {
+                // ignored, as in etcd
+            }
+        }
     }
 
-    private void create(EtcdApi.WatchCreateRequest request) {
+    /// The task must not refer to the request message, whose size is not counted.
+    private void enqueue(Runnable task) {
+        watches.execute(task);
+    }
+
+    private void answerProgressRequest() {
+        watches.progressNow(active(), revision -> send(response(ALL_WATCHES_ID, revision)));
+    }
+
+    /// Reserves the memory first, so that the limit includes the keys of queued requests.
+    private void reserveAndCreate(EtcdApi.WatchCreateRequest request) {
         KeyRange keys = keys(request.getKey(), request.getRangeEnd());
-        String refusal = refusal(request, keys);
-        if (refusal != null) {
-            send(response(REFUSED_ID, headers.revision().getAsLong()).setCreated(true).setCanceled(true).setCancelReason(refusal));
+        if (!keys.to().isEmpty() && keys.from().compareTo(keys.to()) >= 0) {
+            enqueue(() -> refuse("mvcc: watcher range is empty"));
             return;
         }
-        long id = request.getWatchId();
-        if (id == 0) {
+        WatchReservation reservation = watches.memory().reserve(keys);
+        if (reservation == null) {
+            enqueue(() -> refuse("raftd: " + WatchMemory.REFUSAL));
+            return;
+        }
+        // as in etcd, a negative revision starts the watch at revision 1
+        long from = request.getStartRevision() < 0 ? 1 : request.getStartRevision();
+        WatchRequest changes = new WatchRequest(keys, from, request.getPrevKv(),
+                !request.getFiltersList().contains(EtcdApi.WatchCreateRequest.FilterType.NOPUT),
+                !request.getFiltersList().contains(EtcdApi.WatchCreateRequest.FilterType.NODELETE));
+        RunningWatch watch = new RunningWatch(request.getWatchId(), request.getFragment(), request.getProgressNotify(), reservation);
+        enqueue(() -> create(watch, changes));
+    }
+
+    private void create(RunningWatch watch, WatchRequest changes) {
+        if (watch.id == 0) {
             while (running.containsKey(nextId)) {
                 nextId++;
             }
-            id = nextId++;
+            watch.id = nextId++;
+        } else if (running.containsKey(watch.id)) {
+            watch.reservation.release();
+            refuse("mvcc: duplicate watch ID provided on the WatchStream");
+            return;
         }
-        RunningWatch watch = new RunningWatch(id, request.getFragment(), request.getProgressNotify());
-        running.put(id, watch);
-        // as in etcd, a negative revision starts the watch at revision 1
-        long from = request.getStartRevision() < 0 ? 1 : request.getStartRevision();
-        watch.watch = watches.start(new WatchRequest(keys, from, request.getPrevKv(),
-                !request.getFiltersList().contains(EtcdApi.WatchCreateRequest.FilterType.NOPUT),
-                !request.getFiltersList().contains(EtcdApi.WatchCreateRequest.FilterType.NODELETE)), watch);
+        running.put(watch.id, watch);
+        watch.watch = watches.start(changes, watch);
+    }
+
+    private void refuse(String reason) {
+        send(response(REFUSED_ID, headers.revision().getAsLong()).setCreated(true).setCanceled(true).setCancelReason(reason));
     }
 
     /// An empty key means the lowest possible key.
@@ -102,15 +131,6 @@ final class WatchStream implements GrpcHandler {
             return KeyRange.of(from);
         }
         return end.size() == 1 && end.byteAt(0) == 0 ? KeyRange.from(from) : new KeyRange(from, Messages.bytes(end));
-    }
-
-    private @Nullable String refusal(EtcdApi.WatchCreateRequest request, KeyRange keys) {
-        if (!keys.to().isEmpty() && keys.from().compareTo(keys.to()) >= 0) {
-            return "mvcc: watcher range is empty";
-        }
-        return request.getWatchId() != 0 && running.containsKey(request.getWatchId())
-                ? "mvcc: duplicate watch ID provided on the WatchStream"
-                : null;
     }
 
     private void cancel(long id) {
@@ -176,7 +196,9 @@ final class WatchStream implements GrpcHandler {
 
     /// One watch of the stream.
     private final class RunningWatch implements WatchReceiver {
-        private final long id;
+        /// If the client requested 0, the id is assigned when the watch is created.
+        private long id;
+        private final WatchReservation reservation;
         private final boolean acceptsFragments;
         private final boolean wantsProgress;
         private @Nullable Watch watch;
@@ -184,7 +206,8 @@ final class WatchStream implements GrpcHandler {
         /// Whether a compaction ended the watch. As in etcd, it keeps its id until the client cancels it.
         private boolean compacted;
 
-        RunningWatch(long id, boolean acceptsFragments, boolean wantsProgress) {
+        RunningWatch(long id, boolean acceptsFragments, boolean wantsProgress, WatchReservation reservation) {
+            this.reservation = reservation;
             this.id = id;
             this.acceptsFragments = acceptsFragments;
             this.wantsProgress = wantsProgress;
@@ -200,6 +223,7 @@ final class WatchStream implements GrpcHandler {
 
         void cancel() {
             watches.end(requireStarted());
+            reservation.release();
         }
 
         void reportProgress() {

@@ -10,6 +10,8 @@ import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.replica.Requests;
 import dev.raftd.server.watch.Watch;
 import dev.raftd.server.watch.WatchEvent;
+import dev.raftd.server.watch.WatchMemory;
+import dev.raftd.server.watch.WatchMemory.WatchReservation;
 import dev.raftd.server.watch.WatchReceiver;
 import dev.raftd.server.watch.WatchRequest;
 import dev.raftd.server.watch.Watches;
@@ -66,8 +68,14 @@ final class WatchEndpoint {
             exchange.problem(ErrorCode.OVERLOADED, "this member already serves " + watchesMax + " watches, which is the limit");
             return;
         }
+        WatchReservation reservation = watches.memory().reserve(keys);
+        if (reservation == null) {
+            slots.release();
+            exchange.problem(ErrorCode.OVERLOADED, WatchMemory.REFUSAL);
+            return;
+        }
         String acceptHeader = request.headers().get(HttpHeaderNames.ACCEPT, "");
-        new WatchClient(exchange.stream(), acceptHeader.contains(Paths.EVENT_STREAM)).start(watch);
+        new WatchClient(exchange.stream(), acceptHeader.contains(Paths.EVENT_STREAM), reservation).start(watch);
     }
 
     private static KeyRange keys(Query query) throws BadRequestException {
@@ -117,6 +125,7 @@ final class WatchEndpoint {
     private final class WatchClient implements ClientConnection.Streaming, WatchReceiver {
         private final ClientConnection.StreamOutput out;
         private final boolean useSse;
+        private final WatchReservation reservation;
         /// Bytes that are waiting for the event loop, plus `unreceivedBytes`.
         private final AtomicInteger pendingBytes = new AtomicInteger();
         /// Bytes written to the connection since it was last found writable. Confined to the event loop.
@@ -128,9 +137,10 @@ final class WatchEndpoint {
         /// The revision after which the watch starts, -1 to start with new changes.
         private long after = -1;
 
-        WatchClient(ClientConnection.StreamOutput out, boolean useSse) {
+        WatchClient(ClientConnection.StreamOutput out, boolean useSse, WatchReservation reservation) {
             this.out = out;
             this.useSse = useSse;
+            this.reservation = reservation;
         }
 
         void start(WatchRequest request) {
@@ -215,6 +225,7 @@ final class WatchEndpoint {
         @Override
         public void closed() {
             closed = true;
+            reservation.release();
             slots.release();
             if (watch != null) {
                 watch.cancel();

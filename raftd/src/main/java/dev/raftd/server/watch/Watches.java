@@ -32,6 +32,7 @@ public final class Watches implements StoreListener {
 
     private final Supplier<StoreView> store;
     private final Executor executor;
+    private final WatchMemory memory;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicInteger count = new AtomicInteger();
     /// Views of the store from just before each pending compaction. Unreported changes can still be read from them.
@@ -62,12 +63,21 @@ public final class Watches implements StoreListener {
         this(store, executor, (_, _) -> {});
     }
 
+    public Watches(Supplier<StoreView> store, Executor executor, ReportListener listener) {
+        this(store, executor, listener, WatchMemory.forHeap(Runtime.getRuntime().maxMemory()));
+    }
+
     /// @param store    opens a view of the most recently published state
     /// @param executor runs tasks sequentially
-    public Watches(Supplier<StoreView> store, Executor executor, ReportListener listener) {
+    public Watches(Supplier<StoreView> store, Executor executor, ReportListener listener, WatchMemory memory) {
         this.store = store;
         this.executor = executor;
         this.listener = listener;
+        this.memory = memory;
+    }
+
+    public WatchMemory memory() {
+        return memory;
     }
 
     public Watch watch(WatchRequest request, WatchReceiver receiver) {

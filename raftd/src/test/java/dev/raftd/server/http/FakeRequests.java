@@ -58,6 +58,7 @@ import dev.raftd.server.replica.Requests;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
+import dev.raftd.server.watch.WatchMemory;
 import dev.raftd.server.watch.Watches;
 import java.time.Duration;
 import java.util.List;
@@ -105,7 +106,8 @@ public final class FakeRequests implements Requests, Inspection {
     volatile @Nullable String leaderUrl;
     private final KvStore store = new KvStore();
     private final Watches watches = new Watches(this::view,
-            Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("watches").factory()));
+            Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("watches").factory()), (_, _) -> {},
+            new WatchMemory(16 << 20));
     private long sequence;
     private long frames;
 

@@ -1,0 +1,63 @@
+package dev.raftd.server.watch;
+
+import dev.raftd.server.kv.KeyRange;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/// Limits the memory of all watches of a member. A service reserves memory before it starts a watch for a client. Thread-safe.
+public final class WatchMemory {
+    public static final String REFUSAL = "this member's watches have reached their memory limit; cancel some or use another member";
+    /// Approximate memory of a watch without its keys.
+    private static final int WATCH_BYTES = 768;
+    /// Larger keys can fill only half of the limit, so that a few of them cannot block all ordinary watches.
+    private static final int SMALL_KEY_BYTES_MAX = 4 << 10;
+    private static final long DEFAULT_BYTES_MIN = 32 << 20;
+
+    private final long bytesMax;
+    private long bytes;
+
+    public WatchMemory(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    static WatchMemory forHeap(long heapBytes) {
+        return new WatchMemory(Math.max(DEFAULT_BYTES_MIN, heapBytes / 8));
+    }
+
+    /// @return null if the limit is reached
+    public @Nullable WatchReservation reserve(KeyRange keys) {
+        return reserve((long) keys.from().size() + keys.to().size());
+    }
+
+    /// @param keyBytes size of the keys and values that the watch keeps in memory
+    /// @return null if the limit is reached
+    public synchronized @Nullable WatchReservation reserve(long keyBytes) {
+        long size = WATCH_BYTES + keyBytes;
+        if (bytes + size > (keyBytes > SMALL_KEY_BYTES_MAX ? bytesMax / 2 : bytesMax)) {
+            return null;
+        }
+        bytes += size;
+        return new WatchReservation(size);
+    }
+
+    private synchronized void release(long size) {
+        bytes -= size;
+    }
+
+    /// The memory of one watch.
+    public final class WatchReservation {
+        private final long size;
+        private final AtomicBoolean released = new AtomicBoolean();
+
+        private WatchReservation(long size) {
+            this.size = size;
+        }
+
+        /// Only the first call has an effect.
+        public void release() {
+            if (!released.getAndSet(true)) {
+                WatchMemory.this.release(size);
+            }
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package dev.raftd.server.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.raftd.server.etcd.EtcdApi.WatchResponse;
+import dev.raftd.server.http.ClientServer;
+import dev.raftd.server.http.FakeRequests;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Watches, locks and elections share a memory limit, which is 16 MiB here.
+@Timeout(120)
+final class WatchMemoryTest {
+    private static final ByteString SMALL = ByteString.copyFromUtf8("k");
+    private static final ByteString LARGE = ByteString.copyFromUtf8("k".repeat(1_000_000));
+
+    private final ClientServer.Services services = new FakeRequests().etcd(1).services();
+    private final TestCall stream = open("etcdserverpb.Watch/Watch");
+
+    private TestCall open(String method) {
+        return new TestCall(services.grpc().get("/" + method));
+    }
+
+    private WatchResponse create(ByteString key) throws InterruptedException {
+        return stream.send(EtcdApi.WatchRequest.newBuilder().setCreateRequest(EtcdApi.WatchCreateRequest.newBuilder().setKey(key)))
+                .next(WatchResponse.class);
+    }
+
+    private WatchResponse createUntilRefused(ByteString key, int attemptsMax) throws InterruptedException {
+        WatchResponse response = create(key);
+        for (int i = 0; i < attemptsMax && !response.getCanceled(); i++) {
+            response = create(key);
+        }
+        assertThat(response.getCanceled()).as("refused").isTrue();
+        return response;
+    }
+
+    @Test
+    void watchesOnLargeKeysAreRefusedAndLeaveRoomForOthers() throws InterruptedException {
+        WatchResponse refused = createUntilRefused(LARGE, 20);
+        assertThat(refused.getCreated()).isTrue();
+        assertThat(refused.getWatchId()).isEqualTo(-1);
+        assertThat(refused.getCancelReason()).contains("watches", "limit");
+        assertThat(create(SMALL).getCanceled()).isFalse();
+        stream.send(EtcdApi.WatchRequest.newBuilder().setCancelRequest(EtcdApi.WatchCancelRequest.newBuilder().setWatchId(0)))
+                .next(WatchResponse.class);
+        assertThat(create(LARGE).getCanceled()).isFalse();
+    }
+
+    @Test
+    void smallWatchesCountUntilTheirStreamEnds() throws InterruptedException {
+        createUntilRefused(SMALL, 40_000);
+        stream.cancel();
+        stream.pending();
+        CompletableFuture.runAsync(() -> {}, services.watches()::execute).join();
+        open("v3lockpb.Lock/Lock").request(EtcdApi.LockRequest.newBuilder().setName(LARGE)).next(EtcdApi.LockResponse.class);
+    }
+
+    @Test
+    void locksAndElectionsAreRefusedAtTheLimit() throws InterruptedException {
+        createUntilRefused(LARGE, 20);
+        assertThat(open("v3lockpb.Lock/Lock").request(EtcdApi.LockRequest.newBuilder().setName(LARGE)).end())
+                .isEqualTo(EtcdErrors.TOO_MANY_REQUESTS);
+        assertThat(open("v3electionpb.Election/Campaign").request(EtcdApi.CampaignRequest.newBuilder().setValue(LARGE)).end())
+                .isEqualTo(EtcdErrors.TOO_MANY_REQUESTS);
+        assertThat(open("v3electionpb.Election/Observe").request(EtcdApi.LeaderRequest.newBuilder().setName(LARGE)).end())
+                .isEqualTo(EtcdErrors.TOO_MANY_REQUESTS);
+    }
+
+    @Test
+    void callsThatEndOrAreCancelledReleaseTheirMemory() throws InterruptedException {
+        for (int i = 0; i < 5; i++) {
+            TestCall observer = open("v3electionpb.Election/Observe").request(EtcdApi.LeaderRequest.newBuilder().setName(LARGE));
+            observer.cancel();
+            assertThat(observer.pending()).isZero();
+            TestCall lock = open("v3lockpb.Lock/Lock").request(EtcdApi.LockRequest.newBuilder().setName(LARGE).setLease(7));
+            assertThat(lock.end().message()).contains("lease not found");
+        }
+    }
+}
