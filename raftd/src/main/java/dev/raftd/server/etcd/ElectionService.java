@@ -152,6 +152,7 @@ final class ElectionService {
     /// then reads again. Confined to tasks run by [Watches#execute].
     private final class Observer implements GrpcHandler, WatchReceiver {
         private final GrpcCall call;
+        private final Runnable resume = () -> watches.execute(this::resumeWatch);
         private Bytes name = Bytes.EMPTY;
         private @Nullable Watch watch;
         /// The last reported value of the current leader, null if there is no leader.
@@ -204,7 +205,8 @@ final class ElectionService {
                 return;
             }
             if (found != null && !found.equals(leader)) {
-                send(List.of(response(revision, found)));
+                EtcdApi.LeaderResponse response = response(revision, found);
+                send(() -> call.send(response));
             }
             leader = found;
             watch = watches.watch(new WatchRequest(OwnerQueue.queueKeys(name), revision + 1), this);
@@ -214,8 +216,14 @@ final class ElectionService {
         public void started(long revision) {}
 
         @Override
+        public boolean reserve(List<WatchEvent> events) {
+            return call.reserve(WatchEvent.sizeBytes(events), resume);
+        }
+
+        @Override
         public void changed(long revision, List<WatchEvent> events) {
             List<EtcdApi.LeaderResponse> responses = new ArrayList<>();
+            long reservedBytes = WatchEvent.sizeBytes(events);
             for (WatchEvent event : events) {
                 KeyVersion version = event.version();
                 // without a leader the queue is empty, so the next key is the new leader
@@ -223,7 +231,7 @@ final class ElectionService {
                     continue;
                 }
                 if (version.isTombstone()) {
-                    send(responses);
+                    send(responses, reservedBytes);
                     readLeader();
                     return;
                 }
@@ -231,16 +239,21 @@ final class ElectionService {
                         version.lease());
                 responses.add(response(version.modRevision(), leader));
             }
-            send(responses);
+            send(responses, reservedBytes);
         }
 
-        private void send(List<EtcdApi.LeaderResponse> responses) {
+        private void send(List<EtcdApi.LeaderResponse> responses, long reservedBytes) {
             if (responses.isEmpty()) {
-                return;
+                call.sendReserved(responses, reservedBytes);
+            } else {
+                send(() -> call.sendReserved(responses, reservedBytes));
             }
+        }
+
+        private void send(Runnable write) {
             sending = true;
             call.execute(() -> {
-                responses.forEach(call::send);
+                write.run();
                 if (call.isWritable()) {
                     writable();
                 }
@@ -251,10 +264,14 @@ final class ElectionService {
         public void writable() {
             watches.execute(() -> {
                 sending = false;
-                if (watch != null) {
-                    watch.resume();
-                }
+                resumeWatch();
             });
+        }
+
+        private void resumeWatch() {
+            if (watch != null) {
+                watch.resume();
+            }
         }
 
         /// A slow client skips the compacted proclamations and continues with the current leader.

@@ -39,6 +39,8 @@ final class WatchStream implements GrpcHandler {
     private final Headers headers;
     private final EventMessages messages;
     private final Consumer<WatchStream> onEnded;
+    /// One instance, so that the stream is resumed once even if many of its watches wait for memory.
+    private final Runnable resume = this::resumeAll;
     private final AtomicInteger pendingBytes = new AtomicInteger();
     /// The part of `pendingBytes` that has already been written to the call. Confined to the call's event loop.
     private int unreceivedBytes;
@@ -173,10 +175,13 @@ final class WatchStream implements GrpcHandler {
 
     private void send(EtcdApi.WatchResponse.Builder response) {
         EtcdApi.WatchResponse message = response.build();
-        int size = message.getSerializedSize();
+        send(message.getSerializedSize(), () -> call.send(message));
+    }
+
+    private void send(int size, Runnable write) {
         pendingBytes.addAndGet(size);
         call.execute(() -> {
-            call.send(message);
+            write.run();
             unreceivedBytes += size;
             if (call.isWritable()) {
                 writable();
@@ -190,8 +195,12 @@ final class WatchStream implements GrpcHandler {
         unreceivedBytes = 0;
         int before = pendingBytes.getAndAdd(-received);
         if (before >= PENDING_BYTES_MAX && before - received < PENDING_BYTES_MAX) {
-            watches.execute(() -> running.values().forEach(r -> r.requireStarted().resume()));
+            resumeAll();
         }
+    }
+
+    private void resumeAll() {
+        watches.execute(() -> running.values().forEach(r -> r.requireStarted().resume()));
     }
 
     /// One watch of the stream.
@@ -243,22 +252,34 @@ final class WatchStream implements GrpcHandler {
             return pendingBytes.get() < PENDING_BYTES_MAX;
         }
 
+        @Override
+        public boolean reserve(List<WatchEvent> events) {
+            return call.reserve(WatchEvent.sizeBytes(events), resume);
+        }
+
         /// Splits large batches only for a client that accepts fragments, because the events of one revision must stay together.
         @Override
         public void changed(long revision, List<WatchEvent> events) {
             idle = false;
             EtcdApi.WatchResponse.Builder response = response(id, revision);
+            List<EtcdApi.WatchResponse> fragments = new ArrayList<>(1);
             int bytes = 0;
             for (EtcdApi.Event message : messages.of(events)) {
                 if (acceptsFragments && bytes >= FRAGMENT_BYTES) {
-                    send(response.setFragment(true));
+                    fragments.add(response.setFragment(true).build());
                     response = response(id, revision);
                     bytes = 0;
                 }
                 bytes += message.getSerializedSize();
                 response.addEvents(message);
             }
-            send(response);
+            fragments.add(response.build());
+            int size = 0;
+            for (EtcdApi.WatchResponse fragment : fragments) {
+                size += fragment.getSerializedSize();
+            }
+            long reservedBytes = WatchEvent.sizeBytes(events);
+            send(size, () -> call.sendReserved(fragments, reservedBytes));
         }
 
         @Override

@@ -77,6 +77,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     private final RequestDecoder decoder;
     private final Queue<Object> bufferedInput = new ArrayDeque<>();
     private final BodyBuffer body;
+    /// The watch events of a streaming response.
+    private final UnreadResponses unreadEvents;
+    private int unreadLargeResponses;
     private @Nullable ResponseOutput output;
     private ConnectionLimits.@Nullable ConnectionSlot slot;
     private @Nullable Future<?> tickTask;
@@ -94,6 +97,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         this.server = server;
         this.decoder = decoder;
         body = new BodyBuffer(server.connectionLimits().bodyBytes());
+        unreadEvents = new UnreadResponses(server.largeResponses(), null);
     }
 
     private ResponseOutput out() {
@@ -386,6 +390,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    UnreadResponses unreadEvents() {
+        return unreadEvents;
+    }
+
     LargeResponses largeResponses() {
         return server.largeResponses();
     }
@@ -408,7 +416,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
             response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         }
         Runnable release = server.largeResponses().add(response.content().readableBytes());
-        ChannelFuture future = out().write(response).addListener(f -> release.run());
+        int largeCount = response.content().readableBytes() < LargeResponses.LARGE_BYTES ? 0 : 1;
+        unreadLargeResponses += largeCount;
+        ChannelFuture future = out().write(response).addListener(f -> {
+            unreadLargeResponses -= largeCount;
+            release.run();
+        });
         if (closes) {
             enterClosing();
             future.addListener(f -> out().linger());
@@ -502,6 +515,20 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
             out().writeWithoutFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(part)));
         }
 
+        /// See [UnreadResponses#addOrWait]. Thread-safe.
+        boolean reserve(long bytes, Runnable retry) {
+            return unreadEvents.addOrWait(bytes, retry);
+        }
+
+        /// Releases reserved bytes when the client has received everything that was written so far.
+        void releaseWhenWritten(long bytes) {
+            if (state == ClientConnectionState.STREAM) {
+                out().write(Unpooled.EMPTY_BUFFER).addListener(f -> unreadEvents.remove(bytes));
+            } else {
+                unreadEvents.remove(bytes);
+            }
+        }
+
         void flush() {
             out().flush();
         }
@@ -524,7 +551,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     private void tick() {
         HttpConfig.ClientTimeouts times = server.config().limits().times().client();
         long now = System.nanoTime();
-        if (out().isStuck(now, times.responseMillis())) {
+        boolean blocksWatches = (unreadLargeResponses > 0 || unreadEvents.sharedBytes() > 0) && largeResponses().hasWaitingWatches();
+        if (out().isStuck(now, blocksWatches ? Math.min(LargeResponses.STALL_MILLIS, times.responseMillis()) : times.responseMillis())) {
             close();
             return;
         }

@@ -39,6 +39,7 @@ import java.util.concurrent.locks.LockSupport;
 public final class ClientServer implements ForwardedConnections, AutoCloseable {
     private static final int BACKLOG = 1_024;
     private static final long QUIET_NANOS = 300_000_000;
+    private static final int TICK_MILLIS = 100;
 
     /// The services that the port offers in addition to the `/v1` API.
     ///
@@ -84,6 +85,11 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
                 new ServerContext.RequestLogging(new RequestIds(), new SlowRequestLog(limits.times().slowMicros())),
                 new LargeResponses(limits.sizes().bufferedBytesMax()),
                 new ServerContext.OpenConnections(connections, new AtomicBoolean()));
+        loop.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void tick() {
+        context.largeResponses().tick();
     }
 
     /// Listens for clients at the configured address.

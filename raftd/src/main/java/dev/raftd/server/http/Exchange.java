@@ -242,6 +242,11 @@ final class Exchange {
         }
     }
 
+    /// The watch events that the client has not read yet. Thread-safe.
+    UnreadResponses unreadEvents() {
+        return connection.unreadEvents();
+    }
+
     /// Starts a streaming response.
     ClientConnection.StreamOutput stream() {
         answered = true;

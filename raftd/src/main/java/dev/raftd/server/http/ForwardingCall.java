@@ -1,6 +1,7 @@
 package dev.raftd.server.http;
 
 import com.google.protobuf.MessageLite;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Delegates to another call. Subclasses override some of the methods.
@@ -24,6 +25,16 @@ public abstract class ForwardingCall implements GrpcCall {
     @Override
     public void sendEncoded(byte[] message) {
         call.sendEncoded(message);
+    }
+
+    @Override
+    public boolean reserve(long bytes, Runnable retry) {
+        return call.reserve(bytes, retry);
+    }
+
+    @Override
+    public void sendReserved(List<? extends MessageLite> messages, long bytes) {
+        call.sendReserved(messages, bytes);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.raftd.server.http;
 
 import com.google.protobuf.MessageLite;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The server's side of one gRPC call. Thread-safe: messages are sent in the order in which [#send] is called; anything after the end of
@@ -14,6 +15,18 @@ public interface GrpcCall {
 
     /// Sends an encoded message. The array must not be changed afterwards.
     void sendEncoded(byte[] message);
+
+    /// Reserves memory for messages that can wait, such as watch events. The caller must pass the bytes to [#sendReserved].
+    ///
+    /// @param retry if the result is false, runs once when there may be room again; must not block
+    default boolean reserve(long bytes, Runnable retry) {
+        return true;
+    }
+
+    /// Sends any number of messages. Releases the reserved bytes when the client has received them or the call has ended.
+    default void sendReserved(List<? extends MessageLite> messages, long bytes) {
+        messages.forEach(this::send);
+    }
 
     void end(GrpcStatus status);
 

@@ -20,6 +20,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.handler.codec.http2.StreamByteDistributor;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,7 +77,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
         this.router = router;
         this.limitError = limitError;
         this.onClosed = onClosed;
-        unreadResponses = new UnreadResponses(server.largeResponses());
+        unreadResponses = new UnreadResponses(server.largeResponses(), () -> context().executor().execute(this::abort));
         callKey = encoder.connection().newKey();
         encoder.connection().addListener(new Http2ConnectionAdapter() {
             @Override
@@ -106,6 +108,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
         private final GrpcRouter router;
         private final @Nullable String limitError;
         private final Runnable onClosed;
+        private @Nullable UnreadResponses unreadResponses;
 
         private ConnectionBuilder(ServerContext server, GrpcRouter router, @Nullable String limitError, Runnable onClosed) {
             this.server = server;
@@ -125,10 +128,14 @@ final class GrpcConnection extends Http2ConnectionHandler {
         }
 
         /// Calls share the connection equally. Netty's default keeps a tree of priorities, which gRPC clients do not use.
-        private static Http2Connection fairConnection() {
+        private Http2Connection fairConnection() {
             Http2Connection connection = new DefaultHttp2Connection(true);
-            connection.remote()
-                    .flowController(new DefaultHttp2RemoteFlowController(connection, new UniformStreamByteDistributor(connection)));
+            StreamByteDistributor fair = new UniformStreamByteDistributor(connection);
+            connection.remote().flowController(new DefaultHttp2RemoteFlowController(connection, new CountingDistributor(fair, bytes -> {
+                if (unreadResponses != null) {
+                    unreadResponses.sent(bytes);
+                }
+            })));
             return connection;
         }
 
@@ -140,8 +147,30 @@ final class GrpcConnection extends Http2ConnectionHandler {
         @Override
         protected GrpcConnection build(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings settings) {
             GrpcConnection connection = new GrpcConnection(server, router, limitError, onClosed, decoder, encoder, settings);
+            unreadResponses = connection.unreadResponses;
             frameListener(connection.new Frames());
             return connection;
+        }
+    }
+
+    /// Reports the bytes that flow control allows to be sent, which shows whether a client is reading a large response.
+    private record CountingDistributor(StreamByteDistributor delegate, IntConsumer sent) implements StreamByteDistributor {
+        @Override
+        public void updateStreamableBytes(StreamState state) {
+            delegate.updateStreamableBytes(state);
+        }
+
+        @Override
+        public void updateDependencyTree(int child, int parent, short weight, boolean exclusive) {
+            delegate.updateDependencyTree(child, parent, weight, exclusive);
+        }
+
+        @Override
+        public boolean distribute(int bytesMax, Writer writer) throws Http2Exception {
+            return delegate.distribute(bytesMax, (stream, bytes) -> {
+                sent.accept(bytes);
+                writer.write(stream, bytes);
+            });
         }
     }
 
@@ -184,12 +213,17 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     private void tick() {
         HttpConfig.ClientTimeouts times = server.config().limits().times().client();
-        if (unreadResponses.isBlockingOthers(TimeUnit.MILLISECONDS.toNanos(times.responseMillis()))) {
-            context().channel().close();
+        if (server.largeResponses().isMemoryLow() && unreadResponses.isStalled(times.responseMillis())) {
+            abort();
             return;
         }
         enforceMessageTimeouts(TimeUnit.MILLISECONDS.toNanos(times.bodyMillis()));
         closeIfClientDisappeared();
+    }
+
+    /// Closes the socket and frees its memory without waiting for running calls.
+    private void abort() {
+        context().close();
     }
 
     private void enforceMessageTimeouts(long nanosMax) {

@@ -17,6 +17,7 @@ import io.netty.util.AsciiString;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -264,12 +265,31 @@ final class GrpcStream implements GrpcCall {
 
     @Override
     public void send(MessageLite message) {
-        connection.execute(() -> write(message));
+        connection.execute(() -> write(message.getSerializedSize(), encoder(message)));
     }
 
     @Override
     public void sendEncoded(byte[] message) {
         connection.execute(() -> write(message.length, buffer -> buffer.writeBytes(message)));
+    }
+
+    @Override
+    public boolean reserve(long bytes, Runnable retry) {
+        return connection.unreadResponses().addOrWait(bytes, retry);
+    }
+
+    @Override
+    public void sendReserved(List<? extends MessageLite> messages, long bytes) {
+        connection.execute(() -> {
+            if (ended || messages.isEmpty()) {
+                connection.unreadResponses().remove(bytes);
+                return;
+            }
+            for (int i = 0; i < messages.size(); i++) {
+                MessageLite message = messages.get(i);
+                writeData(message.getSerializedSize(), encoder(message), i == messages.size() - 1 ? bytes : 0);
+            }
+        });
     }
 
     @Override
@@ -287,9 +307,9 @@ final class GrpcStream implements GrpcCall {
         connection.execute(task);
     }
 
-    private void write(MessageLite message) {
+    private static Consumer<ByteBuf> encoder(MessageLite message) {
         int size = message.getSerializedSize();
-        write(size, buffer -> {
+        return buffer -> {
             CodedOutputStream out = CodedOutputStream.newInstance(buffer.nioBuffer(buffer.writerIndex(), size));
             try {
                 message.writeTo(out);
@@ -298,7 +318,7 @@ final class GrpcStream implements GrpcCall {
                 throw new UncheckedIOException("the message exceeds its computed size", e);
             }
             buffer.writerIndex(buffer.writerIndex() + size);
-        });
+        };
     }
 
     private void write(int size, Consumer<ByteBuf> payload) {
@@ -310,6 +330,11 @@ final class GrpcStream implements GrpcCall {
             finish(memoryLimitStatus(path));
             return;
         }
+        writeData(size, payload, size);
+    }
+
+    /// @param countedBytes removed from the unread responses when the message is written or dropped
+    private void writeData(int size, Consumer<ByteBuf> payload, long countedBytes) {
         server.metrics().grpcSent(size);
         if (!headSent) {
             headSent = true;
@@ -321,11 +346,11 @@ final class GrpcStream implements GrpcCall {
             payload.accept(buffer);
         } catch (RuntimeException e) {
             buffer.release();
-            connection.unreadResponses().remove(size);
+            connection.unreadResponses().remove(countedBytes);
             throw e;
         }
         connection.encoder().writeData(ctx, stream.id(), buffer, 0, false, ctx.newPromise())
-                .addListener(f -> connection.unreadResponses().remove(size));
+                .addListener(f -> connection.unreadResponses().remove(countedBytes));
     }
 
     /// The status for a response that exceeds the memory limit. `ResourceExhausted` tells clients that nothing was changed, so only reads

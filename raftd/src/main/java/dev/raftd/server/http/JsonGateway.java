@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -183,6 +184,26 @@ final class JsonGateway {
         @Override
         public void send(MessageLite message) {
             execute(() -> write("{\"result\":" + json(message) + "}\n"));
+        }
+
+        @Override
+        public boolean reserve(long bytes, Runnable retry) {
+            return exchange.unreadEvents().addOrWait(bytes, retry);
+        }
+
+        @Override
+        public void sendReserved(List<? extends MessageLite> messages, long bytes) {
+            execute(() -> {
+                try {
+                    messages.forEach(this::send);
+                } finally {
+                    if (out == null) {
+                        exchange.unreadEvents().remove(bytes);
+                    } else {
+                        out.releaseWhenWritten(bytes);
+                    }
+                }
+            });
         }
 
         private void write(String line) {

@@ -1,10 +1,16 @@
 package dev.raftd.server.http;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.Comparator;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// Encodes large responses on a separate thread, so that the event loop keeps serving small requests. Limits the memory of large responses
@@ -12,10 +18,16 @@ import java.util.function.Supplier;
 final class LargeResponses implements AutoCloseable {
     /// Smaller responses are not counted, because the connection limit already bounds their memory.
     static final int LARGE_BYTES = 64 << 10;
+    /// A connection that holds memory and reads too little for this long is closed if other clients need the memory.
+    static final int STALL_MILLIS = 2_000;
 
     private final ExecutorService encoder = Executors.newSingleThreadExecutor(new DefaultThreadFactory("response-encoder", true));
     private final AtomicLong bytes = new AtomicLong();
     private final int bytesMax;
+    /// The connections that have reserved memory.
+    private final Set<UnreadResponses> holders = ConcurrentHashMap.newKeySet();
+    /// Resumes the connections whose watches wait for memory, oldest first.
+    private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
     LargeResponses(int bytesMax) {
         this.bytesMax = bytesMax;
@@ -27,8 +39,59 @@ final class LargeResponses implements AutoCloseable {
 
     /// Whether a response of this size is allowed. A large response is always allowed if it is the only one.
     boolean hasRoom(long sizeBytes) {
+        return sizeBytes < LARGE_BYTES || makeRoom(sizeBytes);
+    }
+
+    /// Closes stalled connections until a response of this size fits.
+    ///
+    /// @return whether it fits
+    boolean makeRoom(long sizeBytes) {
+        return fits(sizeBytes) || evictUntil(() -> fits(sizeBytes));
+    }
+
+    private boolean fits(long sizeBytes) {
         long before = bytes.get();
-        return sizeBytes < LARGE_BYTES || before == 0 || before + sizeBytes <= bytesMax;
+        return before == 0 || before + sizeBytes <= bytesMax;
+    }
+
+    /// Closes the stalled connection that holds the most memory, and repeats that until the condition holds.
+    private boolean evictUntil(BooleanSupplier enough) {
+        while (!enough.getAsBoolean()) {
+            UnreadResponses largest = holders.stream().filter(holder -> holder.isStalled(STALL_MILLIS))
+                    .max(Comparator.comparingLong(UnreadResponses::sharedBytes)).orElse(null);
+            if (largest == null) {
+                return false;
+            }
+            largest.evict();
+        }
+        return true;
+    }
+
+    /// Closes stalled connections if watches wait for their memory. Must be called at regular intervals.
+    void tick() {
+        if (hasWaitingWatches()) {
+            evictUntil(() -> !isMemoryLow());
+        }
+    }
+
+    boolean hasWaitingWatches() {
+        return !waiting.isEmpty();
+    }
+
+    /// Runs a task once, when memory is no longer low.
+    void whenFree(Runnable task) {
+        waiting.add(task);
+        resumeWaiting();
+    }
+
+    /// Runs other connections' tasks, so the caller must not hold a lock.
+    void resumeWaiting() {
+        while (!waiting.isEmpty() && !isMemoryLow()) {
+            Runnable task = waiting.poll();
+            if (task != null) {
+                task.run();
+            }
+        }
     }
 
     /// Counts a response towards the limit until the caller runs the returned action.
@@ -37,22 +100,20 @@ final class LargeResponses implements AutoCloseable {
             return () -> {};
         }
         bytes.addAndGet(sizeBytes);
-        return () -> bytes.addAndGet(-sizeBytes);
+        return () -> {
+            bytes.addAndGet(-sizeBytes);
+            resumeWaiting();
+        };
     }
 
-    /// Counts bytes towards the limit until [#release] is called.
-    ///
-    /// @return false, without counting the bytes, if they would exceed the limit
-    boolean reserve(long sizeBytes) {
-        if (bytes.get() != 0 && bytes.get() + sizeBytes > bytesMax) {
-            return false;
+    /// Records that a connection now holds `afterBytes` instead of `beforeBytes`.
+    void resize(UnreadResponses holder, long beforeBytes, long afterBytes) {
+        bytes.addAndGet(afterBytes - beforeBytes);
+        if (afterBytes == 0) {
+            holders.remove(holder);
+        } else if (beforeBytes == 0) {
+            holders.add(holder);
         }
-        bytes.addAndGet(sizeBytes);
-        return true;
-    }
-
-    void release(long sizeBytes) {
-        bytes.addAndGet(-sizeBytes);
     }
 
     /// Whether less than half of the memory is free.

@@ -130,6 +130,7 @@ final class WatchEndpoint {
         private final AtomicInteger pendingBytes = new AtomicInteger();
         /// Bytes written to the connection since it was last found writable. Confined to the event loop.
         private int unreceivedBytes;
+        private final Runnable resume = this::resumeLater;
         private @Nullable Watch watch;
         private boolean closed;
         /// When the client was last sent something.
@@ -152,16 +153,18 @@ final class WatchEndpoint {
         }
 
         private void send(WatchFrame frame) {
-            send(encode(frame, useSse), frame.compacted() != null);
+            send(encode(frame, useSse), frame.compacted() != null, 0);
         }
 
-        private void send(byte[] line, boolean isLast) {
+        private void send(byte[] line, boolean isLast, long reservedBytes) {
             pendingBytes.addAndGet(line.length);
             out.later(() -> {
                 if (closed) {
+                    out.releaseWhenWritten(reservedBytes);
                     return;
                 }
                 out.write(line);
+                out.releaseWhenWritten(reservedBytes);
                 out.flush();
                 sentNanos = System.nanoTime();
                 unreceivedBytes += line.length;
@@ -199,7 +202,20 @@ final class WatchEndpoint {
         @Override
         public void changed(long revision, List<WatchEvent> changed) {
             EncodedFrame frame = encoded(revision, changed);
-            send(useSse ? frame.serverSentEvent : frame.jsonLine, false);
+            send(useSse ? frame.serverSentEvent : frame.jsonLine, false, WatchEvent.sizeBytes(changed));
+        }
+
+        @Override
+        public boolean reserve(List<WatchEvent> events) {
+            return out.reserve(WatchEvent.sizeBytes(events), resume);
+        }
+
+        private void resumeLater() {
+            out.later(() -> {
+                if (watch != null) {
+                    watch.resume();
+                }
+            });
         }
 
         @Override

@@ -21,4 +21,10 @@ public interface WatchReceiver {
 
     /// Whether the receiver accepts more changes now. If not, it must call [Watch#resume] when it does.
     boolean isReady();
+
+    /// Reserves memory for these events. If it succeeds, [#changed] is called next. If not, the events are read again after the receiver
+    /// has called [Watch#resume].
+    default boolean reserve(List<WatchEvent> events) {
+        return true;
+    }
 }

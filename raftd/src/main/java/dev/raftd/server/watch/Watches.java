@@ -332,7 +332,7 @@ public final class Watches implements StoreListener {
 
         /// Reports changes to a watch that was up to date. If the client is too slow, the watch falls behind.
         void report(List<WatchEvent> events) {
-            if (receiver.isReady()) {
+            if (receiver.isReady() && receiver.reserve(events)) {
                 receiver.changed(revision, events);
             } else {
                 next = events.getFirst().version().modRevision();
@@ -370,22 +370,29 @@ public final class Watches implements StoreListener {
                     receiver.compacted(view.compactedRevision());
                     return;
                 }
-                read(view);
+                if (!read(view)) {
+                    return;
+                }
             }
             catchUpScheduled = true;
             executor.execute(this::catchUp);
         }
 
-        private void read(StoreView view) {
+        /// @return false if the receiver has no memory for the changes
+        private boolean read(StoreView view) {
             Map<Cursor, List<WatchEvent>> events = new LinkedHashMap<>();
             KeyRange keys = request.keys();
             ChangeBatch batch = new ChangeBatch(revision, version -> keys.contains(version.key()) ? add(view, version, events) : 0);
             view.events(next, batch::visit);
-            next = batch.reached() + 1;
             List<WatchEvent> found = events.get(this);
+            if (found != null && !receiver.reserve(found)) {
+                return false;
+            }
+            next = batch.reached() + 1;
             if (found != null) {
                 receiver.changed(batch.reached(), found);
             }
+            return true;
         }
 
         @Override
