@@ -85,10 +85,12 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
                 new ServerContext.RequestLogging(new RequestIds(), new SlowRequestLog(limits.times().slowMicros())),
                 new LargeResponses(limits.sizes().bufferedBytesMax()),
                 new ServerContext.OpenConnections(connections, new AtomicBoolean()));
-        loop.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        loop.scheduleWithFixedDelay(() -> tick(requests), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void tick() {
+    private void tick(Requests requests) {
+        forwarder.tick();
+        proxy.tick(requests.leader());
         context.largeResponses().tick();
     }
 

@@ -14,6 +14,7 @@ import java.net.ConnectException;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import okhttp3.Call;
 import okhttp3.Callback;
 import okhttp3.ConnectionSpec;
@@ -24,7 +25,6 @@ import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
 import okhttp3.RequestBody;
 import okhttp3.Response;
-import org.jspecify.annotations.Nullable;
 
 /// Forwards requests to the leader's peer port and returns its responses. Thread-safe.
 final class LeaderProxy {
@@ -34,6 +34,7 @@ final class LeaderProxy {
     private final long id;
     private final int proxiedMax;
     private final OkHttpClient client;
+    private final PendingForwards pending = new PendingForwards();
 
     LeaderProxy(HttpConfig config) {
         id = config.id();
@@ -53,25 +54,49 @@ final class LeaderProxy {
     /// Serves a request here if this member is the leader, otherwise forwards it to the leader. A forwarded request is never forwarded
     /// again. If there is no leader, the request is served here, so that the client receives the reason.
     void atLeader(Requests requests, ClientRequest request, Exchange exchange, Runnable serveLocally) {
+        route(requests, request, exchange, serveLocally, ProxyAttempt.ONLY);
+    }
+
+    /// Like [#atLeader], for a request that is safe to repeat. It is retried if the leader changes before it responds.
+    void atLeaderWithRetry(Requests requests, ClientRequest request, Exchange exchange, Runnable serveLocally) {
+        route(requests, request, exchange, serveLocally, ProxyAttempt.FIRST);
+    }
+
+    /// Must be called at regular intervals.
+    ///
+    /// @param leader the current leader, 0 for none
+    void tick(long leader) {
+        pending.retryAt(leader);
+    }
+
+    private enum ProxyAttempt {
+        ONLY,
+        FIRST,
+        /// Exempt from the limit, because the cancelled attempt may still be counted.
+        RETRY
+    }
+
+    private void route(Requests requests, ClientRequest request, Exchange exchange, Runnable serveLocally, ProxyAttempt attempt) {
         long leader = requests.leader();
         if (leader == id || leader == 0 || request.headers().contains(Paths.FORWARDED_BY)) {
             serveLocally.run();
-        } else {
-            forward(request, exchange, leader, requests.leaderPeerUrl());
+            return;
         }
-    }
-
-    /// @param leaderUrl the leader's peer URL, null if unknown
-    private void forward(ClientRequest request, Exchange exchange, long leader, @Nullable String leaderUrl) {
+        String leaderUrl = requests.leaderPeerUrl();
         HttpUrl base = leaderUrl == null ? null : HttpUrl.parse(leaderUrl);
         HttpUrl url = base == null ? null : base.resolve(request.target());
         if (url == null) {
             exchange.problem(ErrorCode.LEADER_URL_UNKNOWN,
                     MemberIds.member(leader) + " is the leader, but this member does not know its peer URL yet");
-        } else if (client.dispatcher().runningCallsCount() >= proxiedMax) {
+        } else if (attempt != ProxyAttempt.RETRY && client.dispatcher().runningCallsCount() >= proxiedMax) {
             exchange.problem(ErrorCode.OVERLOADED, proxiedMax + " requests are already being forwarded to the leader, which is the limit");
         } else {
-            client.newCall(buildForwardedRequest(request, url)).enqueue(new HttpRelay(exchange, HttpMethod.GET.equals(request.method())));
+            Call call = client.newCall(buildForwardedRequest(request, url));
+            if (attempt != ProxyAttempt.ONLY) {
+                pending.add(call, leader, () -> exchange.later(() -> route(requests, request, exchange, serveLocally, ProxyAttempt.RETRY)));
+            }
+            call.enqueue(new HttpRelay(exchange, HttpMethod.GET.equals(request.method()),
+                    () -> attempt == ProxyAttempt.ONLY || pending.complete(call)));
         }
     }
 
@@ -93,9 +118,13 @@ final class LeaderProxy {
         client.connectionPool().evictAll();
     }
 
-    private record HttpRelay(Exchange exchange, boolean isRead) implements Callback {
+    /// @param complete see [PendingForwards#complete]
+    private record HttpRelay(Exchange exchange, boolean isRead, BooleanSupplier complete) implements Callback {
         @Override
         public void onFailure(Call call, IOException e) {
+            if (!complete.getAsBoolean()) {
+                return;
+            }
             if (isRead) {
                 exchange.problemLater(ErrorCode.LEADER_UNREACHABLE, "the leader does not respond to this member at its peer URL",
                         Outcome.NOT_APPLIED);
@@ -113,7 +142,11 @@ final class LeaderProxy {
             try (response) {
                 byte[] body = response.peekBody(RESPONSE_BYTES_MAX).bytes();
                 String mediaType = response.header("Content-Type", "");
-                if (response.body().source().request(RESPONSE_BYTES_MAX + 1)) {
+                boolean tooLong = response.body().source().request(RESPONSE_BYTES_MAX + 1);
+                if (!complete.getAsBoolean()) {
+                    return;
+                }
+                if (tooLong) {
                     exchange.problemLater(ErrorCode.LEADER_UNREACHABLE,
                             "the leader's response is longer than " + RESPONSE_BYTES_MAX + " bytes, so this member cannot forward it",
                             isRead ? Outcome.NOT_APPLIED : Outcome.UNKNOWN);

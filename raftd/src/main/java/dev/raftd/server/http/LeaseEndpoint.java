@@ -72,7 +72,7 @@ final class LeaseEndpoint {
     private void respondWithTtl(ClientRequest request, Exchange exchange, boolean renew) throws BadRequestException {
         request.query();
         long id = id(request);
-        proxy.atLeader(requests, request, exchange, () -> requests.lease(id, renew, exchange.reply((LeaseTime time) -> {
+        proxy.atLeaderWithRetry(requests, request, exchange, () -> requests.lease(id, renew, exchange.reply((LeaseTime time) -> {
             if (time == null) {
                 exchange.problem(ErrorCode.LEASE_NOT_FOUND, "lease " + LeaseIds.text(id) + " does not exist or has expired");
                 return;

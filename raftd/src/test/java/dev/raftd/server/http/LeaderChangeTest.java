@@ -1,0 +1,100 @@
+package dev.raftd.server.http;
+
+import static dev.raftd.server.http.RawHttp2Client.DATA;
+import static dev.raftd.server.http.RawHttp2Client.END_HEADERS;
+import static dev.raftd.server.http.RawHttp2Client.END_STREAM;
+import static dev.raftd.server.http.RawHttp2Client.HEADERS;
+import static dev.raftd.server.http.RawHttp2Client.frame;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.kv.Command;
+import dev.raftd.server.transport.TestPeer;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Arrays;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Member 1 forwards lease requests to member 2, which never responds. Then member 1 or 3 becomes the leader.
+@Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class LeaderChangeTest extends ServerTest {
+    private final FakeRequests thirdRequests = new FakeRequests();
+    private ServerSocket stopped;
+    private ClientServer third;
+    private TestPeer thirdPeerPort;
+
+    @BeforeEach
+    void elect() throws IOException {
+        stopped = new ServerSocket(0);
+        requests.leader = 2;
+        requests.leaderUrl = "http://127.0.0.1:" + stopped.getLocalPort();
+        thirdRequests.leader = 3;
+        third = new ClientServer(new HttpConfig(3, "127.0.0.1", 0, Set.of()), thirdRequests, new PrometheusRegistry(),
+                thirdRequests.etcd(3).services());
+        thirdPeerPort = new TestPeer(3, third);
+    }
+
+    @AfterEach
+    void stopOthers() throws IOException {
+        stopped.close();
+        third.close();
+        thirdPeerPort.close();
+    }
+
+    /// Waits until the request is forwarded, then changes the leader. Only the new leader knows lease 7.
+    private Socket replaceLeader(long leader) throws IOException {
+        Socket forwarded = stopped.accept();
+        (leader == 1 ? requests : thirdRequests).write(new Command.GrantLease(7, 61), null, _ -> {});
+        requests.leaderUrl = thirdPeerPort.url();
+        requests.leader = leader;
+        return forwarded;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,LeaseKeepAlive", "3,LeaseTimeToLive"})
+    void grpcCallsAreRetriedAtTheNewLeader(long leader, String method) throws IOException {
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            client.send(frame(HEADERS, END_HEADERS, 1, RawHttp2Client.call("/etcdserverpb.Lease/" + method)))
+                    .send(frame(DATA, END_STREAM, 1, RawHttp2Client.message(0, 2, new byte[]{8, 7})));
+            try (Socket _ = replaceLeader(leader)) {
+                byte[] data = client.await(DATA).payload();
+                assertThat(EtcdApi.LeaseKeepAliveResponse.parseFrom(Arrays.copyOfRange(data, 5, data.length)).getTTL()).isEqualTo(61);
+                assertThat(client.end(1).grpcStatus()).isZero();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"1|GET /v1/leases/7|''", "3|POST /v1/leases/7/keep-alive|''",
+            "3|POST /v3/lease/keepalive|{\"ID\":7}"})
+    void jsonRequestsAreRetriedAtTheNewLeader(long leader, String target, String body) throws IOException {
+        try (RawClient client = new RawClient(port)) {
+            client.send(RawClient.request(target, body));
+            try (Socket _ = replaceLeader(leader)) {
+                assertThat(client.until("\r\n\r\n")).startsWith("HTTP/1.1 200");
+                client.until("61");
+            }
+        }
+    }
+
+    @Test
+    void requestsThatWaitForTheLeaderHaveAMemoryLimit() throws IOException {
+        byte[] request = EtcdApi.KeyValue.newBuilder().setValue(ByteString.copyFrom(new byte[16_000])).build().toByteArray();
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            client.send(frame(HEADERS, END_HEADERS, 1, RawHttp2Client.call("/etcdserverpb.Lease/LeaseKeepAlive")));
+            for (int i = 0; i < 1_500; i++) {
+                client.send(frame(DATA, 0, 1, RawHttp2Client.message(0, request.length, request)));
+            }
+            assertThat(client.end(1).grpcStatus()).isEqualTo(GrpcStatus.GrpcCode.RESOURCE_EXHAUSTED.ordinal());
+        }
+    }
+}
