@@ -59,7 +59,7 @@ final class Query {
         return (int) number(name, defaultValue, 1, max);
     }
 
-    private long number(String name, long defaultValue, long min, long max) throws BadRequestException {
+    long number(String name, long defaultValue, long min, long max) throws BadRequestException {
         String text = raw.get(name);
         if (text == null) {
             return defaultValue;

@@ -58,7 +58,9 @@ final class WatchEndpoint {
         }
         // a browser that reconnects sends the last revision that it has seen
         String lastEventId = request.headers().get(LAST_EVENT_ID);
-        long after = lastEventId != null && lastEventId.matches("[0-9]{1,18}") ? Long.parseLong(lastEventId) : query.number("after", -1, 0);
+        long after = lastEventId != null && lastEventId.matches("[0-9]{1,18}")
+                ? Long.parseLong(lastEventId)
+                : query.number("after", -1, 0, Long.MAX_VALUE - 1);
         WatchRequest watch = new WatchRequest(keys, after + 1, query.flag("previous"), !NO_PUT.equals(filter), !NO_DELETE.equals(filter));
         if (requests.leader() == 0) {
             exchange.problem(ErrorCode.NO_LEADER, "this member has no leader, so a watch could miss changes");

@@ -113,6 +113,13 @@ final class StoreApiTest extends ServerTest {
     }
 
     @Test
+    void aWatchAfterTheLargestRevisionIsRejected() throws IOException {
+        RawClient.Response response = ask("GET /v1/watch?key=a&after=" + Long.MAX_VALUE);
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.body()).contains("a number from 0 to " + (Long.MAX_VALUE - 1));
+    }
+
+    @Test
     void aReconnectingBrowserContinuesAfterItsLastEvent() throws IOException {
         put("a", "1");
         put("a", "2");
