@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -482,9 +483,15 @@ final class EtcdCommand implements Callable<Integer> {
     }
 
     private String retention() throws UsageException {
-        boolean isNumber = !compactionRetention.isEmpty() && compactionRetention.chars().allMatch(c -> c >= '0' && c <= '9');
-        if (compactionMode == StartCommand.CompactionMode.revision || compactionRetention.matches("0+")) {
-            return compactionRetention;
+        if (compactionRetention.matches("0*")) {
+            return "0";
+        }
+        boolean isNumber = compactionRetention.matches("[0-9]+");
+        if (compactionMode == StartCommand.CompactionMode.revision) {
+            // etcd reads a duration as a number of nanoseconds, and keeps that many revisions
+            return isNumber
+                    ? compactionRetention
+                    : Long.toString(TimeUnit.NANOSECONDS.convert(duration("--auto-compaction-retention", compactionRetention)));
         }
         Duration time = duration("--auto-compaction-retention", isNumber ? compactionRetention + "h" : compactionRetention);
         return time.isZero() ? "0" : time.toMillis() + "ms";

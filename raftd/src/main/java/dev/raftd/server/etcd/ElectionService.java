@@ -97,7 +97,7 @@ final class ElectionService {
     /// Runs the operation only if the key still belongs to the elected leader.
     private void asLeader(GrpcCall call, EtcdApi.LeaderKey leader, Operation operation, CallReply.ValueReply<WriteResult.Applied> answer)
             throws GrpcException {
-        KeyRange key = KeyRange.of(Messages.key(leader.getKey()));
+        KeyRange key = KeyRange.of(OwnerQueue.clientKey(leader.getKey()));
         Compare elected = new Compare(key, Compare.Relation.EQUAL, new Compare.CreateRevision(leader.getRev()));
         requests.write(new Write(List.of(elected), List.of(operation), List.of()), null,
                 CallReply.of(call, done -> answer.answer(KvService.applied(done.result()))));
@@ -112,7 +112,7 @@ final class ElectionService {
         Bytes value = Messages.bytes(request.getValue());
         CallReply.run(call, () -> {
             queue.requireSize(Messages.bytes(leader.getKey()), value);
-            asLeader(call, leader, new Operation.Put(Messages.key(leader.getKey()), value, leader.getLease(), false), applied -> {
+            asLeader(call, leader, new Operation.Put(OwnerQueue.clientKey(leader.getKey()), value, leader.getLease(), false), applied -> {
                 if (!applied.succeeded()) {
                     throw EtcdErrors.exception(NOT_LEADER);
                 }
@@ -128,7 +128,7 @@ final class ElectionService {
             return;
         }
         CallReply.run(call, () -> asLeader(call, request.getLeader(),
-                new Operation.Delete(KeyRange.of(Messages.key(request.getLeader().getKey())), false),
+                new Operation.Delete(KeyRange.of(OwnerQueue.clientKey(request.getLeader().getKey())), false),
                 applied -> call.respond(EtcdApi.ResignResponse.newBuilder().setHeader(headers.at(applied.revision())).build())));
     }
 

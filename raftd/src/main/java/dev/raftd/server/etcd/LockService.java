@@ -63,7 +63,9 @@ final class LockService {
     }
 
     private void unlock(EtcdApi.UnlockRequest request, GrpcCall call) {
-        CallReply.run(call, () -> requests.write(Write.delete(Messages.key(request.getKey())), null, CallReply.of(call, done -> call
-                .respond(EtcdApi.UnlockResponse.newBuilder().setHeader(headers.at(KvService.applied(done.result()).revision())).build()))));
+        CallReply.run(call, () -> requests.write(Write.delete(OwnerQueue.clientKey(request.getKey())), null, CallReply.of(call, done -> {
+            long revision = KvService.applied(done.result()).revision();
+            call.respond(EtcdApi.UnlockResponse.newBuilder().setHeader(headers.at(revision)).build());
+        })));
     }
 }

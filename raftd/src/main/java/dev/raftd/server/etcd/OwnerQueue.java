@@ -1,5 +1,6 @@
 package dev.raftd.server.etcd;
 
+import com.google.protobuf.ByteString;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
 import dev.raftd.server.http.GrpcCall;
@@ -48,7 +49,7 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
     }
 
     static Bytes key(Bytes name, long lease) {
-        return append(name, "/" + Long.toHexString(lease));
+        return append(name, "/" + Long.toString(lease, 16));
     }
 
     private static Bytes append(Bytes name, String end) {
@@ -96,6 +97,14 @@ record OwnerQueue(Requests requests, Watches watches, int bytesMax) {
     /// etcd's locks and elections report store errors without their gRPC code.
     private static GrpcException withoutCode(GrpcStatus error) {
         return new GrpcException(GrpcStatus.GrpcCode.UNKNOWN, error.message());
+    }
+
+    /// A key that a client sent to unlock, proclaim or resign.
+    static Bytes clientKey(ByteString key) throws GrpcException {
+        if (key.isEmpty()) {
+            throw withoutCode(EtcdErrors.KEY_NOT_PROVIDED);
+        }
+        return Messages.bytes(key);
     }
 
     /// Rejects keys and values that are too large for the log.

@@ -132,6 +132,13 @@ class EtcdCommandTest {
     }
 
     @Test
+    void unusualRetentionsMeanTheSameAsInEtcd() throws Exception {
+        assertThat(config("--auto-compaction-retention", "").storage().history()).isEqualTo(config().storage().history());
+        assertThat(config("--auto-compaction-mode=revision", "--auto-compaction-retention=1h").storage().history().revisions())
+                .isEqualTo(Duration.ofHours(1).toNanos());
+    }
+
+    @Test
     void aRetentionThatOverflowsIsRejected() {
         assertThatThrownBy(() -> config("--auto-compaction-retention=99999999999999999999")).isInstanceOf(UsageException.class)
                 .hasMessageContainingAll("--auto-compaction-retention", "99999999999999999999");

@@ -188,6 +188,24 @@ final class EtcdServicesTest {
     }
 
     @Test
+    void theLockKeyOfANegativeLeaseHasASign() throws InterruptedException {
+        call("etcdserverpb.Lease/LeaseGrant", EtcdApi.LeaseGrantRequest.newBuilder().setID(-26).setTTL(60),
+                EtcdApi.LeaseGrantResponse.class);
+        assertThat(lock(-26).next(EtcdApi.LockResponse.class).getKey().toStringUtf8()).isEqualTo("post/-1a");
+    }
+
+    @Test
+    void locksAndElectionsReportAnEmptyKeyWithoutItsCode() throws InterruptedException {
+        GrpcStatus unknown = new GrpcStatus(GrpcStatus.GrpcCode.UNKNOWN, "etcdserver: key is not provided");
+        EtcdApi.LeaderKey empty = EtcdApi.LeaderKey.getDefaultInstance();
+        assertThat(open("v3lockpb.Lock/Unlock").request(EtcdApi.UnlockRequest.newBuilder()).end()).isEqualTo(unknown);
+        assertThat(open("v3electionpb.Election/Proclaim").request(EtcdApi.ProclaimRequest.newBuilder().setLeader(empty)).end())
+                .isEqualTo(unknown);
+        assertThat(open("v3electionpb.Election/Resign").request(EtcdApi.ResignRequest.newBuilder().setLeader(empty)).end())
+                .isEqualTo(unknown);
+    }
+
+    @Test
     void aLockThatIsReleasedDuringTheCheckLeavesNoWatch() throws InterruptedException {
         ByteString first = lock(lease(60)).next(EtcdApi.LockResponse.class).getKey();
         long lease = lease(60);
