@@ -5,6 +5,7 @@ import dev.raftd.server.watch.Watches;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// etcd's `Watch` service.
 final class WatchService {
@@ -17,8 +18,9 @@ final class WatchService {
     WatchService(Watches watches, Headers headers, int progressTicks) {
         this.progressTicks = progressTicks;
         EventMessages messages = new EventMessages();
+        AtomicInteger queuedRequests = new AtomicInteger();
         methods = Map.of("/etcdserverpb.Watch/Watch", call -> {
-            WatchStream stream = new WatchStream(call, watches, headers, messages, streams::remove);
+            WatchStream stream = new WatchStream(call, watches, headers, messages, queuedRequests, streams::remove);
             streams.add(stream);
             return stream;
         });

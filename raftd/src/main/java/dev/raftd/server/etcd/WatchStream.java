@@ -30,6 +30,10 @@ final class WatchStream implements GrpcHandler {
     private static final int PENDING_BYTES_MAX = 1 << 20;
     /// A fragment is sent as soon as its events reach this size.
     private static final int FRAGMENT_BYTES = 1 << 20;
+    /// Limit on the requests of all streams that wait for the watch thread. Above it, a stream that sends another one ends.
+    private static final int QUEUED_REQUESTS_MAX = 100_000;
+    /// A stream can always queue this many requests, so that a flood ends only the stream that causes it.
+    private static final int STREAM_REQUESTS_MIN = 8;
     private static final int REFUSED_ID = -1;
     /// The id that represents all watches of the stream.
     private static final int ALL_WATCHES_ID = -1;
@@ -39,6 +43,9 @@ final class WatchStream implements GrpcHandler {
     private final Headers headers;
     private final EventMessages messages;
     private final Consumer<WatchStream> onEnded;
+    private final AtomicInteger allQueuedRequests;
+    private final AtomicInteger queuedRequests = new AtomicInteger();
+    private volatile boolean ended;
     /// One instance, so that the stream is resumed once even if many of its watches wait for memory.
     private final Runnable resume = this::resumeAll;
     private final AtomicInteger pendingBytes = new AtomicInteger();
@@ -49,9 +56,12 @@ final class WatchStream implements GrpcHandler {
     private final Map<Long, RunningWatch> running = new HashMap<>();
     private long nextId;
 
-    /// @param messages shared by all streams
-    /// @param onEnded  called once when the call has ended
-    WatchStream(GrpcCall call, Watches watches, Headers headers, EventMessages messages, Consumer<WatchStream> onEnded) {
+    /// @param messages          shared by all streams
+    /// @param allQueuedRequests shared by all streams
+    /// @param onEnded           called once when the call has ended
+    WatchStream(GrpcCall call, Watches watches, Headers headers, EventMessages messages, AtomicInteger allQueuedRequests,
+            Consumer<WatchStream> onEnded) {
+        this.allQueuedRequests = allQueuedRequests;
         this.call = call;
         this.watches = watches;
         this.headers = headers;
@@ -63,6 +73,14 @@ final class WatchStream implements GrpcHandler {
 
     @Override
     public void message(byte[] message) throws InvalidProtocolBufferException {
+        if (ended) {
+            return;
+        }
+        if (queuedRequests.get() >= STREAM_REQUESTS_MIN && allQueuedRequests.get() >= QUEUED_REQUESTS_MAX) {
+            cancelled();
+            call.end(EtcdErrors.TOO_MANY_REQUESTS);
+            return;
+        }
         EtcdApi.WatchRequest request = EtcdApi.WatchRequest.parseFrom(message);
         switch (request.getRequestUnionCase()) {
             case CREATE_REQUEST -> reserveAndCreate(request.getCreateRequest());
@@ -79,11 +97,19 @@ final class WatchStream implements GrpcHandler {
 
     /// The task must not refer to the request message, whose size is not counted.
     private void enqueue(Runnable task) {
-        watches.execute(task);
+        queuedRequests.incrementAndGet();
+        allQueuedRequests.incrementAndGet();
+        watches.execute(() -> {
+            queuedRequests.decrementAndGet();
+            allQueuedRequests.decrementAndGet();
+            task.run();
+        });
     }
 
     private void answerProgressRequest() {
-        watches.progressNow(active(), revision -> send(response(ALL_WATCHES_ID, revision)));
+        if (!ended) {
+            watches.progressNow(active(), revision -> send(response(ALL_WATCHES_ID, revision)));
+        }
     }
 
     /// Reserves the memory first, so that the limit includes the keys of queued requests.
@@ -160,6 +186,7 @@ final class WatchStream implements GrpcHandler {
 
     @Override
     public void cancelled() {
+        ended = true;
         onEnded.accept(this);
         watches.execute(() -> {
             running.values().forEach(RunningWatch::cancel);

@@ -26,6 +26,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,8 @@ final class WatchStreamTest {
 
     WatchStreamTest() {
         store.publish();
-        stream = new WatchStream(client, watches, new Headers(1, 1, () -> 1, this::revision), new EventMessages(), ended -> {});
+        stream = new WatchStream(client, watches, new Headers(1, 1, () -> 1, this::revision), new EventMessages(), new AtomicInteger(),
+                ended -> {});
     }
 
     private long revision() {
