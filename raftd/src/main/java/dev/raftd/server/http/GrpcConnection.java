@@ -354,6 +354,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
                 call = new GrpcStream(GrpcConnection.this, stream, headers, server);
                 stream.setProperty(callKey, call);
                 call.open(router, last);
+                call.trimHeaders();
             }
             if (last) {
                 call.halfClosed();

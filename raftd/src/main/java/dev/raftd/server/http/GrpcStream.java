@@ -19,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -42,10 +43,16 @@ final class GrpcStream implements GrpcCall {
     private static final int PREFIX_BYTES = 5;
     /// An encoded message may exceed the request size limit by this many bytes, as in etcd.
     static final int EXTRA_BYTES_MAX = 512 << 10;
+    /// A call keeps this much of its headers, and of a request that is not served yet, without counting it towards a shared limit.
+    private static final int UNCOUNTED_BYTES_MAX = 1 << 10;
+    /// Approximate memory of a header without its name and value.
+    private static final int HEADER_BYTES = 48;
+    /// Approximate memory of an unread message without its payload.
+    private static final int MESSAGE_BYTES = 256;
 
     private final GrpcConnection connection;
     private final Http2Stream stream;
-    private final Http2Headers headers;
+    private Http2Headers headers;
     private final ServerContext server;
     private final String path;
     private final long startNanos = System.nanoTime();
@@ -60,6 +67,8 @@ final class GrpcStream implements GrpcCall {
     private int withheldWindowBytes;
     /// When the first byte of the incomplete message arrived, 0 if there is none.
     private long messageStartNanos;
+    /// The permits for a unary request that has arrived, but is not served until the client ends its side of the call.
+    private int heldRequestBytes;
 
     GrpcStream(GrpcConnection connection, Http2Stream stream, Http2Headers headers, ServerContext server) {
         this.connection = connection;
@@ -102,6 +111,30 @@ final class GrpcStream implements GrpcCall {
         } catch (RuntimeException e) {
             fault(e);
         }
+    }
+
+    /// Drops the headers that exceed [#UNCOUNTED_BYTES_MAX], because the call may stay open for a long time.
+    void trimHeaders() {
+        int bytes = 0;
+        for (Map.Entry<CharSequence, CharSequence> header : headers) {
+            bytes += sizeBytes(header);
+        }
+        if (bytes <= UNCOUNTED_BYTES_MAX) {
+            return;
+        }
+        Http2Headers kept = new DefaultHttp2Headers(false);
+        int left = UNCOUNTED_BYTES_MAX;
+        for (Map.Entry<CharSequence, CharSequence> header : headers) {
+            if (sizeBytes(header) <= left) {
+                left -= sizeBytes(header);
+                kept.add(header.getKey(), header.getValue());
+            }
+        }
+        headers = kept;
+    }
+
+    private static int sizeBytes(Map.Entry<CharSequence, CharSequence> header) {
+        return HEADER_BYTES + header.getKey().length() + header.getValue().length();
     }
 
     private void reject(String status) {
@@ -170,10 +203,13 @@ final class GrpcStream implements GrpcCall {
                 if (message != null) {
                     messageStartNanos = 0;
                     server.metrics().grpcReceived(message.length);
+                    if (!last && message.length > UNCOUNTED_BYTES_MAX && handler instanceof GrpcMethod.UnaryHandler) {
+                        holdRequest(message.length);
+                    }
                     handler.message(message);
                 }
             }
-            if (messageStartNanos == 0 && reader.isIncomplete()) {
+            if (messageStartNanos == 0 && (reader.isIncomplete() || heldRequestBytes > 0)) {
                 messageStartNanos = System.nanoTime();
             }
         } catch (GrpcException e) {
@@ -187,8 +223,24 @@ final class GrpcStream implements GrpcCall {
         }
     }
 
+    private void holdRequest(int bytes) throws GrpcException {
+        if (!server.connectionLimits().bodyBytes().tryAcquire(bytes)) {
+            throw new GrpcException(GrpcStatus.GrpcCode.RESOURCE_EXHAUSTED, "etcdserver: too many requests");
+        }
+        heldRequestBytes += bytes;
+    }
+
+    private void releaseRequest() {
+        if (heldRequestBytes > 0) {
+            server.connectionLimits().bodyBytes().release(heldRequestBytes);
+            heldRequestBytes = 0;
+            messageStartNanos = 0;
+        }
+    }
+
     void halfClosed() {
         requestComplete = true;
+        releaseRequest();
         if (handler == null) {
             return;
         }
@@ -325,12 +377,12 @@ final class GrpcStream implements GrpcCall {
         if (ended) {
             return;
         }
-        if (!connection.unreadResponses().add(size)) {
+        if (!connection.unreadResponses().add(MESSAGE_BYTES + size)) {
             cancel();
             finish(memoryLimitStatus(path));
             return;
         }
-        writeData(size, payload, size);
+        writeData(size, payload, MESSAGE_BYTES + size);
     }
 
     /// @param countedBytes removed from the unread responses when the message is written or dropped
@@ -388,6 +440,7 @@ final class GrpcStream implements GrpcCall {
         }
         ended = true;
         reader.close();
+        releaseRequest();
         if (deadline != null) {
             deadline.cancel(false);
         }

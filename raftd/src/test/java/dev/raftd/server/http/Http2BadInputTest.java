@@ -52,6 +52,8 @@ final class Http2BadInputTest {
     private static final String ECHO = "/test.Service/Echo";
     private static final String SILENT = "/test.Service/Silent";
     private static final String LARGE = "/test.Service/Range";
+    private static final String CHAT = "/test.Service/Chat";
+    private static final String METADATA = "/test.Service/Metadata";
     private static final int LARGE_BYTES = 60_000;
     private static final int FLOODS_MAX = 100;
     private static final int BUFFERED_BYTES_MAX = 4 << 20;
@@ -69,6 +71,9 @@ final class Http2BadInputTest {
         Map<String, GrpcMethod> methods = Map.of(
                 ECHO, GrpcMethod.unary(KeyValue.parser(), (request, call) -> call.respond(request)),
                 SILENT, call -> message -> {},
+                CHAT, call -> call::sendEncoded,
+                METADATA, call -> message -> call
+                        .end(new GrpcStatus(GrpcStatus.GrpcCode.OK, (call.metadata("large") != null) + " " + call.metadata("small"))),
                 LARGE, GrpcMethod.unary(KeyValue.parser(), (request, call) -> call
                         .respond(KeyValue.newBuilder().setValue(ByteString.copyFrom(new byte[LARGE_BYTES])).build())));
         RequestSizes d = RequestSizes.DEFAULT;
@@ -379,6 +384,28 @@ final class Http2BadInputTest {
     }
 
     @Test
+    void unaryRequestsThatTheClientDoesNotEndShareAMemoryLimit() throws IOException {
+        byte[] request = KeyValue.newBuilder().setValue(ByteString.copyFrom(new byte[16_000])).build().toByteArray();
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            for (int i = 0; i < BUFFERED_BYTES_MAX / 16_000 + 10; i++) {
+                client.send(join(frame(HEADERS, END_HEADERS, 2 * i + 1, call(ECHO)),
+                        frame(DATA, 0, 2 * i + 1, message(0, request.length, request))));
+            }
+            assertThat(client.send(echo(9_999)).await(HEADERS)).extracting(Frame::grpcStatus).isEqualTo(8);
+            assertOthersAreServed();
+        }
+    }
+
+    @Test
+    void anOpenCallDoesNotKeepLargeHeaders() throws IOException {
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            client.send(frame(HEADERS, END_HEADERS, 1, call(METADATA, "large", "y".repeat(15_000), "small", "y")));
+            Frame end = assertStatus(client.send(frame(DATA, 0, 1, message(0, 0))), 1, 0);
+            assertThat(end.headers().get("grpc-message")).hasToString("false y");
+        }
+    }
+
+    @Test
     void anIncompleteMessageTimesOut() throws IOException {
         server.close();
         Times p = ServerTest.LONG_TIMEOUTS;
@@ -408,6 +435,16 @@ final class Http2BadInputTest {
             client.send(frame(WINDOW_UPDATE, 0, 0, window));
             client.send(join(frame(HEADERS, END_HEADERS, 1, call(LARGE)), frame(DATA, END_STREAM, 1, message(0, 0))));
             assertStatus(client, 1, 0);
+        }
+    }
+
+    @Test
+    void emptyResponsesCountTowardsTheMemoryLimit() throws IOException {
+        byte[] noWindow = {0, 4, 0, 0, 0, 0};
+        try (RawHttp2Client client = new RawHttp2Client(port, noWindow)) {
+            client.send(frame(HEADERS, END_HEADERS, 1, call(CHAT))).send(frame(DATA, 0, 1, repeat(message(0, 0), 3_000)));
+            assertThat(client.send(frame(PING, 0, 0, new byte[8])).await(PING)).isNotNull();
+            assertThat(server.context.largeResponses().bytes()).isGreaterThan(3_000 * 100);
         }
     }
 
