@@ -29,6 +29,10 @@ public final class Watches implements StoreListener {
     private static final int TASK_CHANGES_MAX = 2_000;
     /// A batch ends with the revision in which its events reach this size, because a receiver can pause only between batches.
     private static final int BATCH_BYTES = 1 << 20;
+    /// A batch also ends with the revision in which the events of all watches reach this number.
+    private static final int BATCH_EVENTS = 100_000;
+    /// If that revision raises the number above this limit, the watches read the batch one after another instead.
+    private static final int BATCH_EVENTS_MAX = 500_000;
 
     private final Supplier<StoreView> store;
     private final Executor executor;
@@ -51,6 +55,8 @@ public final class Watches implements StoreListener {
     private long reportedIndex;
     /// Whether any watch has reported a change of an entry after `reportedIndex`.
     private boolean reportedAny;
+    /// Number of events in the batch for the up-to-date watches.
+    private long batchEvents;
 
     /// Notified when changes were reported.
     @FunctionalInterface
@@ -216,7 +222,12 @@ public final class Watches implements StoreListener {
         }
         Map<Cursor, List<WatchEvent>> events = new LinkedHashMap<>();
         ChangeBatch batch = new ChangeBatch(view.revision(), version -> addToCurrent(view, version, events));
+        batchEvents = 0;
         view.events(revision + 1, batch::visit);
+        if (isOverfull(events)) {
+            events.keySet().forEach(Cursor::fallBehind);
+            events.clear();
+        }
         revision = batch.reached();
         events.forEach(Cursor::report);
         reportedAny |= !events.isEmpty();
@@ -231,11 +242,23 @@ public final class Watches implements StoreListener {
         return true;
     }
 
-    /// @return the size of the largest event that was added
+    /// @return the size of the largest event that was added, or a size that ends the batch if there are many events
     private int addToCurrent(StoreView view, KeyVersion version, Map<Cursor, List<WatchEvent>> events) {
         int[] largest = {0};
-        current.find(version.key(), cursor -> largest[0] = Math.max(largest[0], cursor.add(view, version, events)));
-        return largest[0];
+        current.find(version.key(), cursor -> {
+            if (isOverfull(events)) {
+                events.putIfAbsent(cursor, List.of());
+                return;
+            }
+            int size = cursor.add(view, version, events);
+            batchEvents += size > 0 ? 1 : 0;
+            largest[0] = Math.max(largest[0], size);
+        });
+        return batchEvents < BATCH_EVENTS ? largest[0] : BATCH_BYTES;
+    }
+
+    private boolean isOverfull(Map<Cursor, List<WatchEvent>> events) {
+        return batchEvents > BATCH_EVENTS_MAX && events.size() > 1;
     }
 
     /// Visits changes until a count or size limit is reached, but never splits a revision.

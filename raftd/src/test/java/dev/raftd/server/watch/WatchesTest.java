@@ -198,6 +198,27 @@ final class WatchesTest {
     }
 
     @Test
+    void manyWatchesOnALargeRevisionReadItOneAfterAnother() {
+        int keys = 5_000;
+        for (int i = 0; i < keys; i++) {
+            put("k" + i, "1");
+        }
+        List<ChangeLog> logs = new ArrayList<>();
+        for (int i = 0; i < 110; i++) {
+            logs.add(new ChangeLog());
+            watch(KeyRange.ALL, 0, logs.getLast());
+        }
+        run();
+        apply(Write.of(new Operation.Delete(KeyRange.ALL, false)));
+        while (logs.getFirst().lines.size() == 1) {
+            tasks.remove().run();
+        }
+        assertThat(logs.getLast().lines.size()).as("one task does not hold the events of all watches").isEqualTo(1);
+        run();
+        assertThat(logs).allMatch(log -> log.lines.size() == 1 + keys);
+    }
+
+    @Test
     void aRevisionWithThousandsOfChangesIsReportedCompletely() {
         int keys = 5_000;
         for (int i = 0; i < keys; i++) {
