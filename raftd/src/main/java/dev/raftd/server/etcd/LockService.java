@@ -23,7 +23,7 @@ final class LockService {
     }
 
     Map<String, GrpcMethod> methods() {
-        return Map.of("/v3lockpb.Lock/Lock", GrpcMethod.oneRequest(LockWaiter::new),
+        return Map.of("/v3lockpb.Lock/Lock", WatchingCall.method(queue.watches().memory(), LockWaiter::new),
                 "/v3lockpb.Lock/Unlock", GrpcMethod.unary(EtcdApi.UnlockRequest.parser(), this::unlock));
     }
 
@@ -63,7 +63,9 @@ final class LockService {
     }
 
     private void unlock(EtcdApi.UnlockRequest request, GrpcCall call) {
-        CallReply.run(call, () -> requests.write(Write.delete(Messages.key(request.getKey())), null, CallReply.of(call, done -> call
-                .respond(EtcdApi.UnlockResponse.newBuilder().setHeader(headers.at(KvService.applied(done.result()).revision())).build()))));
+        CallReply.run(call, () -> requests.write(Write.delete(OwnerQueue.clientKey(request.getKey())), null, CallReply.of(call, done -> {
+            long revision = KvService.applied(done.result()).revision();
+            call.respond(EtcdApi.UnlockResponse.newBuilder().setHeader(headers.at(revision)).build());
+        })));
     }
 }

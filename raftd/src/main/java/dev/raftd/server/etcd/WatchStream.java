@@ -8,6 +8,8 @@ import dev.raftd.server.http.GrpcHandler;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.watch.Watch;
 import dev.raftd.server.watch.WatchEvent;
+import dev.raftd.server.watch.WatchMemory;
+import dev.raftd.server.watch.WatchMemory.WatchReservation;
 import dev.raftd.server.watch.WatchReceiver;
 import dev.raftd.server.watch.WatchRequest;
 import dev.raftd.server.watch.Watches;
@@ -28,6 +30,10 @@ final class WatchStream implements GrpcHandler {
     private static final int PENDING_BYTES_MAX = 1 << 20;
     /// A fragment is sent as soon as its events reach this size.
     private static final int FRAGMENT_BYTES = 1 << 20;
+    /// Limit on the requests of all streams that wait for the watch thread. Above it, a stream that sends another one ends.
+    private static final int QUEUED_REQUESTS_MAX = 100_000;
+    /// A stream can always queue this many requests, so that a flood ends only the stream that causes it.
+    private static final int STREAM_REQUESTS_MIN = 8;
     private static final int REFUSED_ID = -1;
     /// The id that represents all watches of the stream.
     private static final int ALL_WATCHES_ID = -1;
@@ -37,6 +43,11 @@ final class WatchStream implements GrpcHandler {
     private final Headers headers;
     private final EventMessages messages;
     private final Consumer<WatchStream> onEnded;
+    private final AtomicInteger allQueuedRequests;
+    private final AtomicInteger queuedRequests = new AtomicInteger();
+    private volatile boolean ended;
+    /// One instance, so that the stream is resumed once even if many of its watches wait for memory.
+    private final Runnable resume = this::resumeAll;
     private final AtomicInteger pendingBytes = new AtomicInteger();
     /// The part of `pendingBytes` that has already been written to the call. Confined to the call's event loop.
     private int unreceivedBytes;
@@ -45,9 +56,12 @@ final class WatchStream implements GrpcHandler {
     private final Map<Long, RunningWatch> running = new HashMap<>();
     private long nextId;
 
-    /// @param messages shared by all streams
-    /// @param onEnded  called once when the call has ended
-    WatchStream(GrpcCall call, Watches watches, Headers headers, EventMessages messages, Consumer<WatchStream> onEnded) {
+    /// @param messages          shared by all streams
+    /// @param allQueuedRequests shared by all streams
+    /// @param onEnded           called once when the call has ended
+    WatchStream(GrpcCall call, Watches watches, Headers headers, EventMessages messages, AtomicInteger allQueuedRequests,
+            Consumer<WatchStream> onEnded) {
+        this.allQueuedRequests = allQueuedRequests;
         this.call = call;
         this.watches = watches;
         this.headers = headers;
@@ -59,40 +73,83 @@ final class WatchStream implements GrpcHandler {
 
     @Override
     public void message(byte[] message) throws InvalidProtocolBufferException {
+        if (ended) {
+            return;
+        }
+        if (queuedRequests.get() >= STREAM_REQUESTS_MIN && allQueuedRequests.get() >= QUEUED_REQUESTS_MAX) {
+            cancelled();
+            call.end(EtcdErrors.TOO_MANY_REQUESTS);
+            return;
+        }
         EtcdApi.WatchRequest request = EtcdApi.WatchRequest.parseFrom(message);
-        watches.execute(() -> {
-            switch (request.getRequestUnionCase()) {
-                case CREATE_REQUEST -> create(request.getCreateRequest());
-                case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
-                case PROGRESS_REQUEST -> watches.progressNow(active(), revision -> send(response(ALL_WATCHES_ID, revision)));
-                case REQUESTUNION_NOT_SET -> {
-                    // ignored, as in etcd
-                }
+        switch (request.getRequestUnionCase()) {
+            case CREATE_REQUEST -> reserveAndCreate(request.getCreateRequest());
+            case CANCEL_REQUEST -> {
+                long id = request.getCancelRequest().getWatchId();
+                enqueue(() -> cancel(id));
             }
+            case PROGRESS_REQUEST -> enqueue(this::answerProgressRequest);
+            case REQUESTUNION_NOT_SET -> {
+                // ignored, as in etcd
+            }
+        }
+    }
+
+    /// The task must not refer to the request message, whose size is not counted.
+    private void enqueue(Runnable task) {
+        queuedRequests.incrementAndGet();
+        allQueuedRequests.incrementAndGet();
+        watches.execute(() -> {
+            queuedRequests.decrementAndGet();
+            allQueuedRequests.decrementAndGet();
+            task.run();
         });
     }
 
-    private void create(EtcdApi.WatchCreateRequest request) {
+    private void answerProgressRequest() {
+        if (!ended) {
+            watches.progressNow(active(), revision -> send(response(ALL_WATCHES_ID, revision)));
+        }
+    }
+
+    /// Reserves the memory first, so that the limit includes the keys of queued requests.
+    private void reserveAndCreate(EtcdApi.WatchCreateRequest request) {
         KeyRange keys = keys(request.getKey(), request.getRangeEnd());
-        String refusal = refusal(request, keys);
-        if (refusal != null) {
-            send(response(REFUSED_ID, headers.revision().getAsLong()).setCreated(true).setCanceled(true).setCancelReason(refusal));
+        if (!keys.to().isEmpty() && keys.from().compareTo(keys.to()) >= 0) {
+            enqueue(() -> refuse("mvcc: watcher range is empty"));
             return;
         }
-        long id = request.getWatchId();
-        if (id == 0) {
+        WatchReservation reservation = watches.memory().reserve(keys);
+        if (reservation == null) {
+            enqueue(() -> refuse("raftd: " + WatchMemory.REFUSAL));
+            return;
+        }
+        // as in etcd, a negative revision starts the watch at revision 1
+        long from = request.getStartRevision() < 0 ? 1 : request.getStartRevision();
+        WatchRequest changes = new WatchRequest(keys, from, request.getPrevKv(),
+                !request.getFiltersList().contains(EtcdApi.WatchCreateRequest.FilterType.NOPUT),
+                !request.getFiltersList().contains(EtcdApi.WatchCreateRequest.FilterType.NODELETE));
+        RunningWatch watch = new RunningWatch(request.getWatchId(), request.getFragment(), request.getProgressNotify(), reservation);
+        enqueue(() -> create(watch, changes));
+    }
+
+    private void create(RunningWatch watch, WatchRequest changes) {
+        if (watch.id == 0) {
             while (running.containsKey(nextId)) {
                 nextId++;
             }
-            id = nextId++;
+            watch.id = nextId++;
+        } else if (running.containsKey(watch.id)) {
+            watch.reservation.release();
+            refuse("mvcc: duplicate watch ID provided on the WatchStream");
+            return;
         }
-        RunningWatch watch = new RunningWatch(id, request.getFragment(), request.getProgressNotify());
-        running.put(id, watch);
-        // as in etcd, a negative revision starts the watch at revision 1
-        long from = request.getStartRevision() < 0 ? 1 : request.getStartRevision();
-        watch.watch = watches.start(new WatchRequest(keys, from, request.getPrevKv(),
-                !request.getFiltersList().contains(EtcdApi.WatchCreateRequest.FilterType.NOPUT),
-                !request.getFiltersList().contains(EtcdApi.WatchCreateRequest.FilterType.NODELETE)), watch);
+        running.put(watch.id, watch);
+        watch.watch = watches.start(changes, watch);
+    }
+
+    private void refuse(String reason) {
+        send(response(REFUSED_ID, headers.revision().getAsLong()).setCreated(true).setCanceled(true).setCancelReason(reason));
     }
 
     /// An empty key means the lowest possible key.
@@ -102,15 +159,6 @@ final class WatchStream implements GrpcHandler {
             return KeyRange.of(from);
         }
         return end.size() == 1 && end.byteAt(0) == 0 ? KeyRange.from(from) : new KeyRange(from, Messages.bytes(end));
-    }
-
-    private @Nullable String refusal(EtcdApi.WatchCreateRequest request, KeyRange keys) {
-        if (!keys.to().isEmpty() && keys.from().compareTo(keys.to()) >= 0) {
-            return "mvcc: watcher range is empty";
-        }
-        return request.getWatchId() != 0 && running.containsKey(request.getWatchId())
-                ? "mvcc: duplicate watch ID provided on the WatchStream"
-                : null;
     }
 
     private void cancel(long id) {
@@ -138,6 +186,7 @@ final class WatchStream implements GrpcHandler {
 
     @Override
     public void cancelled() {
+        ended = true;
         onEnded.accept(this);
         watches.execute(() -> {
             running.values().forEach(RunningWatch::cancel);
@@ -153,10 +202,13 @@ final class WatchStream implements GrpcHandler {
 
     private void send(EtcdApi.WatchResponse.Builder response) {
         EtcdApi.WatchResponse message = response.build();
-        int size = message.getSerializedSize();
+        send(message.getSerializedSize(), () -> call.send(message));
+    }
+
+    private void send(int size, Runnable write) {
         pendingBytes.addAndGet(size);
         call.execute(() -> {
-            call.send(message);
+            write.run();
             unreceivedBytes += size;
             if (call.isWritable()) {
                 writable();
@@ -170,13 +222,19 @@ final class WatchStream implements GrpcHandler {
         unreceivedBytes = 0;
         int before = pendingBytes.getAndAdd(-received);
         if (before >= PENDING_BYTES_MAX && before - received < PENDING_BYTES_MAX) {
-            watches.execute(() -> running.values().forEach(r -> r.requireStarted().resume()));
+            resumeAll();
         }
+    }
+
+    private void resumeAll() {
+        watches.execute(() -> running.values().forEach(r -> r.requireStarted().resume()));
     }
 
     /// One watch of the stream.
     private final class RunningWatch implements WatchReceiver {
-        private final long id;
+        /// If the client requested 0, the id is assigned when the watch is created.
+        private long id;
+        private final WatchReservation reservation;
         private final boolean acceptsFragments;
         private final boolean wantsProgress;
         private @Nullable Watch watch;
@@ -184,7 +242,8 @@ final class WatchStream implements GrpcHandler {
         /// Whether a compaction ended the watch. As in etcd, it keeps its id until the client cancels it.
         private boolean compacted;
 
-        RunningWatch(long id, boolean acceptsFragments, boolean wantsProgress) {
+        RunningWatch(long id, boolean acceptsFragments, boolean wantsProgress, WatchReservation reservation) {
+            this.reservation = reservation;
             this.id = id;
             this.acceptsFragments = acceptsFragments;
             this.wantsProgress = wantsProgress;
@@ -200,6 +259,7 @@ final class WatchStream implements GrpcHandler {
 
         void cancel() {
             watches.end(requireStarted());
+            reservation.release();
         }
 
         void reportProgress() {
@@ -219,22 +279,34 @@ final class WatchStream implements GrpcHandler {
             return pendingBytes.get() < PENDING_BYTES_MAX;
         }
 
+        @Override
+        public boolean reserve(List<WatchEvent> events) {
+            return call.reserve(WatchEvent.sizeBytes(events), resume);
+        }
+
         /// Splits large batches only for a client that accepts fragments, because the events of one revision must stay together.
         @Override
         public void changed(long revision, List<WatchEvent> events) {
             idle = false;
             EtcdApi.WatchResponse.Builder response = response(id, revision);
+            List<EtcdApi.WatchResponse> fragments = new ArrayList<>(1);
             int bytes = 0;
             for (EtcdApi.Event message : messages.of(events)) {
                 if (acceptsFragments && bytes >= FRAGMENT_BYTES) {
-                    send(response.setFragment(true));
+                    fragments.add(response.setFragment(true).build());
                     response = response(id, revision);
                     bytes = 0;
                 }
                 bytes += message.getSerializedSize();
                 response.addEvents(message);
             }
-            send(response);
+            fragments.add(response.build());
+            int size = 0;
+            for (EtcdApi.WatchResponse fragment : fragments) {
+                size += fragment.getSerializedSize();
+            }
+            long reservedBytes = WatchEvent.sizeBytes(events);
+            send(size, () -> call.sendReserved(fragments, reservedBytes));
         }
 
         @Override

@@ -10,6 +10,8 @@ import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.replica.Requests;
 import dev.raftd.server.watch.Watch;
 import dev.raftd.server.watch.WatchEvent;
+import dev.raftd.server.watch.WatchMemory;
+import dev.raftd.server.watch.WatchMemory.WatchReservation;
 import dev.raftd.server.watch.WatchReceiver;
 import dev.raftd.server.watch.WatchRequest;
 import dev.raftd.server.watch.Watches;
@@ -56,7 +58,9 @@ final class WatchEndpoint {
         }
         // a browser that reconnects sends the last revision that it has seen
         String lastEventId = request.headers().get(LAST_EVENT_ID);
-        long after = lastEventId != null && lastEventId.matches("[0-9]{1,18}") ? Long.parseLong(lastEventId) : query.number("after", -1, 0);
+        long after = lastEventId != null && lastEventId.matches("[0-9]{1,18}")
+                ? Long.parseLong(lastEventId)
+                : query.number("after", -1, 0, Long.MAX_VALUE - 1);
         WatchRequest watch = new WatchRequest(keys, after + 1, query.flag("previous"), !NO_PUT.equals(filter), !NO_DELETE.equals(filter));
         if (requests.leader() == 0) {
             exchange.problem(ErrorCode.NO_LEADER, "this member has no leader, so a watch could miss changes");
@@ -66,8 +70,14 @@ final class WatchEndpoint {
             exchange.problem(ErrorCode.OVERLOADED, "this member already serves " + watchesMax + " watches, which is the limit");
             return;
         }
+        WatchReservation reservation = watches.memory().reserve(keys);
+        if (reservation == null) {
+            slots.release();
+            exchange.problem(ErrorCode.OVERLOADED, WatchMemory.REFUSAL);
+            return;
+        }
         String acceptHeader = request.headers().get(HttpHeaderNames.ACCEPT, "");
-        new WatchClient(exchange.stream(), acceptHeader.contains(Paths.EVENT_STREAM)).start(watch);
+        new WatchClient(exchange.stream(), acceptHeader.contains(Paths.EVENT_STREAM), reservation).start(watch);
     }
 
     private static KeyRange keys(Query query) throws BadRequestException {
@@ -117,10 +127,12 @@ final class WatchEndpoint {
     private final class WatchClient implements ClientConnection.Streaming, WatchReceiver {
         private final ClientConnection.StreamOutput out;
         private final boolean useSse;
+        private final WatchReservation reservation;
         /// Bytes that are waiting for the event loop, plus `unreceivedBytes`.
         private final AtomicInteger pendingBytes = new AtomicInteger();
         /// Bytes written to the connection since it was last found writable. Confined to the event loop.
         private int unreceivedBytes;
+        private final Runnable resume = this::resumeLater;
         private @Nullable Watch watch;
         private boolean closed;
         /// When the client was last sent something.
@@ -128,9 +140,10 @@ final class WatchEndpoint {
         /// The revision after which the watch starts, -1 to start with new changes.
         private long after = -1;
 
-        WatchClient(ClientConnection.StreamOutput out, boolean useSse) {
+        WatchClient(ClientConnection.StreamOutput out, boolean useSse, WatchReservation reservation) {
             this.out = out;
             this.useSse = useSse;
+            this.reservation = reservation;
         }
 
         void start(WatchRequest request) {
@@ -142,16 +155,18 @@ final class WatchEndpoint {
         }
 
         private void send(WatchFrame frame) {
-            send(encode(frame, useSse), frame.compacted() != null);
+            send(encode(frame, useSse), frame.compacted() != null, 0);
         }
 
-        private void send(byte[] line, boolean isLast) {
+        private void send(byte[] line, boolean isLast, long reservedBytes) {
             pendingBytes.addAndGet(line.length);
             out.later(() -> {
                 if (closed) {
+                    out.releaseWhenWritten(reservedBytes);
                     return;
                 }
                 out.write(line);
+                out.releaseWhenWritten(reservedBytes);
                 out.flush();
                 sentNanos = System.nanoTime();
                 unreceivedBytes += line.length;
@@ -189,7 +204,20 @@ final class WatchEndpoint {
         @Override
         public void changed(long revision, List<WatchEvent> changed) {
             EncodedFrame frame = encoded(revision, changed);
-            send(useSse ? frame.serverSentEvent : frame.jsonLine, false);
+            send(useSse ? frame.serverSentEvent : frame.jsonLine, false, WatchEvent.sizeBytes(changed));
+        }
+
+        @Override
+        public boolean reserve(List<WatchEvent> events) {
+            return out.reserve(WatchEvent.sizeBytes(events), resume);
+        }
+
+        private void resumeLater() {
+            out.later(() -> {
+                if (watch != null) {
+                    watch.resume();
+                }
+            });
         }
 
         @Override
@@ -215,6 +243,7 @@ final class WatchEndpoint {
         @Override
         public void closed() {
             closed = true;
+            reservation.release();
             slots.release();
             if (watch != null) {
                 watch.cancel();
