@@ -88,7 +88,7 @@ final class WriteCostTest {
     void aDeferredResultIsOnlyReadIfItFitsIntoAResponse() {
         driver.apply(all(PUT_LARGE));
         List<WriteResult> results = new ArrayList<>();
-        for (int gets : new int[] {20, 200}) {
+        for (int gets : new int[]{20, 200}) {
             WriteResult result = driver.apply(times(gets, _ -> GET));
             try (StoreView view = driver.view()) {
                 assertThat(allocatedMib(() -> results.add(view.read((WriteResult.DeferredRead) result)))).isLessThan(70);
