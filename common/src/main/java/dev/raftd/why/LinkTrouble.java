@@ -124,13 +124,18 @@ final class LinkTrouble {
 
     /// The caller cannot connect to any member, but a third member connects to the target. So the target's port is open.
     private Optional<Cause> blockedOutbound(Evidence caller, Evidence target, List<String> lines) {
-        boolean isBlocked = caller.links().stream().allMatch(link -> isFailing(link) && !isRefused(link) && !ClusterState.canConnect(link));
+        boolean isBlocked = caller.links().stream().allMatch(LinkTrouble::isBlocked);
         boolean isReached = isReliable(ClusterState.link(target, caller.id()).orElse(null)) || state.hears(caller.id(), target.id());
         return isBlocked && isReached && isReachedByAny(target.id())
                 ? Optional.of(new Cause(CauseCode.ONE_WAY, caller.id(),
                         MemberIds.member(caller.id()) + " cannot connect to any other member, although they can connect to it",
                         "check that member's firewall rules for outgoing connections and their responses", lines, 0))
                 : Optional.empty();
+    }
+
+    /// A firewall either drops or rejects connections.
+    private static boolean isBlocked(Link link) {
+        return isFailing(link) && !isUnresolved(link) && (isRefused(link) || !ClusterState.canConnect(link));
     }
 
     private boolean isReachedByAny(long id) {
@@ -296,9 +301,16 @@ final class LinkTrouble {
 
     /// Whether all connections of this member are slow, while two other members have a good connection to each other.
     private boolean isOnlySlowMember(Evidence member) {
-        return member.links().stream().allMatch(link -> isSlow(member, link)) && state.members().stream().filter(e -> e != member)
+        return member.links().stream().allMatch(link -> isSlowAtEitherEnd(member, link)) && state.members().stream()
+                .filter(e -> e != member)
                 .anyMatch(e -> e.links().stream()
                         .anyMatch(link -> link.peer() != member.id() && isUp(link) && link.connectMillis() >= 0 && !isSlow(e, link)));
+    }
+
+    /// Both ends measure packet loss by sampling, so one may notice it seconds before the other.
+    private boolean isSlowAtEitherEnd(Evidence member, Link link) {
+        Evidence peer = state.member(link.peer());
+        return isSlow(member, link) || peer != null && ClusterState.link(peer, member.id()).filter(back -> isSlow(peer, back)).isPresent();
     }
 
     /// Describes a member's connection to another, such as `member 1: last heard 2.0 s ago`.

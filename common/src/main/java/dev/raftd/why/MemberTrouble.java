@@ -40,7 +40,10 @@ final class MemberTrouble {
         if (!half.isReached(id -> isRunning.test(id) || !isDown(id))) {
             return Cause.of(CauseCode.QUORUM_LOST, 0, "too few voters are running: " + arithmetic, evidence);
         }
-        List<Long> unknown = half.voters().stream().filter(id -> !isRunning.test(id)).toList();
+        List<Long> unknown = half.voters().stream().filter(id -> !isRunning.test(id) && !isDown(id)).toList();
+        if (!half.isReached(unknown::contains)) {
+            return Cause.of(CauseCode.QUORUM_LOST, 0, "too few voters are running and reachable: " + arithmetic, evidence);
+        }
         return Cause.of(CauseCode.ISOLATED, 0, "no majority is reachable from here: " + arithmetic + "; " + MemberIds.members(unknown)
                 + " may be running with a leader of their own", evidence);
     }
@@ -240,7 +243,19 @@ final class MemberTrouble {
         boolean hasLostData = exit.code().startsWith("data_");
         return new Cause(hasLostData ? CauseCode.LOST_DATA : CauseCode.EXITED, id,
                 name + " exited" + ago + " with status " + exit.status() + " (" + exit.code() + "): " + exit.message(),
-                hasLostData ? CauseCode.LOST_DATA.next() : CauseCode.EXITED.next(), lines, 0);
+                hasLostData ? CauseCode.LOST_DATA.next() : stepAfter(exit), lines, 0);
+    }
+
+    private static String stepAfter(Exit exit) {
+        return switch (exit.code()) {
+            case "corrupt" -> "keep its files and check its disk; then replace the member: 'raftctl members replace ID NEW=URL'";
+            case "io", "disk_stalled" -> "check its disk and its file system before you start it again";
+            case "no_space" -> "free space on the file system of its data directory before you start it again";
+            case "no_permission" -> "make its data directory writable for its user before you start it again";
+            case "address_in_use" -> "stop the program that uses its port before you start it again";
+            case "usage", "address_not_local", "other_member", "other_cluster" -> "correct its options before you start it again";
+            default -> CauseCode.EXITED.next();
+        };
     }
 
     /// The request to a silent member and its result.

@@ -135,4 +135,15 @@ class ElectionReasonsTest extends ThreeMembers {
         List<SilentMember> silent = List.of(silent(2, SilentMember.FailureKind.REFUSED), silent(3, SilentMember.FailureKind.REFUSED));
         assertThat(why(new WhyQuestion.Newest(), silent, one).causes()).extracting(Cause::code).containsOnly(CauseCode.PEER_PORT_SILENT);
     }
+
+    @Test
+    void oneUnreachableMemberCannotHaveALeaderOfItsOwn() {
+        three.lead = 0;
+        three.connectMillis = Link.CONNECT_MILLIS_MAX;
+        three.link(1, "no_answer", "").link(2, "connection_refused", "").lastHeard(1, 60_000).lastHeard(2, 60_000);
+        List<SilentMember> silent = List.of(silent(1, SilentMember.FailureKind.UNREACHABLE), silent(2, SilentMember.FailureKind.REFUSED));
+        Cause cause = why(new WhyQuestion.Newest(), silent, three).first();
+        assertThat(cause.code()).isEqualTo(CauseCode.QUORUM_LOST);
+        assertThat(cause.sentence()).isEqualTo("too few voters are running and reachable: needs 2 of {1,2,3}; has {3}");
+    }
 }

@@ -235,4 +235,20 @@ class LinkTroubleTest extends ThreeMembers {
         two.link(3, "connection_broken", "the connection was closed");
         assertThat(newest().first().code()).as("reconnecting fails").isEqualTo(CauseCode.PEER_PORT_SILENT);
     }
+
+    @Test
+    void aMemberWhoseOutgoingConnectionsAreRejectedIsBlamedInsteadOfTheOtherPorts() {
+        three.link(1, "connection_refused", "").link(2, "connection_refused", "");
+        one.lastHeard(3, 50_000);
+        assertThat(newest().first().sentence()).isEqualTo("member 3 cannot connect to any other member, although they can connect to it");
+    }
+
+    @Test
+    void packetLossIsAttributedToTheMemberThatAllLossyLinksShare() {
+        one.lossPercent = three.lossPercent = 15;
+        one.link(2, "", "");
+        three.link(1, "", "");
+        assertThat(newest().first().code()).isEqualTo(CauseCode.SLOW_NETWORK);
+        assertThat(newest().first().member()).isEqualTo(1);
+    }
 }

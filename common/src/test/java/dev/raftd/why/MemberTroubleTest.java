@@ -71,6 +71,7 @@ class MemberTroubleTest extends ThreeMembers {
         Diagnosis damaged = why(new WhyQuestion.Newest(), silent, one.link(3, "connection_refused", ""), two);
         assertThat(damaged.first().code()).isEqualTo(CauseCode.EXITED);
         assertThat(damaged.first().sentence()).isEqualTo("member 3 exited 5.0 s ago with status 78 (corrupt): a record is damaged");
+        assertThat(damaged.first().next()).contains("raftctl members replace");
         two.exit = new Exit(76, "data_missing", "nothing is stored", 5_000);
         assertThat(why(new WhyQuestion.Newest(), silent, one, two.link(3, "connection_refused", "")).first().code())
                 .isEqualTo(CauseCode.LOST_DATA);
