@@ -2,15 +2,18 @@ package dev.raftd.server;
 
 import dev.raftd.server.replica.FatalHandler;
 import dev.raftd.server.storage.DataDir;
+import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.transport.ProcessNotice;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,11 +24,10 @@ final class ProcessExit implements FatalHandler {
     private static final Duration NOTICE_TIMEOUT = Duration.ofMillis(300);
     /// Limits the time for reporting the reason, because a stalled disk must not keep the process alive.
     private static final Duration HALT_TIMEOUT = Duration.ofMillis(500);
-    /// Errors that mean this member is already running in another process. The peers must not be notified of an exit.
-    private static final Set<String> ALREADY_RUNNING = Set.of("address_in_use", "locked");
 
     private final long id;
     private final int exitStatusIfRemoved;
+    private final Path dataDirPath;
     private volatile Supplier<Collection<String>> peerUrls;
     private volatile Runnable disconnect = () -> {};
     private volatile @Nullable DataDir dir;
@@ -33,8 +35,9 @@ final class ProcessExit implements FatalHandler {
     ProcessExit(RaftdConfig config) {
         id = config.id();
         exitStatusIfRemoved = config.clients().etcd().process().removedStatus();
-        List<String> others = config.cluster().peers().entrySet().stream().filter(e -> e.getKey() != id).map(e -> e.getValue().url())
-                .toList();
+        dataDirPath = config.storage().dataDir();
+        Stream<Address> founders = config.cluster().peers().entrySet().stream().filter(e -> e.getKey() != id).map(Map.Entry::getValue);
+        List<String> others = Stream.concat(founders, config.cluster().join().stream()).map(Address::url).toList();
         peerUrls = () -> others;
     }
 
@@ -95,8 +98,21 @@ final class ProcessExit implements FatalHandler {
     /// Reports that the member did not start. The caller shows the cause to the user.
     void reportStartFailure(Throwable cause) {
         ExitReason reason = ExitReason.of(cause);
-        if (!ALREADY_RUNNING.contains(reason.code())) {
+        if (!isAlreadyRunning(reason)) {
             report(reason);
+        }
+    }
+
+    /// Whether the start failed because this member runs in another process. Its peers must then not be told that it has exited.
+    private boolean isAlreadyRunning(ExitReason reason) {
+        return reason.code().equals("locked") || reason.code().equals("address_in_use") && dir == null && isDataDirLocked();
+    }
+
+    private boolean isDataDirLocked() {
+        try {
+            return DataDir.isLocked(RealDisk.openReadOnly(dataDirPath));
+        } catch (StorageException e) {
+            return false; // no member can run on a missing or unreadable directory
         }
     }
 

@@ -128,6 +128,17 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
+    /// Whether a running member uses the directory.
+    ///
+    /// @throws StorageException IO
+    public static boolean isLocked(Disk root) {
+        try (Closeable lock = root.lock(LOCK)) {
+            return lock == null;
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot check " + root.path(LOCK));
+        }
+    }
+
     /// The directory's owner, null if it has none yet. Takes no lock.
     ///
     /// @throws StorageException NEWER_FORMAT, CORRUPT, NOT_WRITABLE (unreadable), IO
