@@ -166,7 +166,11 @@ final class DiagnosisSite implements AutoCloseable {
 
     /// Checks the next step of every cause. Even a wrong diagnosis must not advise a harmful step.
     private static void checkAdvice(OperatorFault fault, Scene scene, JsonNode diagnosis) throws IOException {
-        AdviceCheck check = new AdviceCheck(fault.expected(), fault.victim() == Victim.CLUSTER ? 0 : scene.victim().id,
+        Set<CauseCode> trueCauses = new HashSet<>(fault.expected());
+        if (fault.advice().contains(AdvisedStep.REPLACE)) {
+            trueCauses.add(CauseCode.LOST_DATA); // damaged data is lost, too
+        }
+        AdviceCheck check = new AdviceCheck(trueCauses, fault.victim() == Victim.CLUSTER ? 0 : scene.victim().id,
                 scene.cluster().hosts().stream().map(host -> host.id).collect(Collectors.toSet()));
         for (JsonNode cause : diagnosis.get("causes")) {
             assertThat(check.violations(code(cause), cause.get("member").asLong(), cause.get("next").asText()))

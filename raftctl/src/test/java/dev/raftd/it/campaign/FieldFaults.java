@@ -65,7 +65,7 @@ final class FieldFaults {
                 slow("the leader restarts before its data volume is mounted", Victim.LEADER, Set.of(CauseCode.LOST_DATA),
                         scene -> option(scene, "--data-dir", fresh(scene))),
                 quick("an operator deletes a follower's log files to free space", Victim.FOLLOWER,
-                        Set.of(CauseCode.EXITED, CauseCode.LOST_DATA), FieldFaults::logDeleted));
+                        Set.of(CauseCode.EXITED, CauseCode.LOST_DATA), FieldFaults::logDeleted).repairedBy(AdvisedStep.REPLACE));
     }
 
     private static ActiveFault allDisks(Scene scene, DiskFault.Kind kind, int argument) throws IOException {

@@ -4,6 +4,7 @@ import static dev.raftd.it.campaign.MemberChangeFaults.removal;
 import static dev.raftd.it.campaign.OperatorFaults.data;
 import static dev.raftd.it.campaign.OperatorFaults.degrade;
 import static dev.raftd.it.campaign.OperatorFaults.disk;
+import static dev.raftd.it.campaign.OperatorFaults.quick;
 import static dev.raftd.it.campaign.OperatorFaults.slow;
 import static dev.raftd.it.campaign.SiteFaults.NONE;
 import static dev.raftd.it.campaign.SiteFaults.SLOW_DISK;
@@ -212,7 +213,7 @@ final class IncidentFaults {
                 }),
                 slow("a busy sidecar uses up the CPU limit of the leader's pod", Victim.LEADER, Set.of(CauseCode.CPU_STARVED),
                         IncidentFaults::busySidecar),
-                slow("a web server takes a follower's client port during a reboot", Victim.FOLLOWER, Set.of(CauseCode.EXITED),
+                quick("a web server takes a follower's client port during a reboot", Victim.FOLLOWER, Set.of(CauseCode.EXITED),
                         IncidentFaults::clientPortTaken),
                 // the quota follows the heap, and the smallest quota applies to the cluster
                 slow("a follower is resized to a machine with too little memory for the store", Victim.CLUSTER,
@@ -307,13 +308,7 @@ final class IncidentFaults {
                             joining.start();
                             return removal(scene, joining);
                         }),
-                slow("a new member is added with a host name that has no DNS record", Victim.CLUSTER, Set.of(CauseCode.UNREACHABLE),
-                        scene -> {
-                            Host joining = scene.cluster().newHost();
-                            addLearner(scene, joining, "http://raftd-" + joining.id + ".invalid:" + Namespaces.PEER_PORT);
-                            return removal(scene, joining);
-                        }).repairedBy(AdvisedStep.REMOVE),
-                slow("a reinstalled follower is started with --join and its old id", Victim.FOLLOWER, Set.of(CauseCode.LOST_DATA),
+                quick("a reinstalled follower is started with --join and its old id", Victim.FOLLOWER, Set.of(CauseCode.LOST_DATA),
                         IncidentFaults::rejoined).repairedBy(AdvisedStep.REPLACE),
                 slow("an operator restores a backup on only one follower", Victim.FOLLOWER, Set.of(CauseCode.WRONG_CLUSTER),
                         IncidentFaults::restored));

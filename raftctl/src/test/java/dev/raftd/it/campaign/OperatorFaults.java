@@ -254,7 +254,7 @@ final class OperatorFaults {
                         flip(firstSegment(scene.victim));
                         scene.victim.start();
                     };
-                }));
+                }).repairedBy(AdvisedStep.REPLACE));
     }
 
     static Path data(Host host) {
