@@ -44,7 +44,7 @@ final class IncidentFaults {
     private static final Path CONTROL_GROUPS = Path.of("/sys/fs/cgroup");
 
     /// A fault of the file system that is mounted at a directory.
-    private interface VolumeFault {
+    interface VolumeFault {
         ActiveFault inject(Path mountPoint) throws IOException;
     }
 
@@ -95,18 +95,18 @@ final class IncidentFaults {
     }
 
     /// Applies a verdict to packets for a peer port, in a chain of the given type.
-    private static ActiveFault nftRule(Host host, String type, String verdict) throws IOException {
+    static ActiveFault nftRule(Host host, String type, String verdict) throws IOException {
         runOn(host, "nft", "add table ip incident; add chain ip incident peers { type " + type + "; }; add rule ip incident peers"
                 + " tcp dport " + Namespaces.PEER_PORT + " " + verdict);
         return () -> runOn(host, "nft", "delete table ip incident");
     }
 
-    private static void runOn(Host host, String... command) throws IOException {
+    static void runOn(Host host, String... command) throws IOException {
         Machine.runWithInput("", commandOn(host, command));
     }
 
     /// Returns the command that runs a program in the host's network namespace.
-    private static List<String> commandOn(Host host, String... command) {
+    static List<String> commandOn(Host host, String... command) {
         return Stream.concat(host.location.prefix().stream(), Stream.of(command)).toList();
     }
 
@@ -127,7 +127,7 @@ final class IncidentFaults {
     }
 
     /// Moves the victim's data to a file system of its own, so that the fault affects no other process.
-    private static ActiveFault onOwnVolume(Scene scene, VolumeFault fault) throws IOException {
+    static ActiveFault onOwnVolume(Scene scene, VolumeFault fault) throws IOException {
         String missing = Machine.missing(true, "mkfs.ext4", "losetup", "fsfreeze", "findmnt");
         assumeTrue(missing == null, "a separate file system: " + missing);
         Host victim = scene.victim();
@@ -220,17 +220,17 @@ final class IncidentFaults {
     }
 
     /// Creates a control group of version 1.
-    private static Path controlGroup(Scene scene, String controller) throws IOException {
+    static Path controlGroup(Scene scene, String controller) throws IOException {
         Path parent = CONTROL_GROUPS.resolve(controller);
         assumeTrue(Files.isDirectory(parent), "the kernel has no " + parent);
         return Files.createDirectory(parent.resolve(scene.workspace().uniqueName(scene.workspace().name())));
     }
 
-    private static void enter(Path group, long pid) throws IOException {
+    static void enter(Path group, long pid) throws IOException {
         Files.writeString(group.resolve("cgroup.procs"), Long.toString(pid));
     }
 
-    private static void dissolve(Path group) throws IOException {
+    static void dissolve(Path group) throws IOException {
         for (String pid : Files.readAllLines(group.resolve("cgroup.procs"))) {
             enter(group.getParent(), Long.parseLong(pid));
         }
@@ -238,7 +238,7 @@ final class IncidentFaults {
     }
 
     /// Starts a program that the workspace stops if the test does not.
-    private static Process launch(Scene scene, List<String> command) throws IOException {
+    static Process launch(Scene scene, List<String> command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
         builder.environment().put(Workspace.OWNER_VARIABLE, scene.workspace().owner());
         return builder.start();
@@ -324,7 +324,7 @@ final class IncidentFaults {
         requireOk(scene.cluster().awaitLeader().member.post(Paths.MEMBERS, body));
     }
 
-    private static void requireOk(HttpResponse<String> response) throws IOException {
+    static void requireOk(HttpResponse<String> response) throws IOException {
         if (response.statusCode() != 200) {
             throw new IOException(response.request() + " failed: " + response.body());
         }

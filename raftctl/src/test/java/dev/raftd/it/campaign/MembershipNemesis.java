@@ -73,7 +73,7 @@ final class MembershipNemesis {
     }
 
     /// Promotes the new member. The leader may have done so already.
-    private static boolean promoted(CampaignCluster cluster, Host joining) throws InterruptedException {
+    static boolean promoted(CampaignCluster cluster, Host joining) throws InterruptedException {
         for (long until = System.nanoTime() + TIMEOUT_NANOS; System.nanoTime() < until;) {
             cluster.send(member -> member.post(Paths.MEMBERS + "/" + joining.id + "/" + Paths.PROMOTE, ""));
             MembersResponse members = cluster.membersOrNull();

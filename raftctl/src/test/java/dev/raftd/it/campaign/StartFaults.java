@@ -106,7 +106,7 @@ final class StartFaults {
         return started(scene, change, Map.of());
     }
 
-    private static ActiveFault started(Scene scene, UnaryOperator<List<String>> change, Map<String, String> environment)
+    static ActiveFault started(Scene scene, UnaryOperator<List<String>> change, Map<String, String> environment)
             throws IOException {
         Host victim = scene.victim();
         victim.kill();
