@@ -34,7 +34,7 @@ final class LeaseService {
                         () -> headers.rewriter(headers.now())),
                 "/etcdserverpb.Lease/LeaseTimeToLive",
                 new GrpcMethod.AtLeader(GrpcMethod.unary(EtcdApi.LeaseTimeToLiveRequest.parser(), this::timeToLive),
-                        () -> headers.rewriter(headers.now())),
+                        () -> headers.rewriter(headers.now()), true),
                 "/etcdserverpb.Lease/LeaseLeases", GrpcMethod.unary(EtcdApi.LeaseLeasesRequest.parser(), this::list));
     }
 

@@ -12,11 +12,12 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import okhttp3.Call;
 import okhttp3.Callback;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /// Forwards leader-only unary gRPC calls to the leader's peer port. Thread-safe.
 ///
 /// A forwarded call is never forwarded again. If no leader is known, the call is served here, so that the client receives the reason.
-/// If the leader changes before it responds, the call is retried at the new leader, so the methods must be safe to repeat.
+/// A call that is safe to repeat is retried until the timeout if the leader changes or cannot be reached. Other calls are sent once.
 final class GrpcForwarder {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcForwarder.class);
     private static final MediaType GRPC = MediaType.get("application/grpc");
@@ -43,17 +44,26 @@ final class GrpcForwarder {
     private static final int PENDING_BYTES_MAX = 32 << 20;
     /// Approximate memory of a forwarded call without its request.
     private static final int CALL_BYTES = 1 << 10;
+    /// Approximate memory of a call that may be retried, without its request.
+    private static final int RETRY_BYTES = 128;
+    private static final GrpcStatus LEADER_CHANGED = new GrpcStatus(GrpcStatus.GrpcCode.UNAVAILABLE, "etcdserver: leader changed");
+    private static final GrpcStatus TOO_MANY_REQUESTS = new GrpcStatus(GrpcStatus.GrpcCode.RESOURCE_EXHAUSTED,
+            "etcdserver: too many requests");
 
     private final long id;
     private final Requests requests;
     private final OkHttpClient client;
+    private final int timeoutMillis;
     private final PendingForwards pending = new PendingForwards();
+    /// The calls to retry at the next tick.
+    private final Queue<Runnable> retries = new ConcurrentLinkedQueue<>();
     /// Limits the calls that wait for the leader, because OkHttp queues any number of them. One permit per byte.
     private final Semaphore pendingBytes = new Semaphore(PENDING_BYTES_MAX);
 
     GrpcForwarder(HttpConfig config, Requests requests) {
         id = config.id();
         this.requests = requests;
+        timeoutMillis = config.limits().times().proxyMillis();
         Dispatcher dispatcher = new Dispatcher(Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("grpc-forwarder-", 0).factory()));
         dispatcher.setMaxRequests(CALLS_MAX);
         dispatcher.setMaxRequestsPerHost(CALLS_MAX);
@@ -61,37 +71,41 @@ final class GrpcForwarder {
                 .socketFactory(new ForwardingSockets())
                 .protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE))
                 .retryOnConnectionFailure(false)
-                .callTimeout(config.limits().times().proxyMillis(), TimeUnit.MILLISECONDS)
+                .callTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
                 .build();
     }
 
     /// Opens a call on this member if it is the leader or the call was already forwarded, otherwise on the leader.
-    ///
-    /// @param rewriter see [GrpcMethod.AtLeader]
-    GrpcHandler open(String path, GrpcMethod local, Supplier<UnaryOperator<byte[]>> rewriter, GrpcCall call) {
+    GrpcHandler open(String path, GrpcMethod.AtLeader method, GrpcCall call) {
         if (call.metadata(Paths.FORWARDED_BY.toLowerCase(Locale.ROOT)) != null) {
-            return local.open(call);
+            return method.open(call);
         }
-        return route(path, local, rewriter, call);
+        return method.repeatable()
+                ? GrpcMethod.oneRequest(one -> new RetriedCall(path, method, one)).open(call)
+                : route(path, method, requests.leader(), call);
     }
 
-    private GrpcHandler route(String path, GrpcMethod local, Supplier<UnaryOperator<byte[]>> rewriter, GrpcCall call) {
-        long leader = requests.leader();
-        if (leader == id || leader == 0) {
-            return local.open(call);
+    private GrpcHandler route(String path, GrpcMethod.AtLeader method, long leader, GrpcCall call) {
+        if (isLocal(leader)) {
+            return method.open(call);
         }
         String leaderUrl = requests.leaderPeerUrl();
         HttpUrl base = leaderUrl == null ? null : HttpUrl.parse(leaderUrl);
         HttpUrl url = base == null ? null : base.resolve(path);
-        return url == null
-                ? local.open(call)
-                : GrpcMethod.oneRequest(one -> new ForwardedCall(leader, url, rewriter, one, () -> route(path, local, rewriter, one)))
-                        .open(call);
+        return url == null ? method.open(call) : GrpcMethod.oneRequest(one -> new ForwardedCall(leader, url, method, one)).open(call);
     }
 
-    /// Must be called at regular intervals.
+    private boolean isLocal(long leader) {
+        return leader == id || leader == 0;
+    }
+
+    /// Must be called at regular intervals, by one thread at a time.
     void tick() {
         pending.retryAt(requests.leader());
+        // a retry that fails immediately waits for the next tick
+        for (int left = retries.size(); left > 0; left--) {
+            retries.remove().run();
+        }
     }
 
     void close() {
@@ -100,32 +114,112 @@ final class GrpcForwarder {
         client.connectionPool().evictAll();
     }
 
-    /// One attempt to forward a call. Confined to the call's event loop.
-    private final class ForwardedCall implements GrpcHandler {
-        private final long leader;
-        private final HttpUrl url;
-        private final Supplier<UnaryOperator<byte[]>> rewriter;
-        private final GrpcCall call;
-        private final Supplier<GrpcHandler> nextAttempt;
-        private @Nullable Call forwarded;
-        private @Nullable GrpcHandler retried;
+    /// A call that is safe to repeat. Its attempts respond through it. Confined to the call's event loop, except for [#end].
+    private final class RetriedCall extends ForwardingCall implements GrpcHandler {
+        private final String path;
+        private final GrpcMethod.AtLeader method;
+        private final long startNanos = System.nanoTime();
+        private byte[] request = {};
+        private int permits;
+        private @Nullable GrpcHandler attempt;
+        private volatile boolean forwarded;
         private boolean cancelled;
 
-        private ForwardedCall(long leader, HttpUrl url, Supplier<UnaryOperator<byte[]>> rewriter, GrpcCall call,
-                Supplier<GrpcHandler> nextAttempt) {
-            this.leader = leader;
-            this.url = url;
-            this.rewriter = rewriter;
-            this.call = call;
-            this.nextAttempt = nextAttempt;
+        private RetriedCall(String path, GrpcMethod.AtLeader method, GrpcCall call) {
+            super(call);
+            this.path = path;
+            this.method = method;
         }
 
         @Override
         public void message(byte[] message) {
-            // the request is kept twice: framed, and for a retry
-            int permits = CALL_BYTES + 2 * message.length;
+            if (!pendingBytes.tryAcquire(RETRY_BYTES + message.length)) {
+                finish(TOO_MANY_REQUESTS);
+                return;
+            }
+            permits = RETRY_BYTES + message.length;
+            request = message;
+            startAttempt();
+        }
+
+        @Override
+        public void halfClosed() {
+            if (attempt == null) {
+                finish(GrpcMethod.MISSING_REQUEST);
+            }
+        }
+
+        private void startAttempt() {
+            if (cancelled) {
+                return;
+            }
+            long leader = requests.leader();
+            forwarded = !isLocal(leader);
+            try {
+                GrpcHandler next = route(path, method, leader, this);
+                attempt = next;
+                next.message(request);
+                next.halfClosed();
+            } catch (InvalidProtocolBufferException e) {
+                finish(new GrpcStatus(GrpcStatus.GrpcCode.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage()));
+            } catch (RuntimeException e) {
+                // an exception must not reach the timer that retries the calls, because it would stop
+                LOG.error("{} failed", path, e);
+                finish(new GrpcStatus(GrpcStatus.GrpcCode.UNKNOWN, "an internal error occurred; see the member's log"));
+            }
+        }
+
+        /// Ends an attempt. If this member itself is unavailable, the call ends too, so that the client tries another member.
+        @Override
+        public void end(GrpcStatus status) {
+            boolean leaderFailed = forwarded ? status.code() == GrpcStatus.GrpcCode.UNAVAILABLE : status.equals(LEADER_CHANGED);
+            if (leaderFailed && !ResponseOutput.hasElapsed(startNanos, System.nanoTime(), timeoutMillis)) {
+                retries.add(() -> execute(this::startAttempt));
+            } else {
+                execute(() -> finish(status));
+            }
+        }
+
+        private void finish(GrpcStatus status) {
+            release();
+            super.end(status);
+        }
+
+        private void release() {
+            pendingBytes.release(permits);
+            permits = 0;
+        }
+
+        @Override
+        public void cancelled() {
+            cancelled = true;
+            release();
+            if (attempt != null) {
+                attempt.cancelled();
+            }
+        }
+    }
+
+    /// One attempt to forward a call. Confined to the call's event loop.
+    private final class ForwardedCall implements GrpcHandler {
+        private final long leader;
+        private final HttpUrl url;
+        private final GrpcMethod.AtLeader method;
+        private final GrpcCall call;
+        private @Nullable Call forwarded;
+
+        private ForwardedCall(long leader, HttpUrl url, GrpcMethod.AtLeader method, GrpcCall call) {
+            this.leader = leader;
+            this.url = url;
+            this.method = method;
+            this.call = call;
+        }
+
+        @Override
+        public void message(byte[] message) {
+            int permits = CALL_BYTES + message.length;
             if (!pendingBytes.tryAcquire(permits)) {
-                call.end(new GrpcStatus(GrpcStatus.GrpcCode.RESOURCE_EXHAUSTED, "etcdserver: too many requests"));
+                call.end(TOO_MANY_REQUESTS);
                 return;
             }
             byte[] framed = Unpooled.buffer(PREFIX_BYTES + message.length).writeByte(0).writeInt(message.length).writeBytes(message)
@@ -136,45 +230,26 @@ final class GrpcForwarder {
                     .post(RequestBody.create(framed, GRPC))
                     .build());
             forwarded = attempt;
-            pending.add(attempt, leader, () -> {
-                pendingBytes.release(permits);
-                call.execute(() -> retry(message));
-            });
-            attempt.enqueue(new GrpcRelay(call, rewriter.get(), () -> complete(attempt, permits)));
+            if (method.repeatable()) {
+                pending.add(attempt, leader, () -> {
+                    pendingBytes.release(permits);
+                    call.end(LEADER_CHANGED);
+                });
+            }
+            attempt.enqueue(new GrpcRelay(call, method.rewriter().get(), () -> complete(attempt, permits)));
         }
 
         private boolean complete(Call attempt, int permits) {
-            if (!pending.complete(attempt)) {
+            if (method.repeatable() && !pending.complete(attempt)) {
                 return false;
             }
             pendingBytes.release(permits);
             return true;
         }
 
-        private void retry(byte[] message) {
-            if (cancelled) {
-                return;
-            }
-            GrpcHandler next = nextAttempt.get();
-            retried = next;
-            try {
-                next.message(message);
-                next.halfClosed();
-            } catch (InvalidProtocolBufferException e) {
-                call.end(new GrpcStatus(GrpcStatus.GrpcCode.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage()));
-            } catch (RuntimeException e) {
-                // an exception must not reach the timer that retries the calls, because it would stop
-                LOG.error("cannot retry {}", url.encodedPath(), e);
-                call.end(new GrpcStatus(GrpcStatus.GrpcCode.UNKNOWN, "an internal error occurred; see the member's log"));
-            }
-        }
-
         @Override
         public void cancelled() {
-            cancelled = true;
-            if (retried != null) {
-                retried.cancelled();
-            } else if (forwarded != null) {
+            if (forwarded != null) {
                 forwarded.cancel();
             }
         }
@@ -192,9 +267,9 @@ final class GrpcForwarder {
                 return;
             }
             // the leader has probably failed; etcd's clients give up their leases if they receive "no leader"
-            call.end(new GrpcStatus(GrpcStatus.GrpcCode.UNAVAILABLE, e instanceof ConnectException
-                    ? "etcdserver: leader changed"
-                    : "etcdserver: request timed out, possibly due to connection lost"));
+            call.end(e instanceof ConnectException
+                    ? LEADER_CHANGED
+                    : new GrpcStatus(GrpcStatus.GrpcCode.UNAVAILABLE, "etcdserver: request timed out, possibly due to connection lost"));
         }
 
         @Override

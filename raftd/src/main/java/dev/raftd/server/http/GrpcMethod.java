@@ -12,14 +12,21 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface GrpcMethod {
     GrpcStatus SECOND_REQUEST = new GrpcStatus(GrpcStatus.GrpcCode.INTERNAL, "this method takes one request; a second one was sent");
+    GrpcStatus MISSING_REQUEST = new GrpcStatus(GrpcStatus.GrpcCode.INTERNAL, "the request message is missing");
 
     /// Starts a call. Called on the call's event loop.
     GrpcHandler open(GrpcCall call);
 
     /// A unary method that only the leader can serve. Other members forward its calls.
     ///
-    /// @param rewriter called before a request is forwarded; the returned function rewrites the leader's encoded response
-    record AtLeader(GrpcMethod local, Supplier<UnaryOperator<byte[]>> rewriter) implements GrpcMethod {
+    /// @param rewriter   called before a request is forwarded; the returned function rewrites the leader's encoded response
+    /// @param repeatable whether a call is safe to retry although the leader may have served it
+    record AtLeader(GrpcMethod local, Supplier<UnaryOperator<byte[]>> rewriter, boolean repeatable) implements GrpcMethod {
+        /// A method that is not safe to retry.
+        public AtLeader(GrpcMethod local, Supplier<UnaryOperator<byte[]>> rewriter) {
+            this(local, rewriter, false);
+        }
+
         @Override
         public GrpcHandler open(GrpcCall call) {
             return local.open(call);
@@ -28,7 +35,7 @@ public interface GrpcMethod {
 
     /// A streaming method that answers each request individually, and that only the leader can serve. Other members forward each request.
     ///
-    /// @param handler  answers one request and ends the call passed to it
+    /// @param handler  answers one request and ends the call passed to it; must be safe to repeat
     /// @param rewriter see [AtLeader]
     record EachAtLeader<T extends MessageLite>(Parser<T> parser, BiConsumer<T, GrpcCall> handler, Supplier<UnaryOperator<byte[]>> rewriter)
             implements
@@ -127,7 +134,7 @@ public interface GrpcMethod {
         @Override
         public void halfClosed() {
             if (request == null) {
-                call.end(new GrpcStatus(GrpcStatus.GrpcCode.INTERNAL, "the request message is missing"));
+                call.end(MISSING_REQUEST);
                 return;
             }
             handler.accept(request, call);

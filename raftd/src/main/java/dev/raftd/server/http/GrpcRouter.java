@@ -21,8 +21,11 @@ final class GrpcRouter {
     private static GrpcMethod routed(String path, GrpcMethod method, GrpcForwarder forwarder) {
         return switch (method) {
             case GrpcMethod.Intercepted m -> new GrpcMethod.Intercepted(routed(path, m.delegate(), forwarder), m.interceptor());
-            case GrpcMethod.AtLeader m -> call -> forwarder.open(path, m, m.rewriter(), call);
-            case GrpcMethod.EachAtLeader<?> m -> call -> new RequestSplitter(call, one -> forwarder.open(path, m, m.rewriter(), one));
+            case GrpcMethod.AtLeader m -> call -> forwarder.open(path, m, call);
+            case GrpcMethod.EachAtLeader<?> m -> {
+                GrpcMethod each = routed(path, new GrpcMethod.AtLeader(m, m.rewriter(), true), forwarder);
+                yield call -> new RequestSplitter(call, each);
+            }
             default -> method;
         };
     }

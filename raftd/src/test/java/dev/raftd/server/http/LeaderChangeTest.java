@@ -8,8 +8,10 @@ import static dev.raftd.server.http.RawHttp2Client.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.server.etcd.EtcdApi;
 import dev.raftd.server.kv.Command;
+import dev.raftd.server.reply.Failure;
 import dev.raftd.server.transport.TestPeer;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -95,6 +97,80 @@ final class LeaderChangeTest extends ServerTest {
                 client.send(frame(DATA, 0, 1, RawHttp2Client.message(0, request.length, request)));
             }
             assertThat(client.end(1).grpcStatus()).isEqualTo(GrpcStatus.GrpcCode.RESOURCE_EXHAUSTED.ordinal());
+        }
+    }
+
+    private static void keepAlive(RawHttp2Client client, int... leases) throws IOException {
+        client.send(frame(HEADERS, END_HEADERS, 1, RawHttp2Client.call("/etcdserverpb.Lease/LeaseKeepAlive")));
+        for (int lease : leases) {
+            client.send(frame(DATA, 0, 1, RawHttp2Client.message(0, 2, new byte[]{8, (byte) lease})));
+        }
+    }
+
+    private static EtcdApi.LeaseKeepAliveResponse renewal(RawHttp2Client client) throws IOException {
+        RawHttp2Client.Frame next = client.await(f -> f.type() == DATA || f.grpcStatus() > 0);
+        assertThat(next.grpcStatus()).as("the stream stays open").isEqualTo(-1);
+        return EtcdApi.LeaseKeepAliveResponse.parseFrom(Arrays.copyOfRange(next.payload(), 5, next.payload().length));
+    }
+
+    @Test
+    void aKeepAliveStreamSurvivesALostConnectionToTheLeader() throws IOException {
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            keepAlive(client, 7);
+            stopped.accept().close();
+            stopped.setSoTimeout(10_000);
+            try (Socket _ = replaceLeader(3)) {
+                assertThat(renewal(client).getTTL()).isEqualTo(61);
+            }
+        }
+    }
+
+    @Test
+    void aRenewalThatWaitedForAnElectionIsSentToTheWinner() throws IOException, InterruptedException {
+        thirdRequests.write(new Command.GrantLease(7, 61), null, _ -> {});
+        requests.leader = 0;
+        requests.failure = Failure.notApplied(ErrorCode.LEADER_CHANGED, "the leader changed");
+        requests.delaysResponses = true;
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            keepAlive(client, 7);
+            Runnable failure = requests.delayed.take();
+            requests.leaderUrl = thirdPeerPort.url();
+            requests.leader = 3;
+            failure.run();
+            assertThat(renewal(client).getTTL()).isEqualTo(61);
+        }
+    }
+
+    @Test
+    void renewalsAreAnsweredInTheOrderOfTheRequests() throws IOException, InterruptedException {
+        requests.leader = 1;
+        requests.delaysResponses = true;
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            keepAlive(client, 7, 8);
+            Runnable first = requests.delayed.take();
+            requests.delayed.take().run();
+            first.run();
+            byte[] data = client.await(DATA).payload();
+            assertThat(EtcdApi.LeaseKeepAliveResponse.parseFrom(Arrays.copyOfRange(data, 5, 5 + data[4])).getID()).isEqualTo(7);
+        }
+    }
+
+    @Test
+    void membershipChangesAreNotRetried() throws IOException {
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            client.send(frame(HEADERS, END_HEADERS, 3, RawHttp2Client.call("/etcdserverpb.Cluster/MemberRemove")));
+            client.send(frame(DATA, END_STREAM, 3, RawHttp2Client.message(0, 2, new byte[]{8, 1})));
+            // the retry of this renewal shows that the member has noticed the new leader
+            try (Socket _ = stopped.accept(); RawHttp2Client renewing = new RawHttp2Client(port); ServerSocket next = new ServerSocket(0)) {
+                requests.leaderUrl = "http://127.0.0.1:" + next.getLocalPort();
+                keepAlive(renewing, 7);
+                try (Socket _ = next.accept()) {
+                    requests.leaderUrl = thirdPeerPort.url();
+                    requests.leader = 3;
+                    renewal(renewing);
+                }
+            }
+            assertThat(client.end(3).grpcStatus()).isEqualTo(GrpcStatus.GrpcCode.UNAVAILABLE.ordinal());
         }
     }
 }
