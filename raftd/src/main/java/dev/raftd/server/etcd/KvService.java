@@ -172,7 +172,7 @@ final class KvService {
             case WriteResult.WriteRefused refused -> throw EtcdErrors.exception(EtcdErrors.of(refused.refusal()));
             // a compaction deleted the data before the large ranges were read
             case WriteResult.AppliedBefore before -> throw EtcdErrors.exception(EtcdErrors.TIMED_OUT);
-            case WriteResult.AppliedTooLarge large -> throw new GrpcException(GrpcStatus.GrpcCode.RESOURCE_EXHAUSTED,
+            case WriteResult.AppliedTooLarge large -> throw new GrpcException(GrpcStatus.GrpcCode.UNKNOWN,
                     "the write was applied at revision " + large.revision() + ", but its response would exceed "
                             + (RESPONSE_BYTES_MAX >> 20) + " MiB; read the keys in pages");
             case WriteResult.DeferredRead unread ->
