@@ -9,6 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -20,10 +22,15 @@ final class LargeResponses implements AutoCloseable {
     static final int LARGE_BYTES = 64 << 10;
     /// A connection that holds memory and reads too little for this long is closed if other clients need the memory.
     static final int STALL_MILLIS = 2_000;
+    /// While memory is low, watches can borrow from a reserve of 1/8 of the limit.
+    private static final int RESERVE_DIVISOR = 8;
 
     private final ExecutorService encoder = Executors.newSingleThreadExecutor(new DefaultThreadFactory("response-encoder", true));
     private final AtomicLong bytes = new AtomicLong();
     private final int bytesMax;
+    private final Semaphore reserveBytes;
+    /// Whether a connection has returned memory to the reserve since the last tick.
+    private final AtomicBoolean repaid = new AtomicBoolean();
     /// The connections that have reserved memory.
     private final Set<UnreadResponses> holders = ConcurrentHashMap.newKeySet();
     /// Resumes the connections whose watches wait for memory, oldest first.
@@ -31,6 +38,7 @@ final class LargeResponses implements AutoCloseable {
 
     LargeResponses(int bytesMax) {
         this.bytesMax = bytesMax;
+        reserveBytes = new Semaphore(bytesMax / RESERVE_DIVISOR);
     }
 
     int bytesMax() {
@@ -72,13 +80,28 @@ final class LargeResponses implements AutoCloseable {
         if (hasWaitingWatches()) {
             evictUntil(() -> !isMemoryLow());
         }
+        if (repaid.getAndSet(false)) {
+            for (int left = waiting.size(); left > 0; left--) {
+                resumeOldest();
+            }
+        }
+    }
+
+    /// Takes memory from the reserve. One connection can take at most half of it.
+    boolean borrow(long sizeBytes) {
+        return sizeBytes <= bytesMax / RESERVE_DIVISOR / 2 && reserveBytes.tryAcquire((int) sizeBytes);
+    }
+
+    void repay(long sizeBytes) {
+        reserveBytes.release((int) sizeBytes);
+        repaid.set(true);
     }
 
     boolean hasWaitingWatches() {
         return !waiting.isEmpty();
     }
 
-    /// Runs a task once, when memory is no longer low.
+    /// Runs a task once, when memory is no longer low or the reserve has been repaid.
     void whenFree(Runnable task) {
         waiting.add(task);
         resumeWaiting();
@@ -87,10 +110,14 @@ final class LargeResponses implements AutoCloseable {
     /// Runs other connections' tasks, so the caller must not hold a lock.
     void resumeWaiting() {
         while (!waiting.isEmpty() && !isMemoryLow()) {
-            Runnable task = waiting.poll();
-            if (task != null) {
-                task.run();
-            }
+            resumeOldest();
+        }
+    }
+
+    private void resumeOldest() {
+        Runnable task = waiting.poll();
+        if (task != null) {
+            task.run();
         }
     }
 

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The first [#UNSHARED_BYTES] count only for this connection. Bytes beyond that also count towards the limit of [LargeResponses], which
 /// all connections share. Watch events can wait, so they pause at half of that limit and leave the rest for responses that cannot wait.
+/// A connection that holds no shared memory can then still borrow from a small reserve, so that slow clients do not stop its watches.
 final class UnreadResponses {
     private static final int UNSHARED_BYTES = LargeResponses.LARGE_BYTES;
     private static final int BLOCK_BYTES = 64 << 10;
@@ -24,6 +25,8 @@ final class UnreadResponses {
     private long bytes;
     /// The bytes reserved in [#allConnections].
     private volatile long sharedBytes;
+    /// Returned to the reserve when [#sharedBytes] drops to 0.
+    private long borrowedBytes;
     private long progressNanos;
     private long bytesSinceProgress;
 
@@ -51,6 +54,10 @@ final class UnreadResponses {
     boolean addOrWait(long size, Runnable retry) {
         synchronized (this) {
             if (shortfall(size) <= 0 || !allConnections.isMemoryLow()) {
+                return count(size);
+            }
+            if (sharedBytes == 0 && !evicted && allConnections.borrow(size)) {
+                borrowedBytes = size;
                 return count(size);
             }
             waiting.add(retry);
@@ -85,6 +92,10 @@ final class UnreadResponses {
     private void resize(long newSharedBytes) {
         allConnections.resize(this, sharedBytes, newSharedBytes);
         sharedBytes = newSharedBytes;
+        if (newSharedBytes == 0 && borrowedBytes > 0) {
+            allConnections.repay(borrowedBytes);
+            borrowedBytes = 0;
+        }
     }
 
     /// The client has read a response, or the connection was closed.

@@ -142,4 +142,35 @@ final class UnreadResponsesTest extends ServerTest {
             assertThat(stalled.await(_ -> false)).as("closed").isNull();
         }
     }
+
+    @Test
+    void aWatchContinuesWhileALargeResponseIsUnread() throws IOException {
+        server.context.largeResponses().add(BYTES_MAX);
+        try (RawHttp2Client client = reader()) {
+            watch(client, "k", 1);
+            for (int i = 0; i < 10; i++) {
+                put("k", 100_000);
+                assertReceives(client, 100_000);
+            }
+        }
+    }
+
+    @Test
+    void connectionsTakeTurnsWithALimitedReserveWhileMemoryIsLow() {
+        try (LargeResponses all = new LargeResponses(BYTES_MAX)) {
+            all.add(BYTES_MAX);
+            int size = BYTES_MAX / 16;
+            UnreadResponses first = new UnreadResponses(all, null);
+            UnreadResponses third = new UnreadResponses(all, null);
+            CompletableFuture<Void> resumed = new CompletableFuture<>();
+            assertThat(first.addOrWait(size, () -> {})).isTrue();
+            assertThat(first.addOrWait(size, () -> {})).as("it has unread events").isFalse();
+            assertThat(new UnreadResponses(all, null).addOrWait(size, () -> {})).isTrue();
+            assertThat(third.addOrWait(size, () -> resumed.complete(null))).as("the reserve is in use").isFalse();
+            first.remove(size);
+            all.tick();
+            assertThat(resumed).isDone();
+            assertThat(third.addOrWait(size, () -> {})).isTrue();
+        }
+    }
 }
