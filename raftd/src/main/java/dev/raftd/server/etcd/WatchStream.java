@@ -15,8 +15,10 @@ import dev.raftd.server.watch.WatchRequest;
 import dev.raftd.server.watch.Watches;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +49,7 @@ final class WatchStream implements GrpcHandler {
     private final AtomicInteger queuedRequests = new AtomicInteger();
     private volatile boolean ended;
     /// One instance, so that the stream is resumed once even if many of its watches wait for memory.
-    private final Runnable resume = this::resumeAll;
+    private final Runnable resume = this::resumePaused;
     private final AtomicInteger pendingBytes = new AtomicInteger();
     /// The part of `pendingBytes` that has already been written to the call. Confined to the call's event loop.
     private int unreceivedBytes;
@@ -55,6 +57,10 @@ final class WatchStream implements GrpcHandler {
     // confined to tasks run by [Watches#execute]
     private final Map<Long, RunningWatch> running = new HashMap<>();
     private long nextId;
+    /// The watches that wait for the client or for memory, oldest first.
+    private final SequencedSet<RunningWatch> paused = new LinkedHashSet<>();
+    /// Whether the last reservation failed. If so, the call runs [#resume] later.
+    private boolean lacksMemory;
 
     /// @param messages          shared by all streams
     /// @param allQueuedRequests shared by all streams
@@ -222,12 +228,27 @@ final class WatchStream implements GrpcHandler {
         unreceivedBytes = 0;
         int before = pendingBytes.getAndAdd(-received);
         if (before >= PENDING_BYTES_MAX && before - received < PENDING_BYTES_MAX) {
-            resumeAll();
+            resumePaused();
         }
     }
 
-    private void resumeAll() {
-        watches.execute(() -> running.values().forEach(r -> r.requireStarted().resume()));
+    private void resumePaused() {
+        watches.execute(() -> {
+            lacksMemory = false;
+            resumeNext();
+        });
+    }
+
+    /// Resumes one watch at a time and stops when the stream is full, because further watches would read their changes in vain.
+    private void resumeNext() {
+        if (!paused.isEmpty() && !lacksMemory && hasRoom()) {
+            paused.removeFirst().requireStarted().resume();
+            watches.execute(this::resumeNext);
+        }
+    }
+
+    private boolean hasRoom() {
+        return pendingBytes.get() < PENDING_BYTES_MAX;
     }
 
     /// One watch of the stream.
@@ -259,6 +280,7 @@ final class WatchStream implements GrpcHandler {
 
         void cancel() {
             watches.end(requireStarted());
+            paused.remove(this);
             reservation.release();
         }
 
@@ -276,12 +298,20 @@ final class WatchStream implements GrpcHandler {
 
         @Override
         public boolean isReady() {
-            return pendingBytes.get() < PENDING_BYTES_MAX;
+            return pauseUnless(hasRoom());
         }
 
         @Override
         public boolean reserve(List<WatchEvent> events) {
-            return call.reserve(WatchEvent.sizeBytes(events), resume);
+            lacksMemory = !call.reserve(WatchEvent.sizeBytes(events), resume);
+            return pauseUnless(!lacksMemory);
+        }
+
+        private boolean pauseUnless(boolean ready) {
+            if (!ready) {
+                paused.add(this);
+            }
+            return ready;
         }
 
         /// Splits large batches only for a client that accepts fragments, because the events of one revision must stay together.

@@ -55,6 +55,20 @@ final class WatchStreamTest {
     private static final class Client implements GrpcCall {
         private final List<WatchResponse> received = new ArrayList<>();
         private boolean reads = true;
+        private long freeBytes = Long.MAX_VALUE;
+        private int refusals;
+        private Runnable retry = () -> {};
+
+        @Override
+        public boolean reserve(long bytes, Runnable retry) {
+            if (bytes > freeBytes) {
+                refusals++;
+                this.retry = retry;
+                return false;
+            }
+            freeBytes -= bytes;
+            return true;
+        }
 
         @Override
         public @Nullable String metadata(String name) {
@@ -355,6 +369,24 @@ final class WatchStreamTest {
         run();
         assertThat(client.received.stream().flatMap(r -> r.getEventsList().stream()).map(e -> e.getKv().getModRevision()))
                 .hasSize(events).isSorted().doesNotHaveDuplicates();
+    }
+
+    @Test
+    void pausedWatchesResumeOnlyUntilOneFindsNoMemory() {
+        int count = 100;
+        for (int i = 0; i < count; i++) {
+            create(watch("a"));
+        }
+        client.freeBytes = 0;
+        put("a", "x".repeat(1_000));
+        received();
+        client.refusals = 0;
+        for (int i = 0; i < count; i++) {
+            client.freeBytes = 1_500;
+            client.retry.run();
+            assertThat(received()).hasSize(1);
+        }
+        assertThat(client.refusals).as("reads whose events were discarded").isLessThan(count);
     }
 
     // fragments
