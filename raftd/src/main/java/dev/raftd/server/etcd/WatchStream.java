@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.raftd.api.Bytes;
 import dev.raftd.server.http.GrpcCall;
 import dev.raftd.server.http.GrpcHandler;
+import dev.raftd.server.http.GrpcStatus;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.watch.Watch;
 import dev.raftd.server.watch.WatchEvent;
@@ -32,10 +33,15 @@ final class WatchStream implements GrpcHandler {
     private static final int PENDING_BYTES_MAX = 1 << 20;
     /// A fragment is sent as soon as its events reach this size.
     private static final int FRAGMENT_BYTES = 1 << 20;
-    /// Limit on the requests of all streams that wait for the watch thread. Above it, a stream that sends another one ends.
+    /// Limit on the requests of all streams that wait for the watch thread. Above it, streams with [#FLOOD_REQUESTS] or more end.
     private static final int QUEUED_REQUESTS_MAX = 100_000;
-    /// A stream can always queue this many requests, so that a flood ends only the stream that causes it.
+    private static final int FLOOD_REQUESTS = QUEUED_REQUESTS_MAX / 10;
+    /// Bounds a flood that is spread over many streams. Above this limit, streams with [#STREAM_REQUESTS_MIN] or more end.
+    private static final int QUEUED_REQUESTS_HARD_MAX = 4 * QUEUED_REQUESTS_MAX;
     private static final int STREAM_REQUESTS_MIN = 8;
+    /// etcd's client reopens a stream after `Unavailable`, but gives up its watches after `ResourceExhausted`.
+    private static final GrpcStatus FLOODED = new GrpcStatus(GrpcStatus.GrpcCode.UNAVAILABLE,
+            "raftd: too many watch requests are queued; send them more slowly");
     private static final int REFUSED_ID = -1;
     /// The id that represents all watches of the stream.
     private static final int ALL_WATCHES_ID = -1;
@@ -82,9 +88,9 @@ final class WatchStream implements GrpcHandler {
         if (ended) {
             return;
         }
-        if (queuedRequests.get() >= STREAM_REQUESTS_MIN && allQueuedRequests.get() >= QUEUED_REQUESTS_MAX) {
+        if (isFlooding()) {
             cancelled();
-            call.end(EtcdErrors.TOO_MANY_REQUESTS);
+            call.end(FLOODED);
             return;
         }
         EtcdApi.WatchRequest request = EtcdApi.WatchRequest.parseFrom(message);
@@ -99,6 +105,12 @@ final class WatchStream implements GrpcHandler {
                 // ignored, as in etcd
             }
         }
+    }
+
+    private boolean isFlooding() {
+        int own = queuedRequests.get();
+        int all = allQueuedRequests.get();
+        return own >= FLOOD_REQUESTS && all >= QUEUED_REQUESTS_MAX || own >= STREAM_REQUESTS_MIN && all >= QUEUED_REQUESTS_HARD_MAX;
     }
 
     /// The task must not refer to the request message, whose size is not counted.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.server.http.ClientServer;
 import dev.raftd.server.http.FakeRequests;
+import dev.raftd.server.http.GrpcStatus;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -22,9 +23,12 @@ final class WatchFloodTest {
             flooding.send(progress);
         }
         flooding.pending();
-        other.send(progress).pending();
+        for (int i = 0; i < 100; i++) {
+            other.send(progress);
+        }
+        assertThat(other.pending()).as("the other stream stays open").isZero();
         busy.complete(null);
-        assertThat(flooding.end()).isEqualTo(EtcdErrors.TOO_MANY_REQUESTS);
+        assertThat(flooding.end().code()).isEqualTo(GrpcStatus.GrpcCode.UNAVAILABLE);
         other.next(EtcdApi.WatchResponse.class);
     }
 }
