@@ -223,14 +223,17 @@ public final class Watches implements StoreListener {
         Map<Cursor, List<WatchEvent>> events = new LinkedHashMap<>();
         ChangeBatch batch = new ChangeBatch(view.revision(), version -> addToCurrent(view, version, events));
         batchEvents = 0;
-        view.events(revision + 1, batch::visit);
-        if (isOverfull(events)) {
-            events.keySet().forEach(Cursor::fallBehind);
-            events.clear();
-        }
+        long first = revision + 1;
+        view.events(first, batch::visit);
         revision = batch.reached();
-        events.forEach(Cursor::report);
         reportedAny |= !events.isEmpty();
+        if (isOverfull(events)) {
+            // read from this view now, because a later one may be compacted
+            events.replaceAll((_, _) -> List.of());
+            events.keySet().forEach(cursor -> cursor.readAndReport(view, first));
+        } else {
+            events.forEach(Cursor::report);
+        }
         if (revision < view.revision()) {
             return false;
         }
@@ -363,6 +366,19 @@ public final class Watches implements StoreListener {
                 behind.add(this);
                 current.remove(request.keys(), this);
             }
+        }
+
+        /// Like [#report], for the changes from revision `first` up to the revision of the up-to-date watches.
+        void readAndReport(StoreView view, long first) {
+            Map<Cursor, List<WatchEvent>> events = new LinkedHashMap<>();
+            view.events(first, version -> {
+                boolean inBatch = version.modRevision() <= revision;
+                if (inBatch && request.keys().contains(version.key())) {
+                    add(view, version, events);
+                }
+                return inBatch;
+            });
+            events.forEach(Cursor::report);
         }
 
         /// Lets a watch that was up to date read the remaining changes from the store.

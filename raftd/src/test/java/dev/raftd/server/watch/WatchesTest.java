@@ -17,12 +17,14 @@ import dev.raftd.server.kv.ProposalOrigin;
 import dev.raftd.server.kv.StoreObserver;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.Write;
+import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 final class WatchesTest {
@@ -61,6 +63,7 @@ final class WatchesTest {
         final List<String> lines = new ArrayList<>();
         boolean ready = true;
         long reached;
+        Consumer<List<WatchEvent>> onChanged = _ -> {};
 
         @Override
         public void started(long revision) {
@@ -72,6 +75,7 @@ final class WatchesTest {
             assertThat(ready).isTrue();
             assertThat(revision).isGreaterThan(reached);
             reached = revision;
+            onChanged.accept(events);
             for (WatchEvent e : events) {
                 assertThat(e.version().modRevision()).isLessThanOrEqualTo(revision);
                 lines.add(WatchesTest.toString(e));
@@ -198,7 +202,7 @@ final class WatchesTest {
     }
 
     @Test
-    void manyWatchesOnALargeRevisionReadItOneAfterAnother() {
+    void manyWatchesReadALargeRevisionOneAfterAnotherEvenIfItIsCompacted() {
         int keys = 5_000;
         for (int i = 0; i < keys; i++) {
             put("k" + i, "1");
@@ -210,12 +214,16 @@ final class WatchesTest {
         }
         run();
         apply(Write.of(new Operation.Delete(KeyRange.ALL, false)));
-        while (logs.getFirst().lines.size() == 1) {
-            tasks.remove().run();
-        }
-        assertThat(logs.getLast().lines.size()).as("one task does not hold the events of all watches").isEqualTo(1);
+        put("a", "1");
+        apply(new Command.Compact(revision()));
+        List<WeakReference<Object>> first = new ArrayList<>();
+        logs.getFirst().onChanged = events -> first.add(new WeakReference<>(events));
+        logs.getLast().onChanged = _ -> {
+            System.gc();
+            assertThat(first.getFirst().refersTo(null)).as("the events of all watches are not in memory together").isTrue();
+        };
         run();
-        assertThat(logs).allMatch(log -> log.lines.size() == 1 + keys);
+        assertThat(logs).extracting(log -> log.lines.size()).containsOnly(1 + keys + 1);
     }
 
     @Test
