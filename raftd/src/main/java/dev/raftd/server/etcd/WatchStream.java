@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class WatchStream implements GrpcHandler {
     /// Limit on event bytes that the client has not received yet. Above this limit, watches pause and later catch up from the store.
     private static final int PENDING_BYTES_MAX = 1 << 20;
+    /// etcd sends a long history in few responses, and its tests rely on that.
+    private static final int HISTORY_BATCH_BYTES = 16 << 20;
     /// A fragment is sent as soon as its events reach this size.
     private static final int FRAGMENT_BYTES = 1 << 20;
     /// Limit on the requests of all streams that wait for the watch thread. Above it, streams with [#FLOOD_REQUESTS] or more end.
@@ -311,6 +313,11 @@ final class WatchStream implements GrpcHandler {
         @Override
         public boolean isReady() {
             return pauseUnless(hasRoom());
+        }
+
+        @Override
+        public int historyBatchBytes() {
+            return HISTORY_BATCH_BYTES;
         }
 
         @Override

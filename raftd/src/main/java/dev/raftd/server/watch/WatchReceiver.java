@@ -22,6 +22,12 @@ public interface WatchReceiver {
     /// Whether the receiver accepts more changes now. If not, it must call [Watch#resume] when it does.
     boolean isReady();
 
+    /// A batch of past changes ends with the revision in which it reaches this size. If [#reserve] fails, a batch of the default size is
+    /// tried next.
+    default int historyBatchBytes() {
+        return Watches.BATCH_BYTES;
+    }
+
     /// Reserves memory for these events. If it succeeds, [#changed] is called next. If not, the events are read again after the receiver
     /// has called [Watch#resume].
     default boolean reserve(List<WatchEvent> events) {

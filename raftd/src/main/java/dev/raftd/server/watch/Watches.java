@@ -28,7 +28,7 @@ public final class Watches implements StoreListener {
     /// Maximum number of changes examined in one task, so that a watch that reads a long history does not delay the others.
     private static final int TASK_CHANGES_MAX = 2_000;
     /// A batch ends with the revision in which its events reach this size, because a receiver can pause only between batches.
-    private static final int BATCH_BYTES = 1 << 20;
+    static final int BATCH_BYTES = 1 << 20;
     /// A batch also ends with the revision in which the events of all watches reach this number.
     private static final int BATCH_EVENTS = 100_000;
     /// If that revision raises the number above this limit, the watches read the batch one after another instead.
@@ -221,7 +221,7 @@ public final class Watches implements StoreListener {
             return true;
         }
         Map<Cursor, List<WatchEvent>> events = new LinkedHashMap<>();
-        ChangeBatch batch = new ChangeBatch(view.revision(), version -> addToCurrent(view, version, events));
+        ChangeBatch batch = new ChangeBatch(view.revision(), BATCH_BYTES, version -> addToCurrent(view, version, events));
         batchEvents = 0;
         long first = revision + 1;
         view.events(first, batch::visit);
@@ -267,6 +267,7 @@ public final class Watches implements StoreListener {
     /// Visits changes until a count or size limit is reached, but never splits a revision.
     private static final class ChangeBatch {
         private final long last;
+        private final int bytesMax;
         private final ToIntFunction<KeyVersion> visitor;
         private int left = TASK_CHANGES_MAX;
         private long bytes;
@@ -275,8 +276,9 @@ public final class Watches implements StoreListener {
 
         /// @param last    the last revision to visit
         /// @param visitor returns the size of the event that it creates, 0 for none
-        ChangeBatch(long last, ToIntFunction<KeyVersion> visitor) {
+        ChangeBatch(long last, int bytesMax, ToIntFunction<KeyVersion> visitor) {
             this.last = last;
+            this.bytesMax = bytesMax;
             this.visitor = visitor;
         }
 
@@ -290,7 +292,7 @@ public final class Watches implements StoreListener {
             }
             visitedRevision = version.modRevision();
             bytes += visitor.applyAsInt(version);
-            left = bytes < BATCH_BYTES ? left - 1 : 0;
+            left = bytes < bytesMax ? left - 1 : 0;
             return true;
         }
 
@@ -409,7 +411,7 @@ public final class Watches implements StoreListener {
                     receiver.compacted(view.compactedRevision());
                     return;
                 }
-                if (!read(view)) {
+                if (!read(view, receiver.historyBatchBytes())) {
                     return;
                 }
             }
@@ -418,14 +420,15 @@ public final class Watches implements StoreListener {
         }
 
         /// @return false if the receiver has no memory for the changes
-        private boolean read(StoreView view) {
+        private boolean read(StoreView view, int bytesMax) {
             Map<Cursor, List<WatchEvent>> events = new LinkedHashMap<>();
             KeyRange keys = request.keys();
-            ChangeBatch batch = new ChangeBatch(revision, version -> keys.contains(version.key()) ? add(view, version, events) : 0);
+            ChangeBatch batch = new ChangeBatch(revision, bytesMax,
+                    version -> keys.contains(version.key()) ? add(view, version, events) : 0);
             view.events(next, batch::visit);
             List<WatchEvent> found = events.get(this);
             if (found != null && !receiver.reserve(found)) {
-                return false;
+                return bytesMax > BATCH_BYTES && batch.bytes > BATCH_BYTES && read(view, BATCH_BYTES);
             }
             next = batch.reached() + 1;
             if (found != null) {

@@ -330,12 +330,22 @@ final class WatchStreamTest {
 
     @Test
     void aClientThatDoesNotReadReceivesALimitedPartOfTheHistory() {
-        for (int i = 0; i < 100; i++) {
+        for (int i = 0; i < 200; i++) {
             put("a", "x".repeat(100_000));
         }
         client.reads = false;
         create(watch("a").setStartRevision(2));
-        assertLimitedUntilTheClientReads(100);
+        assertLimitedUntilTheClientReads(200, 17 << 20);
+    }
+
+    /// etcd's tests of fragments expect this.
+    @Test
+    void aHistoryOfTenMebibytesIsSentInOneResponse() {
+        for (int i = 0; i < 10; i++) {
+            put("a", "x".repeat(1 << 20));
+        }
+        create(watch("a").setStartRevision(1));
+        assertThat(client.received).extracting(WatchResponse::getEventsCount).containsExactly(0, 10);
     }
 
     @Test
@@ -349,21 +359,21 @@ final class WatchStreamTest {
             apply(Write.delete(Bytes.utf8("k" + i)));
         }
         run();
-        assertLimitedUntilTheClientReads(100);
+        assertLimitedUntilTheClientReads(100, 3 << 20);
     }
 
     /// A client that resumes after the revision in the header must not skip events.
     @Test
     void theHeaderOfOldEventsDoesNotCoverLaterOnes() {
         for (int i = 0; i < 4; i++) {
-            put("a", "x".repeat(600_000));
+            put("a", "x".repeat(9 << 20));
         }
         create(watch("a").setStartRevision(2));
         assertThat(client.received).extracting(r -> r.getHeader().getRevision()).containsExactly(5L, 3L, 5L);
     }
 
-    private void assertLimitedUntilTheClientReads(int events) {
-        assertThat(client.received.stream().mapToInt(WatchResponse::getSerializedSize).sum()).isLessThan(3 << 20);
+    private void assertLimitedUntilTheClientReads(int events, int bytesMax) {
+        assertThat(client.received.stream().mapToInt(WatchResponse::getSerializedSize).sum()).isLessThan(bytesMax);
         client.reads = true;
         stream.writable();
         run();
@@ -425,13 +435,17 @@ final class WatchStreamTest {
                 .extracting(WatchResponse::getFragment).containsExactly(false);
     }
 
-    /// A client that resumed after a later revision would miss the events of the next response.
+    /// Each part has the revision of its last event. A client that resumed after a later one would miss events.
     @Test
-    void eachPartOfALargeBatchHasTheRevisionOfItsLastEvent() {
+    void aHistoryIsSentInSmallerPartsIfMemoryIsLow() {
+        client.freeBytes = 1_500_000;
         for (int i = 0; i < 4; i++) {
             put("k", "x".repeat(600_000));
         }
         create(watch("k").setStartRevision(1));
+        client.freeBytes = 1_500_000;
+        client.retry.run();
+        run();
         assertThat(client.received.stream().filter(r -> r.getEventsCount() > 0).map(r -> r.getHeader().getRevision()))
                 .containsExactly(3L, 5L);
     }
