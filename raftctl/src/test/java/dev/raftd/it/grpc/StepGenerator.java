@@ -230,7 +230,8 @@ final class StepGenerator {
             EtcdApi.WatchCreateRequest.Builder create = EtcdApi.WatchCreateRequest.newBuilder().setKey(key()).setRangeEnd(end())
                     .setPrevKv(oneIn(2)).setFragment(oneIn(3)).setProgressNotify(oneIn(3));
             if (oneIn(2)) {
-                create.setStartRevision(oneIn(20) ? -1 : compacts ? LONG_AGO : age());
+                // never negative, because etcd rejects that only since 3.6.6
+                create.setStartRevision(compacts ? LONG_AGO : age());
             }
             if (oneIn(3)) {
                 create.setWatchId(random.nextInt(1, 6));

@@ -134,6 +134,10 @@ final class WatchStream implements GrpcHandler {
 
     /// Reserves the memory first, so that the limit includes the keys of queued requests.
     private void reserveAndCreate(EtcdApi.WatchCreateRequest request) {
+        if (request.getStartRevision() < 0) {
+            enqueue(() -> refuse(EtcdErrors.COMPACTED.message()));
+            return;
+        }
         KeyRange keys = keys(request.getKey(), request.getRangeEnd());
         if (!keys.to().isEmpty() && keys.from().compareTo(keys.to()) >= 0) {
             enqueue(() -> refuse("mvcc: watcher range is empty"));
@@ -144,9 +148,7 @@ final class WatchStream implements GrpcHandler {
             enqueue(() -> refuse("raftd: " + WatchMemory.REFUSAL));
             return;
         }
-        // as in etcd, a negative revision starts the watch at revision 1
-        long from = request.getStartRevision() < 0 ? 1 : request.getStartRevision();
-        WatchRequest changes = new WatchRequest(keys, from, request.getPrevKv(),
+        WatchRequest changes = new WatchRequest(keys, request.getStartRevision(), request.getPrevKv(),
                 !request.getFiltersList().contains(EtcdApi.WatchCreateRequest.FilterType.NOPUT),
                 !request.getFiltersList().contains(EtcdApi.WatchCreateRequest.FilterType.NODELETE));
         RunningWatch watch = new RunningWatch(request.getWatchId(), request.getFragment(), request.getProgressNotify(), reservation);

@@ -231,10 +231,10 @@ final class WatchStreamTest {
     }
 
     @Test
-    void aWatchFromANegativeRevisionStartsAtTheFirstOne() {
+    void aWatchFromANegativeRevisionIsRefused() {
         put("a", "1");
         create(watch("a").setStartRevision(-1));
-        assertThat(received()).containsExactly("0 created@2", "0 +a=1@2");
+        assertThat(received()).containsExactly("-1 created@2", "-1 canceled@2 etcdserver: mvcc: required revision has been compacted");
     }
 
     @Test
