@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.raftd.api.Bytes;
 import dev.raftd.server.http.GrpcCall;
 import dev.raftd.server.http.GrpcHandler;
+import dev.raftd.server.http.GrpcStatus;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.watch.Watch;
 import dev.raftd.server.watch.WatchEvent;
@@ -15,8 +16,10 @@ import dev.raftd.server.watch.WatchRequest;
 import dev.raftd.server.watch.Watches;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +31,19 @@ import org.jspecify.annotations.Nullable;
 final class WatchStream implements GrpcHandler {
     /// Limit on event bytes that the client has not received yet. Above this limit, watches pause and later catch up from the store.
     private static final int PENDING_BYTES_MAX = 1 << 20;
+    /// etcd sends a long history in few responses, and its tests rely on that.
+    private static final int HISTORY_BATCH_BYTES = 16 << 20;
     /// A fragment is sent as soon as its events reach this size.
     private static final int FRAGMENT_BYTES = 1 << 20;
-    /// Limit on the requests of all streams that wait for the watch thread. Above it, a stream that sends another one ends.
+    /// Limit on the requests of all streams that wait for the watch thread. Above it, streams with [#FLOOD_REQUESTS] or more end.
     private static final int QUEUED_REQUESTS_MAX = 100_000;
-    /// A stream can always queue this many requests, so that a flood ends only the stream that causes it.
+    private static final int FLOOD_REQUESTS = QUEUED_REQUESTS_MAX / 10;
+    /// Bounds a flood that is spread over many streams. Above this limit, streams with [#STREAM_REQUESTS_MIN] or more end.
+    private static final int QUEUED_REQUESTS_HARD_MAX = 4 * QUEUED_REQUESTS_MAX;
     private static final int STREAM_REQUESTS_MIN = 8;
+    /// etcd's client reopens a stream after `Unavailable`, but gives up its watches after `ResourceExhausted`.
+    private static final GrpcStatus FLOODED = new GrpcStatus(GrpcStatus.GrpcCode.UNAVAILABLE,
+            "raftd: too many watch requests are queued; send them more slowly");
     private static final int REFUSED_ID = -1;
     /// The id that represents all watches of the stream.
     private static final int ALL_WATCHES_ID = -1;
@@ -47,7 +57,7 @@ final class WatchStream implements GrpcHandler {
     private final AtomicInteger queuedRequests = new AtomicInteger();
     private volatile boolean ended;
     /// One instance, so that the stream is resumed once even if many of its watches wait for memory.
-    private final Runnable resume = this::resumeAll;
+    private final Runnable resume = this::resumePaused;
     private final AtomicInteger pendingBytes = new AtomicInteger();
     /// The part of `pendingBytes` that has already been written to the call. Confined to the call's event loop.
     private int unreceivedBytes;
@@ -55,6 +65,10 @@ final class WatchStream implements GrpcHandler {
     // confined to tasks run by [Watches#execute]
     private final Map<Long, RunningWatch> running = new HashMap<>();
     private long nextId;
+    /// The watches that wait for the client or for memory, oldest first.
+    private final SequencedSet<RunningWatch> paused = new LinkedHashSet<>();
+    /// Whether the last reservation failed. If so, the call runs [#resume] later.
+    private boolean lacksMemory;
 
     /// @param messages          shared by all streams
     /// @param allQueuedRequests shared by all streams
@@ -76,9 +90,9 @@ final class WatchStream implements GrpcHandler {
         if (ended) {
             return;
         }
-        if (queuedRequests.get() >= STREAM_REQUESTS_MIN && allQueuedRequests.get() >= QUEUED_REQUESTS_MAX) {
+        if (isFlooding()) {
             cancelled();
-            call.end(EtcdErrors.TOO_MANY_REQUESTS);
+            call.end(FLOODED);
             return;
         }
         EtcdApi.WatchRequest request = EtcdApi.WatchRequest.parseFrom(message);
@@ -93,6 +107,12 @@ final class WatchStream implements GrpcHandler {
                 // ignored, as in etcd
             }
         }
+    }
+
+    private boolean isFlooding() {
+        int own = queuedRequests.get();
+        int all = allQueuedRequests.get();
+        return own >= FLOOD_REQUESTS && all >= QUEUED_REQUESTS_MAX || own >= STREAM_REQUESTS_MIN && all >= QUEUED_REQUESTS_HARD_MAX;
     }
 
     /// The task must not refer to the request message, whose size is not counted.
@@ -114,6 +134,10 @@ final class WatchStream implements GrpcHandler {
 
     /// Reserves the memory first, so that the limit includes the keys of queued requests.
     private void reserveAndCreate(EtcdApi.WatchCreateRequest request) {
+        if (request.getStartRevision() < 0) {
+            enqueue(() -> refuse(EtcdErrors.COMPACTED.message()));
+            return;
+        }
         KeyRange keys = keys(request.getKey(), request.getRangeEnd());
         if (!keys.to().isEmpty() && keys.from().compareTo(keys.to()) >= 0) {
             enqueue(() -> refuse("mvcc: watcher range is empty"));
@@ -124,9 +148,7 @@ final class WatchStream implements GrpcHandler {
             enqueue(() -> refuse("raftd: " + WatchMemory.REFUSAL));
             return;
         }
-        // as in etcd, a negative revision starts the watch at revision 1
-        long from = request.getStartRevision() < 0 ? 1 : request.getStartRevision();
-        WatchRequest changes = new WatchRequest(keys, from, request.getPrevKv(),
+        WatchRequest changes = new WatchRequest(keys, request.getStartRevision(), request.getPrevKv(),
                 !request.getFiltersList().contains(EtcdApi.WatchCreateRequest.FilterType.NOPUT),
                 !request.getFiltersList().contains(EtcdApi.WatchCreateRequest.FilterType.NODELETE));
         RunningWatch watch = new RunningWatch(request.getWatchId(), request.getFragment(), request.getProgressNotify(), reservation);
@@ -222,12 +244,27 @@ final class WatchStream implements GrpcHandler {
         unreceivedBytes = 0;
         int before = pendingBytes.getAndAdd(-received);
         if (before >= PENDING_BYTES_MAX && before - received < PENDING_BYTES_MAX) {
-            resumeAll();
+            resumePaused();
         }
     }
 
-    private void resumeAll() {
-        watches.execute(() -> running.values().forEach(r -> r.requireStarted().resume()));
+    private void resumePaused() {
+        watches.execute(() -> {
+            lacksMemory = false;
+            resumeNext();
+        });
+    }
+
+    /// Resumes one watch at a time and stops when the stream is full, because further watches would read their changes in vain.
+    private void resumeNext() {
+        if (!paused.isEmpty() && !lacksMemory && hasRoom()) {
+            paused.removeFirst().requireStarted().resume();
+            watches.execute(this::resumeNext);
+        }
+    }
+
+    private boolean hasRoom() {
+        return pendingBytes.get() < PENDING_BYTES_MAX;
     }
 
     /// One watch of the stream.
@@ -259,6 +296,7 @@ final class WatchStream implements GrpcHandler {
 
         void cancel() {
             watches.end(requireStarted());
+            paused.remove(this);
             reservation.release();
         }
 
@@ -276,12 +314,25 @@ final class WatchStream implements GrpcHandler {
 
         @Override
         public boolean isReady() {
-            return pendingBytes.get() < PENDING_BYTES_MAX;
+            return pauseUnless(hasRoom());
+        }
+
+        @Override
+        public int historyBatchBytes() {
+            return HISTORY_BATCH_BYTES;
         }
 
         @Override
         public boolean reserve(List<WatchEvent> events) {
-            return call.reserve(WatchEvent.sizeBytes(events), resume);
+            lacksMemory = !call.reserve(WatchEvent.sizeBytes(events), resume);
+            return pauseUnless(!lacksMemory);
+        }
+
+        private boolean pauseUnless(boolean ready) {
+            if (!ready) {
+                paused.add(this);
+            }
+            return ready;
         }
 
         /// Splits large batches only for a client that accepts fragments, because the events of one revision must stay together.
