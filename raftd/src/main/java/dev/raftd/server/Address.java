@@ -31,7 +31,8 @@ public record Address(String host, int port) {
     private static Address parse(String option, String text, int portMin) throws UsageException {
         URI uri;
         try {
-            uri = new URI(text);
+            // URI rejects host names with underscores, which are common in container networks
+            uri = new URI(text.replace('_', 'a'));
         } catch (URISyntaxException e) {
             throw new UsageException(option + ": '" + text + "' is not a URL; write it as http://HOST:PORT");
         }
@@ -46,7 +47,8 @@ public record Address(String host, int port) {
         if (uri.getPort() < portMin || uri.getPort() > 65_535) {
             throw new UsageException(option + ": '" + text + "' has no port between 1 and 65535; write it as http://HOST:PORT");
         }
-        return new Address(uri.getHost(), uri.getPort());
+        int hostStart = "http://".length();
+        return new Address(text.substring(hostStart, hostStart + uri.getHost().length()), uri.getPort());
     }
 
     public boolean isUnix() {

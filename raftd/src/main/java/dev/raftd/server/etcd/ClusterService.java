@@ -126,9 +126,11 @@ final class ClusterService {
     /// As in etcd, a peer URL must consist of only a scheme, a host and a port.
     private static boolean isPeerUrl(String text) {
         try {
-            URI url = new URI(text);
+            // URI rejects host names with underscores, which are common in container networks
+            URI url = new URI(text.replace('_', 'a'));
             return ("http".equals(url.getScheme()) || "https".equals(url.getScheme())) && url.getHost() != null && url.getPort() > 0
-                    && url.getPath().isEmpty() && url.getQuery() == null && url.getFragment() == null;
+                    && url.getPort() <= 65_535 && url.getUserInfo() == null && url.getPath().isEmpty()
+                    && url.getQuery() == null && url.getFragment() == null;
         } catch (URISyntaxException e) {
             return false;
         }

@@ -107,7 +107,8 @@ final class MembersEndpoint {
 
     private static String url(@Nullable String text) throws BadRequestException {
         try {
-            URI url = new URI(text == null ? "" : text);
+            // URI rejects host names with underscores, which are common in container networks
+            URI url = new URI(text == null ? "" : text.replace('_', 'a'));
             boolean hasNoPath = url.getRawPath() != null && (url.getRawPath().isEmpty() || url.getRawPath().equals("/"));
             boolean hasHostAndPort = url.getHost() != null && url.getPort() >= 1 && url.getPort() <= 65_535;
             if ("http".equals(url.getScheme()) && hasHostAndPort && hasNoPath && url.getRawQuery() == null && url.getRawUserInfo() == null

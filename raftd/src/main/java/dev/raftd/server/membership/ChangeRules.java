@@ -26,6 +26,9 @@ public final class ChangeRules {
     private static final String THEN = "then";
     private static final String CAUGHT_UP = "caught up";
     private static final String AFTER_THAT = "after that";
+    /// Every member keeps a connection to each peer, and all peer URLs are part of every status.
+    private static final int MEMBERS_MAX = 64;
+    private static final int PEER_URL_LENGTH_MAX = 512;
 
     private final MemberView view;
     private final RawNode raft;
@@ -91,11 +94,18 @@ public final class ChangeRules {
         if (view.store().wasRemoved(id)) {
             return exists(MemberIds.member(id) + " was removed; choose an id that was never used");
         }
+        if (replacedId == 0 && view.store().members().size() >= MEMBERS_MAX) {
+            return Failure.notApplied(ErrorCode.INVALID_ARGUMENT, "a cluster can have at most " + MEMBERS_MAX + " members; remove one first");
+        }
         return checkPeerUrl(newMember.peerUrl(), replacedId);
     }
 
     /// @param owner the member that is allowed to have this URL already, 0 for none
     private @Nullable Failure checkPeerUrl(String url, long owner) {
+        if (url.length() > PEER_URL_LENGTH_MAX) {
+            return Failure.notApplied(ErrorCode.INVALID_ARGUMENT,
+                    "the peer URL has " + url.length() + " characters; use at most " + PEER_URL_LENGTH_MAX);
+        }
         for (MemberInfo member : view.store().members().values()) {
             if (sameUrl(member.peerUrl(), url) && member.id() != owner) {
                 return exists(MemberIds.member(member.id()) + " already uses the peer URL " + member.peerUrl());

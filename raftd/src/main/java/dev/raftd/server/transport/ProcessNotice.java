@@ -4,14 +4,15 @@ import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.URI;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
 
 /// Reports to the other members why this process is exiting, or that it is short of CPU or memory. The notice is not authenticated, so
@@ -35,7 +36,8 @@ public record ProcessNotice(@Nullable Integer status, String code, String messag
     ///
     /// @param from this member's id
     public void send(long from, Collection<String> peerUrls, Duration timeout) {
-        List<Thread> senders = peerUrls.stream().map(url -> Thread.ofVirtual().start(() -> send(from, URI.create(url)))).toList();
+        List<Thread> senders = peerUrls.stream().map(HttpUrl::parse).filter(Objects::nonNull)
+                .map(url -> Thread.ofVirtual().start(() -> send(from, url))).toList();
         long endNanos = System.nanoTime() + timeout.toNanos();
         try {
             for (Thread sender : senders) {
@@ -47,14 +49,15 @@ public record ProcessNotice(@Nullable Integer status, String code, String messag
     }
 
     /// Writes the request directly to a socket, because creating an HTTP client takes too long for a process that is about to end.
-    private void send(long from, URI url) {
+    private void send(long from, HttpUrl url) {
         String text = message.length() > MESSAGE_LENGTH_MAX ? message.substring(0, MESSAGE_LENGTH_MAX) : message;
-        String request = "POST " + PeerPaths.NOTICE + " HTTP/1.1\r\nHost: " + url.getAuthority() + "\r\n" + FROM + ": "
+        String host = url.host().contains(":") ? "[" + url.host() + "]" : url.host();
+        String request = "POST " + PeerPaths.NOTICE + " HTTP/1.1\r\nHost: " + host + ":" + url.port() + "\r\n" + FROM + ": "
                 + Long.toUnsignedString(from) + "\r\n" + STATUS + ": " + (status == null ? RUNNING : status) + "\r\n" + CODE + ": " + code
                 + "\r\n" + MESSAGE + ": "
                 + URLEncoder.encode(text, StandardCharsets.UTF_8) + "\r\nContent-Length: 0\r\n\r\n";
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(url.getHost(), url.getPort()), CONNECT_MILLIS);
+            socket.connect(new InetSocketAddress(url.host(), url.port()), CONNECT_MILLIS);
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
             // the peer only notices the closed connection, as if this process had been killed

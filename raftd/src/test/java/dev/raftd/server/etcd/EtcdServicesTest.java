@@ -538,4 +538,23 @@ final class EtcdServicesTest {
         assertThat(call("etcdserverpb.Lease/LeaseLeases", EtcdApi.LeaseLeasesRequest.newBuilder(), EtcdApi.LeaseLeasesResponse.class)
                 .getLeasesList()).extracting(EtcdApi.LeaseStatus::getID).containsExactly(lease);
     }
+
+    private GrpcStatus updatePeerUrl(String url) throws InterruptedException {
+        requests.members = new MembersResponse("c-1", 7, List.of(new Member(3, "http://127.0.0.1:3", null, true, false)));
+        TestCall call = open("etcdserverpb.Cluster/MemberUpdate")
+                .request(EtcdApi.MemberUpdateRequest.newBuilder().setID(3).addPeerURLs(url));
+        call.pending();
+        return call.end();
+    }
+
+    @Test
+    void peerUrlsWithAUserOrAnInvalidPortAreRejected() throws InterruptedException {
+        assertThat(updatePeerUrl("http://user@host:2380")).isEqualTo(EtcdErrors.INVALID_MEMBER_URLS);
+        assertThat(updatePeerUrl("http://host:65536")).isEqualTo(EtcdErrors.INVALID_MEMBER_URLS);
+    }
+
+    @Test
+    void theHostOfAPeerUrlMayContainUnderscores() throws InterruptedException {
+        assertThat(updatePeerUrl("http://etcd_4:2380")).isEqualTo(GrpcStatus.OK);
+    }
 }

@@ -601,4 +601,19 @@ class MembershipTest {
         two.until("the removal is applied again", () -> two.replica(remaining).isRemovedDurably(removed));
         assertThat(two.replica(remaining).isRemovedDurably(remaining)).isFalse();
     }
+
+    @Test
+    void longPeerUrlsAreRejected() {
+        String url = "http://" + "a".repeat(600) + ":2380";
+        assertThat(failure(ask(new MemberChange.Add(4, url, true))).code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+        assertThat(failure(ask(new MemberChange.UpdatePeerUrl(2, url))).code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    }
+
+    @Test
+    void theNumberOfMembersIsLimited() {
+        for (long id = 4; id <= 64; id++) {
+            ok(add(cluster.leader(), id, true));
+        }
+        assertThat(failure(ask(cluster.leader(), new MemberChange.Add(65, peerUrl(65), true), true)).detail()).contains("64 members");
+    }
 }
