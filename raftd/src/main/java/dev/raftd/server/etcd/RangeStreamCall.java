@@ -34,7 +34,7 @@ final class RangeStreamCall extends ChunkedCall {
         CallReply.run(call, () -> {
             KvService.requireVoterIfLinearizable(requests, request);
             RangeQuery query = Messages.query(request);
-            requests.read(request.getSerializable(), CallReply.of(call, opened -> open(opened, query)));
+            requests.read(request.getSerializable(), request.getSerializedSize(), CallReply.of(call, opened -> open(opened, query)));
         });
     }
 

@@ -68,7 +68,6 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -135,8 +134,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
     final Node node;
     private final Inbox inbox;
     private final StateComparison comparison;
-    private final AtomicInteger writesWaiting = new AtomicInteger();
-    private final AtomicInteger readsWaiting = new AtomicInteger();
+    private final RequestLimiter limiter;
     private volatile boolean diskFull;
     private volatile boolean closing;
     /// Completed once there are no pending requests.
@@ -156,6 +154,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         instruments = instruments(environment.recording);
         counters = instruments.counters();
         journeys = instruments.journeys();
+        limiter = new RequestLimiter(config.limits(), counters);
         files = new SnapshotFiles(stored.snapshots());
         SnapshotMetadata snapshot = stored.snapshot();
         KvStore store = snapshot.index() == 0 ? new KvStore() : files.load(snapshot);
@@ -284,7 +283,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         boolean more = turn(nowNanos);
         instruments.loop().turnEnds(nanoTime.getAsLong());
         CompletableFuture<Void> waiter = allAnswered;
-        if (waiter != null && writesWaiting.get() == 0 && readsWaiting.get() == 0 && !processor.changes().isWaiting()) {
+        if (waiter != null && limiter.writesWaiting() == 0 && limiter.readsWaiting() == 0 && !processor.changes().isWaiting()) {
             waiter.complete(null);
         }
         return more;
@@ -444,10 +443,10 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
             return;
         }
         Reply<CommandResult> withFullResult = result -> answer(result, requestId, reply);
-        Reply<CommandResult> admitted = admit(writesWaiting, timed(withFullResult));
+        long receivedNanos = journeys.now();
+        byte[] data = CommandCodec.encode(new Proposal(new ProposalOrigin(self, config.incarnation(), 0), requestId, command));
+        Reply<CommandResult> admitted = limiter.admitWrite(data.length, timed(withFullResult));
         if (admitted != null) {
-            long receivedNanos = journeys.now();
-            byte[] data = CommandCodec.encode(new Proposal(new ProposalOrigin(self, config.incarnation(), 0), requestId, command));
             offer(new Event.LoopAction(raft -> processor.write(data, admitted, receivedNanos), data.length), admitted);
         }
     }
@@ -498,6 +497,11 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
 
     @Override
     public void read(boolean serializable, Reply<StoreView> reply) {
+        read(serializable, 0, reply);
+    }
+
+    @Override
+    public void read(boolean serializable, long requestBytes, Reply<StoreView> reply) {
         if (refused(reply)) {
             return;
         }
@@ -506,7 +510,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
             reply.ok(processor.view().reader().get());
             return;
         }
-        Reply<StoreView> admitted = admit(readsWaiting, reply);
+        Reply<StoreView> admitted = limiter.admitRead(requestBytes, reply);
         if (admitted != null) {
             offer(new Event.LoopAction(raft -> processor.read(admitted)), admitted);
         }
@@ -524,7 +528,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         if (refused(reply)) {
             return;
         }
-        Reply<@Nullable LeaseTime> admitted = admit(readsWaiting, reply);
+        Reply<@Nullable LeaseTime> admitted = limiter.admitRead(0, reply);
         if (admitted != null) {
             offer(new Event.LoopAction(raft -> processor.lease(id, renew, admitted)), admitted);
         }
@@ -547,28 +551,10 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         return code == null ? null : Failure.notApplied(code, ReadyProcessor.closedDetail(code, view));
     }
 
-    /// Counts the request as pending and returns its reply; fails the request and returns null if there are too many.
-    private <T> @Nullable Reply<T> admit(AtomicInteger waiting, Reply<T> reply) {
-        if (waiting.incrementAndGet() > config.limits().waitingMax()) {
-            waiting.decrementAndGet();
-            overloaded(reply);
-            return null;
-        }
-        return answer -> {
-            waiting.decrementAndGet();
-            reply.answer(answer);
-        };
-    }
-
     private void offer(Event event, Reply<?> reply) {
         if (!node.offer(event)) {
-            overloaded(reply);
+            limiter.reject(reply);
         }
-    }
-
-    private void overloaded(Reply<?> reply) {
-        counters.overloaded.increment();
-        reply.failed(Failure.overloaded());
     }
 
     @Override
@@ -731,7 +717,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         long now = nanoTime.getAsLong();
         Evidence.Loop loop = instruments.loop().evidence(node.queued(), node.isFull(), now);
         return new Observation(processor.view(), reason == null ? null : reason.code(), comparison.agreedIndex(),
-                new Observation.ClientsView(writesWaiting.get(), readsWaiting.get(), processor.watches()), loop,
+                new Observation.ClientsView(limiter.writesWaiting(), limiter.readsWaiting(), processor.watches()), loop,
                 instruments.stalls().evidence(instruments.loop(), now),
                 new Observation.DiskView(maintenance.status(diskFull), log.stats(), writer.queued(), processor.stalledMillis()),
                 new Observation.PeersView(inbox.heard(processor.tick(), config.timing().tickMillis()), transport.links()));
