@@ -16,7 +16,6 @@ import dev.raftd.raft.RawNode;
 import dev.raftd.raft.Status;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.server.kv.StoreState;
-import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.mvcc.Usage;
 import dev.raftd.tracker.Progress;
 import java.util.ArrayList;
@@ -60,10 +59,8 @@ final class StatusReporter {
         StoreState store = seen.view().store();
         Usage usage = store.usage();
         StoreSize size = new StoreSize(usage.bytes(), store.quotaBytes(), usage.versions() - usage.keys(), store.position().compacted());
-        try (StoreView view = seen.view().reader().get()) {
-            return new StoreStatus(store.revision(), usage.keys(), store.appliedIndex(), HexFormat.of().toHexDigits(store.hash()),
-                    seen.agreedIndex(), view.leaseCount(), size, seen.clients().watches());
-        }
+        return new StoreStatus(store.revision(), usage.keys(), store.appliedIndex(), HexFormat.of().toHexDigits(store.hash()),
+                seen.agreedIndex(), store.leaseCount(), size, seen.clients().watches());
     }
 
     private static PeerStatus peer(long id, Progress p) {

@@ -49,6 +49,7 @@ public final class KvStore {
     /// The unused part of [#RESULT_BYTES_MAX]. It differs between members, so it must not affect the store's contents.
     private long resultBytesLeft = RESULT_BYTES_MAX;
     private long hash;
+    private long leaseCount;
     private boolean hasSpaceAlarm;
     private boolean hasCorruptAlarm;
 
@@ -70,6 +71,7 @@ public final class KvStore {
             proposals = new ProposalTable(view);
             sessions = new Sessions(contents, view);
             membership = Membership.of(view);
+            leaseCount = LeaseTable.count(view);
             readAlarms(view);
         }
     }
@@ -78,6 +80,7 @@ public final class KvStore {
     static KvStore imported(Versions versions, Position position, List<Lease> leases) {
         KvStore store = new KvStore(versions, position);
         leases.forEach(lease -> LeaseTable.grant(store.contents, lease));
+        store.leaseCount += leases.size();
         List<KeyVersion> leased = new ArrayList<>();
         try (View view = versions.writerView()) {
             view.range(Bytes.EMPTY, Bytes.EMPTY, View.NEWEST, version -> version.lease() == 0 || leased.add(version));
@@ -115,7 +118,7 @@ public final class KvStore {
         versions.set(SystemTable.CONTENT, Bytes.EMPTY, Contents.id(content()));
         Position position = new Position(appliedIndex, appliedTerm, revision, hash, compacted);
         try (View view = versions.publish(position)) {
-            return new StoreState(position, view.usage(), membership, hasSpaceAlarm, hasCorruptAlarm);
+            return new StoreState(position, view.usage(), membership, leaseCount, hasSpaceAlarm, hasCorruptAlarm);
         }
     }
 
@@ -334,6 +337,7 @@ public final class KvStore {
             }
         }
         LeaseTable.grant(contents, lease);
+        leaseCount++;
         observer.leaseGranted(lease);
         return new WriteResult.Applied(revision);
     }
@@ -350,6 +354,7 @@ public final class KvStore {
             commit(evaluation.changes());
         }
         LeaseTable.remove(contents, lease);
+        leaseCount--;
         observer.leaseEnded(lease);
         return new WriteResult.Applied(revision);
     }

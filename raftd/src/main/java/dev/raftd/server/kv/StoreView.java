@@ -255,10 +255,6 @@ public final class StoreView implements AutoCloseable {
         return LeaseTable.all(view);
     }
 
-    public long leaseCount() {
-        return LeaseTable.count(view);
-    }
-
     /// The keys attached to a lease, sorted.
     public List<Bytes> leaseKeys(long lease) {
         return LeaseTable.keys(view, lease);

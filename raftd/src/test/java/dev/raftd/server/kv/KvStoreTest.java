@@ -3,6 +3,7 @@ package dev.raftd.server.kv;
 import dev.raftd.InvariantError;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
+import dev.raftd.raftpb.CodecException;
 import dev.raftd.raftpb.ConfChange;
 import dev.raftd.raftpb.ConfChangeSingle;
 import dev.raftd.raftpb.ConfChangeTransition;
@@ -579,5 +580,13 @@ class KvStoreTest {
         writer.apply(write);
         writer.store.compactAfterWrites();
         assertThat(writer.store.continueCompaction(0)).as("complete after one transaction").isTrue();
+    }
+
+    @Test
+    void theNumberOfLeasesSurvivesASnapshot() throws CodecException {
+        List.of(1L, 2L, 2L, 3L).forEach(id -> driver.apply(new Command.GrantLease(id, 60)));
+        List.of(3L, 4L).forEach(id -> driver.apply(new Command.RevokeLease(id)));
+        assertThat(store.publish().leaseCount()).isEqualTo(2);
+        assertThat(StoreDriver.decode(StoreDriver.snapshot(store), 100).publish().leaseCount()).isEqualTo(2);
     }
 }
