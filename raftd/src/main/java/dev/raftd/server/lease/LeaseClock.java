@@ -18,6 +18,8 @@ public final class LeaseClock {
     /// @param remainingSeconds time until the lease expires, rounded down
     public record LeaseTime(long id, long grantedSeconds, long remainingSeconds) {}
 
+    /// Maximum number of leases whose expiry is proposed but not applied yet, so that a mass expiry does not delay other writes.
+    private static final int EXPIRING_MAX = 1_000;
     private static final Comparator<Timer> BY_DEADLINE = Comparator.<Timer>comparingLong(t -> t.deadlineTick)
             .thenComparingLong(t -> t.lease.id());
 
@@ -36,7 +38,10 @@ public final class LeaseClock {
     private final long tickMillis;
     private final int retryTicks;
     private final Map<Long, Timer> timers = new HashMap<>();
+    /// The timers that are not expiring.
     private final TreeSet<Timer> byDeadline = new TreeSet<>(BY_DEADLINE);
+    /// The expiring timers; their deadline is that of the next retry.
+    private final TreeSet<Timer> retries = new TreeSet<>(BY_DEADLINE);
     private boolean leading;
     private long tick;
 
@@ -58,6 +63,7 @@ public final class LeaseClock {
         leading = false;
         timers.clear();
         byDeadline.clear();
+        retries.clear();
     }
 
     public void granted(Lease lease) {
@@ -77,27 +83,34 @@ public final class LeaseClock {
     public void ended(long lease) {
         Timer timer = timers.remove(lease);
         if (timer != null) {
-            byDeadline.remove(timer);
+            (timer.expiring ? retries : byDeadline).remove(timer);
         }
     }
 
-    /// Advances the time.
+    /// Advances the time. Call it again with the same tick after leases have ended, because more may then expire.
     ///
     /// @return leases that have expired and must now be proposed for deletion
     public List<Lease> ticked(long now) {
         tick = now;
         List<Lease> expired = new ArrayList<>();
-        while (!byDeadline.isEmpty() && byDeadline.first().deadlineTick <= tick) {
-            Timer timer = byDeadline.pollFirst();
+        for (Timer timer = pollDue(); timer != null; timer = pollDue()) {
             expired.add(timer.lease);
             timer.expiring = true;
             timer.deadlineTick = tick + retryTicks;
-            byDeadline.add(timer);
+            retries.add(timer);
         }
         return expired;
     }
 
-    /// Renews a lease.
+    /// Removes and returns the earliest timer whose expiry can be proposed now; null if there is none.
+    private @Nullable Timer pollDue() {
+        boolean mayAdd = !byDeadline.isEmpty() && retries.size() < EXPIRING_MAX;
+        boolean isNewFirst = mayAdd && (retries.isEmpty() || BY_DEADLINE.compare(byDeadline.first(), retries.first()) < 0);
+        TreeSet<Timer> next = isNewFirst ? byDeadline : retries;
+        return next.isEmpty() || next.first().deadlineTick > tick ? null : next.pollFirst();
+    }
+
+    /// Renews a lease. An overdue lease can be renewed until its expiry is proposed.
     ///
     /// @param requestTick the tick at which the client's request arrived; the new time to live starts there
     /// @return false if the lease does not exist or has expired

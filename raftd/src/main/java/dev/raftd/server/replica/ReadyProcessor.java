@@ -338,7 +338,7 @@ final class ReadyProcessor implements ReadyHandler {
         storage.maintenance.ticked(config.timing().tickMillis());
         parts.inbox.ticked(now, view.store()::wasRemoved);
         announce();
-        expireLeases(now);
+        expireLeases();
         maintainStore(now);
         promote();
         if (view.removed() && removalShutdown.isDue(view.conf(), view.store().wasRemoved(self), now)) {
@@ -422,12 +422,17 @@ final class ReadyProcessor implements ReadyHandler {
         }
     }
 
-    /// The store rejects expiries during a CORRUPT alarm, so they would only fill the log.
-    private void expireLeases(long now) {
-        List<Lease> expired = leases.ticked(now);
-        if (!view.store().corruptAlarm()) {
-            expired.forEach(lease -> propose(new Command.ExpireLease(lease.id(), lease.grantIndex(), view.term()), answer -> {}));
+    /// Queues the expiries that are due. It also runs after each turn, so that a mass expiry is not limited to one batch per tick.
+    ///
+    /// @return whether the next turn has new expiries to propose
+    boolean expireLeases() {
+        List<Lease> expired = leases.ticked(tick);
+        // the store rejects expiries during a CORRUPT alarm, so they would only fill the log
+        if (expired.isEmpty() || view.store().corruptAlarm()) {
+            return false;
         }
+        expired.forEach(lease -> propose(new Command.ExpireLease(lease.id(), lease.grantIndex(), view.term()), answer -> {}));
+        return true;
     }
 
     /// Replies with the remaining time of a lease, null if it does not exist.

@@ -293,6 +293,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
     private boolean turn(long nowNanos) {
         try {
             boolean more = node.runOnce(nowNanos);
+            more |= processor.expireLeases();
             return endRecovery() || more;
         } catch (RuntimeException | Error failure) {
             recordCrash(failure);

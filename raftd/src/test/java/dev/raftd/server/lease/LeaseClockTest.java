@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.server.kv.Lease;
 import dev.raftd.server.lease.LeaseClock.LeaseTime;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class LeaseClockTest {
@@ -67,5 +68,17 @@ final class LeaseClockTest {
         clock.lead(List.of());
         clock.granted(lease);
         assertThat(clock.time(7)).isEqualTo(new LeaseTime(7, 2, 1));
+    }
+
+    @Test
+    void expiriesInFlightAreLimitedAndRetried() {
+        List<Lease> leases = LongStream.rangeClosed(1, 1_002).mapToObj(id -> new Lease(id, 2, id)).toList();
+        clock.lead(leases);
+        assertThat(clock.ticked(21).size()).isEqualTo(1_000);
+        assertThat(clock.ticked(22)).isEmpty();
+        assertThat(clock.ticked(21 + RETRY_TICKS)).isEqualTo(leases.subList(0, 1_000));
+        assertThat(clock.renew(1_000, 21)).isFalse();
+        clock.ended(1);
+        assertThat(clock.ticked(21 + RETRY_TICKS)).containsExactly(leases.get(1_000));
     }
 }

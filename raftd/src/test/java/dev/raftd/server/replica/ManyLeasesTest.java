@@ -36,4 +36,17 @@ final class ManyLeasesTest {
         leases();
         assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(100_000);
     }
+
+    @Test
+    void expiriesAreProposedInBatchesWithoutWaitingForTheNextTick() {
+        grantLeases(2);
+        cluster.tick(15);
+        long lastIndex = cluster.status(1).log().lastIndex();
+        cluster.nodes.get(1L).diskStalled = true;
+        cluster.tick(8);
+        assertThat(cluster.status(1).log().lastIndex() - lastIndex).isEqualTo(1_000);
+        cluster.nodes.get(1L).diskStalled = false;
+        cluster.settle();
+        assertThat(leases()).isZero();
+    }
 }
