@@ -29,6 +29,8 @@ final class EtcdErrors {
     static final GrpcStatus FUTURE_REVISION = status(GrpcCode.OUT_OF_RANGE, "mvcc: required revision is a future revision");
     static final GrpcStatus SPACE_EXCEEDED = status(GrpcCode.RESOURCE_EXHAUSTED, "mvcc: database space exceeded");
     static final GrpcStatus TOO_MANY_REQUESTS = status(GrpcCode.RESOURCE_EXHAUSTED, "too many requests");
+    static final GrpcStatus TOO_MANY_ALARMS = new GrpcStatus(GrpcCode.RESOURCE_EXHAUSTED,
+            "raftd: too many alarms are active; clear them: etcdctl alarm disarm");
     static final GrpcStatus MEMBER_NOT_FOUND = status(GrpcCode.NOT_FOUND, "member not found");
     static final GrpcStatus MEMBER_EXISTS = status(GrpcCode.FAILED_PRECONDITION, "member ID already exist");
     static final GrpcStatus PEER_URL_EXISTS = status(GrpcCode.FAILED_PRECONDITION, "Peer URLs already exists");
@@ -81,6 +83,7 @@ final class EtcdErrors {
             case FUTURE_REVISION -> FUTURE_REVISION;
             case STORE_FULL, SPACE_ALARM -> SPACE_EXCEEDED;
             case TOO_MANY_COMPARED -> TOO_MANY_COMPARED;
+            case TOO_MANY_ALARMS -> TOO_MANY_ALARMS;
             case CORRUPT -> CORRUPT;
             case REQUEST_ID_REUSED, SESSION_EXPIRED, SEQUENCE_TOO_OLD ->
                 throw new IllegalStateException("no etcd error for " + refusal);

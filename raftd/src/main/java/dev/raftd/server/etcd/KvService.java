@@ -8,6 +8,7 @@ import dev.raftd.server.http.GrpcStatus;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.OperationResult;
 import dev.raftd.server.kv.RangeQuery;
+import dev.raftd.server.kv.StoreAlarm;
 import dev.raftd.server.kv.StoreRefusal;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.Write;
@@ -152,8 +153,16 @@ final class KvService {
     }
 
     private void compact(EtcdApi.CompactionRequest request, GrpcCall call) {
-        write(call, new Command.Compact(request.getRevision()),
-                applied -> EtcdApi.CompactionResponse.newBuilder().setHeader(headers.at(applied.revision())).build());
+        requests.read(true, CallReply.of(call, view -> {
+            // the store does not check this alarm for compactions, because automatic compaction must continue
+            try (view) {
+                if (view.alarms().stream().anyMatch(alarm -> alarm.cause() == StoreAlarm.AlarmCause.CORRUPT)) {
+                    throw EtcdErrors.exception(EtcdErrors.CORRUPT);
+                }
+            }
+            write(call, new Command.Compact(request.getRevision()),
+                    applied -> EtcdApi.CompactionResponse.newBuilder().setHeader(headers.at(applied.revision())).build());
+        }));
     }
 
     /// Creates the response for an applied command.

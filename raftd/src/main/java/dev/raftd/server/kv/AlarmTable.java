@@ -13,6 +13,9 @@ import java.util.List;
 ///     table    row id               value
 ///     ALARMS   member(8) cause(1)   empty
 final class AlarmTable {
+    /// Maximum number of alarms with the same cause. Alarms of one cause therefore never prevent the first alarm of another.
+    static final int ALARMS_MAX = 256;
+
     private static final AlarmCause[] CAUSES = AlarmCause.values();
 
     private AlarmTable() {}
@@ -24,6 +27,12 @@ final class AlarmTable {
             return all.add(new StoreAlarm(id.getLong(), CAUSES[id.get()]));
         });
         return all;
+    }
+
+    /// Whether the alarm is already active or can be added.
+    static boolean accepts(View view, StoreAlarm alarm) {
+        List<StoreAlarm> all = all(view);
+        return all.contains(alarm) || all.stream().filter(other -> other.cause() == alarm.cause()).count() < ALARMS_MAX;
     }
 
     static void set(Contents contents, StoreAlarm alarm, boolean active) {

@@ -267,6 +267,11 @@ public final class KvStore {
     }
 
     private WriteResult setAlarm(Command.SetAlarm change) {
+        try (View view = versions.writerView()) {
+            if (change.active() && !AlarmTable.accepts(view, change.alarm())) {
+                return new WriteResult.WriteRefused(revision, StoreRefusal.TOO_MANY_ALARMS);
+            }
+        }
         AlarmTable.set(contents, change.alarm(), change.active());
         try (View view = versions.writerView()) {
             readAlarms(view);

@@ -9,7 +9,7 @@ public record StoreAlarm(long member, AlarmCause cause) {
     public enum AlarmCause {
         /// The store accepts no puts and no leases.
         NO_SPACE,
-        /// The store accepts no writes and no leases. Compaction continues.
+        /// The store accepts no writes and no leases. Automatic compaction continues.
         CORRUPT
     }
 }

@@ -23,5 +23,7 @@ public enum StoreRefusal {
     /// A client has raised the alarm [StoreAlarm.AlarmCause#CORRUPT].
     CORRUPT,
     /// The alarm [StoreAlarm.AlarmCause#NO_SPACE] is active.
-    SPACE_ALARM
+    SPACE_ALARM,
+    /// [AlarmTable#ALARMS_MAX] alarms with this cause are active.
+    TOO_MANY_ALARMS
 }

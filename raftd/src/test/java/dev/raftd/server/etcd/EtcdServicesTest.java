@@ -495,6 +495,9 @@ final class EtcdServicesTest {
         assertThat(call("etcdserverpb.Maintenance/Status", EtcdApi.StatusRequest.newBuilder(), EtcdApi.StatusResponse.class)
                 .getErrorsList()).containsExactly("memberID:5 alarm:CORRUPT ");
         assertThat(open("etcdserverpb.KV/Put").request(EtcdApi.PutRequest.newBuilder().setKey(NAME)).end()).isEqualTo(EtcdErrors.CORRUPT);
+        TestCall compact = open("etcdserverpb.KV/Compact").request(EtcdApi.CompactionRequest.newBuilder().setRevision(2));
+        compact.pending();
+        assertThat(compact.end()).isEqualTo(EtcdErrors.CORRUPT);
     }
 
     @Test

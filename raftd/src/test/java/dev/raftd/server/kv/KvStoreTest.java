@@ -589,4 +589,19 @@ class KvStoreTest {
         assertThat(store.publish().leaseCount()).isEqualTo(2);
         assertThat(StoreDriver.decode(StoreDriver.snapshot(store), 100).publish().leaseCount()).isEqualTo(2);
     }
+
+    private @Nullable StoreRefusal setAlarm(long member, StoreAlarm.AlarmCause cause, boolean active) {
+        return driver.refusal(new Command.SetAlarm(new StoreAlarm(member, cause), active));
+    }
+
+    @Test
+    void theNumberOfAlarmsIsLimitedForEachCause() {
+        StoreAlarm.AlarmCause corrupt = StoreAlarm.AlarmCause.CORRUPT;
+        IntStream.range(0, 256).forEach(member -> assertThat(setAlarm(member, corrupt, true)).isNull());
+        assertThat(setAlarm(256, corrupt, true)).isEqualTo(StoreRefusal.TOO_MANY_ALARMS);
+        assertThat(setAlarm(0, corrupt, true)).as("already active").isNull();
+        assertThat(setAlarm(256, StoreAlarm.AlarmCause.NO_SPACE, true)).isNull();
+        assertThat(setAlarm(0, corrupt, false)).isNull();
+        assertThat(setAlarm(256, corrupt, true)).isNull();
+    }
 }
