@@ -348,15 +348,18 @@ public final class KvStore {
     }
 
     private WriteResult revoke(long lease) {
-        List<Operation> deletes = new ArrayList<>();
+        List<StoreChange> deletes = new ArrayList<>();
         try (View view = versions.writerView()) {
             if (!LeaseTable.exists(view, lease)) {
                 return new WriteResult.WriteRefused(revision, StoreRefusal.LEASE_NOT_FOUND);
             }
-            LeaseTable.keys(view, lease).forEach(key -> deletes.add(new Operation.Delete(KeyRange.of(key), false)));
-            Evaluation evaluation = new Evaluation(view, revision, compacted);
-            evaluation.run(new Write(List.of(), deletes, List.of()));
-            commit(evaluation.changes());
+            LeaseTable.keys(view, lease).forEach(key -> {
+                KeyVersion existing = view.get(key, revision);
+                if (existing != null) {
+                    deletes.add(new StoreChange(existing, KeyVersion.tombstone(existing.key(), revision + 1, deletes.size())));
+                }
+            });
+            commit(deletes);
         }
         LeaseTable.remove(contents, lease);
         leaseCount--;

@@ -140,4 +140,11 @@ final class WriteCostTest {
         Write write = all(times(10_000, i -> new Operation.Put(key(i), A)), times(100, _ -> RangeQuery.of(KEYS).countOnly()));
         assertThat(driver.apply(write) instanceof WriteResult.DeferredRead).isTrue();
     }
+
+    @Test
+    void revokingALeaseAllocatesLittleForEachKey() {
+        driver.apply(new Command.GrantLease(7, 60));
+        driver.apply(times(20_000, i -> new Operation.Put(key(i), A, 7L, false)));
+        assertThat(allocatedMib(() -> driver.applied(new Command.RevokeLease(7)))).isLessThan(1);
+    }
 }
