@@ -85,7 +85,7 @@ final class EtcdErrors {
             case TOO_MANY_COMPARED -> TOO_MANY_COMPARED;
             case TOO_MANY_ALARMS -> TOO_MANY_ALARMS;
             case CORRUPT -> CORRUPT;
-            case REQUEST_ID_REUSED, SESSION_EXPIRED, SEQUENCE_TOO_OLD ->
+            case REQUEST_ID_REUSED, SESSION_EXPIRED, SEQUENCE_TOO_OLD, TOO_MANY_IDEMPOTENCY_KEYS ->
                 throw new IllegalStateException("no etcd error for " + refusal);
         };
     }

@@ -11,12 +11,16 @@ import org.jspecify.annotations.Nullable;
 ///     IDEMPOTENCY_KEYS   bucket(4)   result*, newest first
 ///     result                         key's hash(8) fingerprint(8) index term before outcome, the last four as varints
 ///
-/// A bucket drops its outdated results when a new one is added, so no separate index by age is needed.
+/// A bucket drops its outdated results when a new one is added, so no separate index by age is needed. A full bucket rejects new keys:
+/// if it dropped a result early, a repeated command would be applied twice.
 final class IdempotencyTable {
     /// Enough for one minute at 34,000 writes per second.
     static final int ENTRIES_KEPT = 1 << 21;
 
     private static final int BUCKET_BITS = 16;
+    /// Eight times the highest average. Only keys that a client has chosen for their hash can fill a bucket.
+    private static final int BUCKET_RESULTS_MAX = 8 * (ENTRIES_KEPT >> BUCKET_BITS);
+    private static final int RESULT_BYTES_MIN = 2 * Long.BYTES + 4;
     private static final int RESULT_BYTES_MAX = 2 * Long.BYTES + 4 * 10;
     private static final StoreRefusal[] REFUSALS = StoreRefusal.values();
     private static final int UNCHANGED = 0;
@@ -43,6 +47,22 @@ final class IdempotencyTable {
             }
         }
         return null;
+    }
+
+    /// Whether the bucket of a new key has no space for it.
+    ///
+    /// @param index the index of the current entry
+    static boolean isFull(Contents contents, Bytes key, long index) {
+        ByteBuffer results = results(contents, StateHash.of(key));
+        if (results.remaining() < BUCKET_RESULTS_MAX * RESULT_BYTES_MIN) {
+            return false;
+        }
+        int count = 0;
+        while (results.hasRemaining()) {
+            results.getLong();
+            count += isOutdated(read(results), index) ? 0 : 1;
+        }
+        return count >= BUCKET_RESULTS_MAX;
     }
 
     private static boolean isOutdated(RememberedResult result, long index) {

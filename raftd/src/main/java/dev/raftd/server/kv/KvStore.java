@@ -177,8 +177,11 @@ public final class KvStore {
             case null -> new ApplyResult.AppliedWrite(p.origin(), e.index(), e.term(), run(e, p.command()));
             case RequestId.IdempotencyKey id -> {
                 RememberedResult original = IdempotencyTable.find(contents, id.key(), e.index());
-                yield original != null
-                        ? answerRepeat(e, p, fingerprint, original)
+                if (original != null) {
+                    yield answerRepeat(e, p, fingerprint, original);
+                }
+                yield IdempotencyTable.isFull(contents, id.key(), e.index())
+                        ? refused(e, p, StoreRefusal.TOO_MANY_IDEMPOTENCY_KEYS)
                         : runAndRemember(e, p, fingerprint, result -> IdempotencyTable.add(contents, id.key(), result));
             }
             case RequestId.SessionRequestId id -> {

@@ -25,5 +25,7 @@ public enum StoreRefusal {
     /// The alarm [StoreAlarm.AlarmCause#NO_SPACE] is active.
     SPACE_ALARM,
     /// [AlarmTable#ALARMS_MAX] alarms with this cause are active.
-    TOO_MANY_ALARMS
+    TOO_MANY_ALARMS,
+    /// The idempotency key's bucket is full; see [IdempotencyTable].
+    TOO_MANY_IDEMPOTENCY_KEYS
 }

@@ -604,4 +604,16 @@ class KvStoreTest {
         assertThat(setAlarm(0, corrupt, false)).isNull();
         assertThat(setAlarm(256, corrupt, true)).isNull();
     }
+
+    @Test
+    void aFullBucketOfIdempotencyKeysRejectsNewKeysAndKeepsTheOldOnes() {
+        List<RequestId.IdempotencyKey> ids = IntStream.iterate(0, i -> i + 1).mapToObj(Contents::id)
+                .filter(key -> StateHash.of(key) >>> 48 == 0).limit(257).map(RequestId.IdempotencyKey::new).toList();
+        ids.subList(0, 256).forEach(id -> driver.write(put("a", "1"), id));
+        assertThat(driver.write(put("a", "1"), ids.getLast()).result())
+                .isEqualTo(new WriteResult.WriteRefused(257, StoreRefusal.TOO_MANY_IDEMPOTENCY_KEYS));
+        assertThat(driver.write(put("a", "1"), ids.getFirst()).result().revision()).as("repeated").isEqualTo(2);
+        IntStream.range(0, IdempotencyTable.ENTRIES_KEPT).forEach(_ -> driver.skip());
+        assertThat(driver.write(put("a", "1"), ids.getLast()).result().revision()).as("after the old keys have expired").isEqualTo(258);
+    }
 }
