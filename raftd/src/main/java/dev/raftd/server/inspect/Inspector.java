@@ -124,6 +124,19 @@ public final class Inspector implements Inspection {
         });
     }
 
+    /// Builds the status and the evidence and diagnoses them, for the simulation. Call it between two turns of the raft loop, instead of
+    /// [#sample]. It queues no work and reads no entries from the disk, so it does not change the run.
+    ///
+    /// @param index the entry to locate, 0 for none
+    public void sampleNow(RawNode raft, long index) {
+        Observation observed = member.observe();
+        StatusResponse status = statusReporter.status(raft, observed);
+        Supplier<Evidence> evidence = diagnostics.evidence(raft, observed, status, member.waiting(), index);
+        // the complete evidence of a leader requires the disk
+        boolean leads = raft.diagnostics().leading() != null;
+        diagnosis.sample(leads ? diagnostics.sampledEvidence(raft, observed, status, member.waiting()) : evidence.get(), clock.millis());
+    }
+
     /// The shortage of memory or processor time at the last sample, null if there was none. Call it on the thread that calls
     /// [#sample].
     public @Nullable Incident shortage() {

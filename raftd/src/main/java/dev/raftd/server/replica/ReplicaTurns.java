@@ -62,6 +62,13 @@ public final class ReplicaTurns {
         replica.writer.idle();
     }
 
+    /// Runs the code behind `raftctl status` and `raftctl why` without changing the run.
+    ///
+    /// @param index the entry to locate, 0 for none
+    public void inspect(long index) {
+        replica.inspection().sampleNow(raft, index);
+    }
+
     public BasicStatus status() {
         return raft.basicStatus();
     }

@@ -39,6 +39,7 @@ final class SimProcess {
     private static final long IDLE_NANOS = 1_000_000_000L;
     private static final long BUSY_NANOS = 1_000_000;
     private static final long NEVER = Long.MAX_VALUE;
+    private static final int TURNS_PER_INSPECTION = 64;
 
     private final World world;
     private final SimNode node;
@@ -47,6 +48,7 @@ final class SimProcess {
     private boolean alive = true;
     private boolean writing;
     private boolean wroteSinceIdle = true;
+    private long loopTurns;
     private long writerTurns;
     /// When the log writer next checks whether the disk has free space again.
     private long fullUntilNanos;
@@ -218,6 +220,7 @@ final class SimProcess {
         boolean more;
         try {
             more = turns.loop(localNanos());
+            inspectIfDue();
         } catch (SimDisk.Crash gone) {
             return;
         } catch (Throwable cause) {
@@ -227,6 +230,15 @@ final class SimProcess {
         world.rules.afterLoop(this);
         wakeWriter();
         loopAt(more ? world.events.nowNanos() + 1_000 : node.worldNanos(turns.nextTickNanos()));
+    }
+
+    /// Inspects the member after its first turn and then regularly, to find crashes in the status and in the diagnosis.
+    private void inspectIfDue() {
+        if (loopTurns++ % TURNS_PER_INSPECTION == 0) {
+            // over time, this selects compacted, stored and absent entries
+            turns().inspect(loopTurns % (turns().log().lastIndex() + 2));
+            world.coverage.hit("member inspected");
+        }
     }
 
     // the log writer

@@ -30,7 +30,7 @@ class SimulationTest {
             "transfer rejected by its compares", "lease revoked", "lease expired",
             "lease renewed", "watch reports changes", "watch reports progress", "watch ended by a compaction", "write in a session",
             "write in a session repeated",
-            "write with unknown outcome");
+            "write with unknown outcome", "member inspected");
 
     private static Stream<String> violations(SeedRun.Summary summary) {
         return summary.violations().stream()
