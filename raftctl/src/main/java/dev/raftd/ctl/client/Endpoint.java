@@ -45,7 +45,8 @@ public record Endpoint(String url) {
     private static @Nullable String validationError(String url) {
         URI uri;
         try {
-            uri = new URI(url);
+            // URI rejects host names with underscores, which are common in container networks
+            uri = new URI(url.replace('_', 'a'));
         } catch (URISyntaxException e) {
             return "it is not a URL";
         }

@@ -54,6 +54,10 @@ final class GrpcChannel {
     GrpcChannel(Endpoint endpoint, EventLoopGroup loop) {
         URI uri = URI.create(endpoint.url());
         authority = AsciiString.of(uri.getAuthority());
+        // URI finds neither the host nor the port if the host contains an underscore
+        URI parsed = URI.create(endpoint.url().replace('_', 'a'));
+        String host = uri.getAuthority().substring(0, parsed.getHost().length());
+        int port = parsed.getPort() < 0 ? DEFAULT_PORT : parsed.getPort();
         ResponseListener listener = new ResponseListener();
         http2 = new Http2ConnectionHandlerBuilder().server(false).frameListener(listener).gracefulShutdownTimeoutMillis(0)
                 .initialSettings(Http2Settings.defaultSettings().initialWindowSize(WINDOW_BYTES)).build();
@@ -64,7 +68,7 @@ final class GrpcChannel {
                     protected void initChannel(Channel channel) {
                         channel.pipeline().addLast(http2, new CloseOnError());
                     }
-                }).connect(uri.getHost(), uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort());
+                }).connect(host, port);
     }
 
     /// Whether the connection works or is still being opened.

@@ -20,6 +20,11 @@ class EndpointTest {
                 .containsExactly("http://localhost:2379", "http://[::1]:2379");
     }
 
+    @Test
+    void acceptsUnderscoresInTheHost() {
+        assertThat(Endpoint.list("http://etcd_4:2379")).extracting(Endpoint::url).containsExactly("http://etcd_4:2379");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "127.0.0.1", "ftp://a:1", "http://", "http://a:1/path", "http://a:1?q", "http://u@a:1",
             "http://a:99999",

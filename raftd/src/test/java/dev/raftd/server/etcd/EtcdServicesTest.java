@@ -496,7 +496,6 @@ final class EtcdServicesTest {
                 .getErrorsList()).containsExactly("memberID:5 alarm:CORRUPT ");
         assertThat(open("etcdserverpb.KV/Put").request(EtcdApi.PutRequest.newBuilder().setKey(NAME)).end()).isEqualTo(EtcdErrors.CORRUPT);
         TestCall compact = open("etcdserverpb.KV/Compact").request(EtcdApi.CompactionRequest.newBuilder().setRevision(2));
-        compact.pending();
         assertThat(compact.end()).isEqualTo(EtcdErrors.CORRUPT);
     }
 
@@ -542,22 +541,19 @@ final class EtcdServicesTest {
                 .getLeasesList()).extracting(EtcdApi.LeaseStatus::getID).containsExactly(lease);
     }
 
-    private GrpcStatus updatePeerUrl(String url) throws InterruptedException {
+    private TestCall updatePeerUrl(String url) {
         requests.members = new MembersResponse("c-1", 7, List.of(new Member(3, "http://127.0.0.1:3", null, true, false)));
-        TestCall call = open("etcdserverpb.Cluster/MemberUpdate")
-                .request(EtcdApi.MemberUpdateRequest.newBuilder().setID(3).addPeerURLs(url));
-        call.pending();
-        return call.end();
+        return open("etcdserverpb.Cluster/MemberUpdate").request(EtcdApi.MemberUpdateRequest.newBuilder().setID(3).addPeerURLs(url));
     }
 
     @Test
     void peerUrlsWithAUserOrAnInvalidPortAreRejected() throws InterruptedException {
-        assertThat(updatePeerUrl("http://user@host:2380")).isEqualTo(EtcdErrors.INVALID_MEMBER_URLS);
-        assertThat(updatePeerUrl("http://host:65536")).isEqualTo(EtcdErrors.INVALID_MEMBER_URLS);
+        assertThat(updatePeerUrl("http://user@host:2380").end()).isEqualTo(EtcdErrors.INVALID_MEMBER_URLS);
+        assertThat(updatePeerUrl("http://host:65536").end()).isEqualTo(EtcdErrors.INVALID_MEMBER_URLS);
     }
 
     @Test
     void theHostOfAPeerUrlMayContainUnderscores() throws InterruptedException {
-        assertThat(updatePeerUrl("http://etcd_4:2380")).isEqualTo(GrpcStatus.OK);
+        assertThat(updatePeerUrl("http://etcd_4:2380").next(EtcdApi.MemberUpdateResponse.class).getMembersCount()).isOne();
     }
 }
