@@ -95,7 +95,8 @@ public final class ChangeRules {
             return exists(MemberIds.member(id) + " was removed; choose an id that was never used");
         }
         if (replacedId == 0 && view.store().members().size() >= MEMBERS_MAX) {
-            return Failure.notApplied(ErrorCode.INVALID_ARGUMENT, "a cluster can have at most " + MEMBERS_MAX + " members; remove one first");
+            return Failure.notApplied(ErrorCode.INVALID_ARGUMENT,
+                    "a cluster can have at most " + MEMBERS_MAX + " members; remove one first");
         }
         return checkPeerUrl(newMember.peerUrl(), replacedId);
     }

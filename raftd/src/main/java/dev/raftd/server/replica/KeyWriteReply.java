@@ -71,7 +71,8 @@ public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<Command
             case SESSION_EXPIRED -> Failure.notApplied(ErrorCode.SESSION_EXPIRED, "the session does not exist or has expired");
             case TOO_MANY_COMPARED -> Failure.notApplied(ErrorCode.INVALID_ARGUMENT,
                     "the transaction's comparisons cover more than 100000 keys; compare fewer keys");
-            case TOO_MANY_ALARMS -> Failure.notApplied(ErrorCode.INVALID_ARGUMENT, "too many alarms are active; clear them: etcdctl alarm disarm");
+            case TOO_MANY_ALARMS ->
+                Failure.notApplied(ErrorCode.INVALID_ARGUMENT, "too many alarms are active; clear them: etcdctl alarm disarm");
             case TOO_MANY_IDEMPOTENCY_KEYS -> Failure.notApplied(ErrorCode.INVALID_ARGUMENT,
                     "too many recent Idempotency-Keys have a hash similar to this one; retry with a new key, or use a session");
             case CORRUPT -> Failure.notApplied(ErrorCode.CORRUPT_ALARM, "a client has raised the CORRUPT alarm");
