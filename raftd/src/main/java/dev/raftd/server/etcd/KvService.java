@@ -8,6 +8,7 @@ import dev.raftd.server.http.GrpcStatus;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.OperationResult;
 import dev.raftd.server.kv.RangeQuery;
+import dev.raftd.server.kv.StoreAlarm;
 import dev.raftd.server.kv.StoreRefusal;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.Write;
@@ -51,7 +52,7 @@ final class KvService {
         CallReply.run(call, () -> {
             requireVoterIfLinearizable(requests, request);
             RangeQuery query = Messages.query(request);
-            requests.read(request.getSerializable(), CallReply.of(call, view -> {
+            requests.read(request.getSerializable(), request.getSerializedSize(), CallReply.of(call, view -> {
                 try (view) {
                     requireReadable(view, query);
                     call.respond(Messages.range(headers.at(view.revision()), view.range(query)));
@@ -119,7 +120,7 @@ final class KvService {
                 throw EtcdErrors.exception(EtcdErrors.of(fault));
             }
             if (write.isReadOnly()) {
-                requests.read(Messages.isSerializable(request), CallReply.of(call, view -> {
+                requests.read(Messages.isSerializable(request), request.getSerializedSize(), CallReply.of(call, view -> {
                     try (view) {
                         requireSize(view.sizeBytes(write, RESPONSE_BYTES_MAX));
                         call.respond(transaction(applied(view.read(write))));
@@ -152,8 +153,16 @@ final class KvService {
     }
 
     private void compact(EtcdApi.CompactionRequest request, GrpcCall call) {
-        write(call, new Command.Compact(request.getRevision()),
-                applied -> EtcdApi.CompactionResponse.newBuilder().setHeader(headers.at(applied.revision())).build());
+        requests.read(true, CallReply.of(call, view -> {
+            // the store does not check this alarm for compactions, because automatic compaction must continue
+            try (view) {
+                if (view.alarms().stream().anyMatch(alarm -> alarm.cause() == StoreAlarm.AlarmCause.CORRUPT)) {
+                    throw EtcdErrors.exception(EtcdErrors.CORRUPT);
+                }
+            }
+            write(call, new Command.Compact(request.getRevision()),
+                    applied -> EtcdApi.CompactionResponse.newBuilder().setHeader(headers.at(applied.revision())).build());
+        }));
     }
 
     /// Creates the response for an applied command.

@@ -49,6 +49,7 @@ public final class KvStore {
     /// The unused part of [#RESULT_BYTES_MAX]. It differs between members, so it must not affect the store's contents.
     private long resultBytesLeft = RESULT_BYTES_MAX;
     private long hash;
+    private long leaseCount;
     private boolean hasSpaceAlarm;
     private boolean hasCorruptAlarm;
 
@@ -70,6 +71,7 @@ public final class KvStore {
             proposals = new ProposalTable(view);
             sessions = new Sessions(contents, view);
             membership = Membership.of(view);
+            leaseCount = LeaseTable.count(view);
             readAlarms(view);
         }
     }
@@ -78,6 +80,7 @@ public final class KvStore {
     static KvStore imported(Versions versions, Position position, List<Lease> leases) {
         KvStore store = new KvStore(versions, position);
         leases.forEach(lease -> LeaseTable.grant(store.contents, lease));
+        store.leaseCount += leases.size();
         List<KeyVersion> leased = new ArrayList<>();
         try (View view = versions.writerView()) {
             view.range(Bytes.EMPTY, Bytes.EMPTY, View.NEWEST, version -> version.lease() == 0 || leased.add(version));
@@ -115,7 +118,7 @@ public final class KvStore {
         versions.set(SystemTable.CONTENT, Bytes.EMPTY, Contents.id(content()));
         Position position = new Position(appliedIndex, appliedTerm, revision, hash, compacted);
         try (View view = versions.publish(position)) {
-            return new StoreState(position, view.usage(), membership, hasSpaceAlarm, hasCorruptAlarm);
+            return new StoreState(position, view.usage(), membership, leaseCount, hasSpaceAlarm, hasCorruptAlarm);
         }
     }
 
@@ -174,8 +177,11 @@ public final class KvStore {
             case null -> new ApplyResult.AppliedWrite(p.origin(), e.index(), e.term(), run(e, p.command()));
             case RequestId.IdempotencyKey id -> {
                 RememberedResult original = IdempotencyTable.find(contents, id.key(), e.index());
-                yield original != null
-                        ? answerRepeat(e, p, fingerprint, original)
+                if (original != null) {
+                    yield answerRepeat(e, p, fingerprint, original);
+                }
+                yield IdempotencyTable.isFull(contents, id.key(), e.index())
+                        ? refused(e, p, StoreRefusal.TOO_MANY_IDEMPOTENCY_KEYS)
                         : runAndRemember(e, p, fingerprint, result -> IdempotencyTable.add(contents, id.key(), result));
             }
             case RequestId.SessionRequestId id -> {
@@ -264,6 +270,11 @@ public final class KvStore {
     }
 
     private WriteResult setAlarm(Command.SetAlarm change) {
+        try (View view = versions.writerView()) {
+            if (change.active() && !AlarmTable.accepts(view, change.alarm())) {
+                return new WriteResult.WriteRefused(revision, StoreRefusal.TOO_MANY_ALARMS);
+            }
+        }
         AlarmTable.set(contents, change.alarm(), change.active());
         try (View view = versions.writerView()) {
             readAlarms(view);
@@ -334,22 +345,27 @@ public final class KvStore {
             }
         }
         LeaseTable.grant(contents, lease);
+        leaseCount++;
         observer.leaseGranted(lease);
         return new WriteResult.Applied(revision);
     }
 
     private WriteResult revoke(long lease) {
-        List<Operation> deletes = new ArrayList<>();
+        List<StoreChange> deletes = new ArrayList<>();
         try (View view = versions.writerView()) {
             if (!LeaseTable.exists(view, lease)) {
                 return new WriteResult.WriteRefused(revision, StoreRefusal.LEASE_NOT_FOUND);
             }
-            LeaseTable.keys(view, lease).forEach(key -> deletes.add(new Operation.Delete(KeyRange.of(key), false)));
-            Evaluation evaluation = new Evaluation(view, revision, compacted);
-            evaluation.run(new Write(List.of(), deletes, List.of()));
-            commit(evaluation.changes());
+            LeaseTable.keys(view, lease).forEach(key -> {
+                KeyVersion existing = view.get(key, revision);
+                if (existing != null) {
+                    deletes.add(new StoreChange(existing, KeyVersion.tombstone(existing.key(), revision + 1, deletes.size())));
+                }
+            });
+            commit(deletes);
         }
         LeaseTable.remove(contents, lease);
+        leaseCount--;
         observer.leaseEnded(lease);
         return new WriteResult.Applied(revision);
     }

@@ -495,6 +495,8 @@ final class EtcdServicesTest {
         assertThat(call("etcdserverpb.Maintenance/Status", EtcdApi.StatusRequest.newBuilder(), EtcdApi.StatusResponse.class)
                 .getErrorsList()).containsExactly("memberID:5 alarm:CORRUPT ");
         assertThat(open("etcdserverpb.KV/Put").request(EtcdApi.PutRequest.newBuilder().setKey(NAME)).end()).isEqualTo(EtcdErrors.CORRUPT);
+        TestCall compact = open("etcdserverpb.KV/Compact").request(EtcdApi.CompactionRequest.newBuilder().setRevision(2));
+        assertThat(compact.end()).isEqualTo(EtcdErrors.CORRUPT);
     }
 
     @Test
@@ -537,5 +539,21 @@ final class EtcdServicesTest {
         requests.readFailure = NO_LEADER;
         assertThat(call("etcdserverpb.Lease/LeaseLeases", EtcdApi.LeaseLeasesRequest.newBuilder(), EtcdApi.LeaseLeasesResponse.class)
                 .getLeasesList()).extracting(EtcdApi.LeaseStatus::getID).containsExactly(lease);
+    }
+
+    private TestCall updatePeerUrl(String url) {
+        requests.members = new MembersResponse("c-1", 7, List.of(new Member(3, "http://127.0.0.1:3", null, true, false)));
+        return open("etcdserverpb.Cluster/MemberUpdate").request(EtcdApi.MemberUpdateRequest.newBuilder().setID(3).addPeerURLs(url));
+    }
+
+    @Test
+    void peerUrlsWithAUserOrAnInvalidPortAreRejected() throws InterruptedException {
+        assertThat(updatePeerUrl("http://user@host:2380").end()).isEqualTo(EtcdErrors.INVALID_MEMBER_URLS);
+        assertThat(updatePeerUrl("http://host:65536").end()).isEqualTo(EtcdErrors.INVALID_MEMBER_URLS);
+    }
+
+    @Test
+    void theHostOfAPeerUrlMayContainUnderscores() throws InterruptedException {
+        assertThat(updatePeerUrl("http://etcd_4:2380").next(EtcdApi.MemberUpdateResponse.class).getMembersCount()).isOne();
     }
 }

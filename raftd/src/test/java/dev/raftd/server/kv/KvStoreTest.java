@@ -3,6 +3,7 @@ package dev.raftd.server.kv;
 import dev.raftd.InvariantError;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
+import dev.raftd.raftpb.CodecException;
 import dev.raftd.raftpb.ConfChange;
 import dev.raftd.raftpb.ConfChangeSingle;
 import dev.raftd.raftpb.ConfChangeTransition;
@@ -579,5 +580,40 @@ class KvStoreTest {
         writer.apply(write);
         writer.store.compactAfterWrites();
         assertThat(writer.store.continueCompaction(0)).as("complete after one transaction").isTrue();
+    }
+
+    @Test
+    void theNumberOfLeasesSurvivesASnapshot() throws CodecException {
+        List.of(1L, 2L, 2L, 3L).forEach(id -> driver.apply(new Command.GrantLease(id, 60)));
+        List.of(3L, 4L).forEach(id -> driver.apply(new Command.RevokeLease(id)));
+        assertThat(store.publish().leaseCount()).isEqualTo(2);
+        assertThat(StoreDriver.decode(StoreDriver.snapshot(store), 100).publish().leaseCount()).isEqualTo(2);
+    }
+
+    private @Nullable StoreRefusal setAlarm(long member, StoreAlarm.AlarmCause cause, boolean active) {
+        return driver.refusal(new Command.SetAlarm(new StoreAlarm(member, cause), active));
+    }
+
+    @Test
+    void theNumberOfAlarmsIsLimitedForEachCause() {
+        StoreAlarm.AlarmCause corrupt = StoreAlarm.AlarmCause.CORRUPT;
+        IntStream.range(0, 256).forEach(member -> assertThat(setAlarm(member, corrupt, true)).isNull());
+        assertThat(setAlarm(256, corrupt, true)).isEqualTo(StoreRefusal.TOO_MANY_ALARMS);
+        assertThat(setAlarm(0, corrupt, true)).as("already active").isNull();
+        assertThat(setAlarm(256, StoreAlarm.AlarmCause.NO_SPACE, true)).isNull();
+        assertThat(setAlarm(0, corrupt, false)).isNull();
+        assertThat(setAlarm(256, corrupt, true)).isNull();
+    }
+
+    @Test
+    void aFullBucketOfIdempotencyKeysRejectsNewKeysAndKeepsTheOldOnes() {
+        List<RequestId.IdempotencyKey> ids = IntStream.iterate(0, i -> i + 1).mapToObj(Contents::id)
+                .filter(key -> StateHash.of(key) >>> 48 == 0).limit(257).map(RequestId.IdempotencyKey::new).toList();
+        ids.subList(0, 256).forEach(id -> driver.write(put("a", "1"), id));
+        assertThat(driver.write(put("a", "1"), ids.getLast()).result())
+                .isEqualTo(new WriteResult.WriteRefused(257, StoreRefusal.TOO_MANY_IDEMPOTENCY_KEYS));
+        assertThat(driver.write(put("a", "1"), ids.getFirst()).result().revision()).as("repeated").isEqualTo(2);
+        IntStream.range(0, IdempotencyTable.ENTRIES_KEPT).forEach(_ -> driver.skip());
+        assertThat(driver.write(put("a", "1"), ids.getLast()).result().revision()).as("after the old keys have expired").isEqualTo(258);
     }
 }
