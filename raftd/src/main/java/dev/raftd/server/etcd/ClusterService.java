@@ -5,10 +5,12 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Member;
 import dev.raftd.api.Member.PendingRole;
 import dev.raftd.api.MembersResponse;
+import dev.raftd.api.Outcome;
 import dev.raftd.server.http.GrpcCall;
 import dev.raftd.server.http.GrpcException;
 import dev.raftd.server.http.GrpcMethod;
 import dev.raftd.server.http.GrpcStatus;
+import dev.raftd.server.membership.ChangeRules;
 import dev.raftd.server.membership.MemberChange;
 import dev.raftd.server.replica.Requests;
 import dev.raftd.server.reply.Failure;
@@ -23,12 +25,14 @@ final class ClusterService {
     private final Requests requests;
     private final Headers headers;
     private final int learnersMax;
+    private final ChangeRetries retries;
 
     /// @param learnersMax maximum number of learners that clients can add
-    ClusterService(Requests requests, Headers headers, int learnersMax) {
+    ClusterService(Requests requests, Headers headers, int learnersMax, ChangeRetries retries) {
         this.requests = requests;
         this.headers = headers;
         this.learnersMax = learnersMax;
+        this.retries = retries;
     }
 
     Map<String, GrpcMethod> methods() {
@@ -45,7 +49,7 @@ final class ClusterService {
     }
 
     private GrpcMethod atLeader(GrpcMethod method) {
-        return new GrpcMethod.AtLeader(method, () -> headers.rewriter(headers.at(0)));
+        return retries.retried(new GrpcMethod.AtLeader(method, () -> headers.rewriter(headers.at(0))));
     }
 
     /// Creates a response that contains the members.
@@ -167,15 +171,8 @@ final class ClusterService {
                 if (before.members().stream().anyMatch(m -> m.id() == id && !m.learner())) {
                     throw EtcdErrors.exception(EtcdErrors.NOT_LEARNER);
                 }
-                requests.change(new MemberChange.Promote(id), false, result -> {
-                    if (result instanceof Result.Failed<MembersResponse>(Failure failure)
-                            && failure.code() == ErrorCode.CONF_CHANGE_REFUSED) {
-                        call.end(EtcdErrors.LEARNER_NOT_READY);
-                    } else {
-                        CallReply.<MembersResponse>of(call, all -> respond(call, all, (header, members) -> EtcdApi.MemberPromoteResponse
-                                .newBuilder().setHeader(header).addAllMembers(members).build())).answer(result);
-                    }
-                });
+                change(call, new MemberChange.Promote(id), EtcdErrors.LEARNER_NOT_READY,
+                        (header, members) -> EtcdApi.MemberPromoteResponse.newBuilder().setHeader(header).addAllMembers(members).build());
             }));
         });
     }
@@ -188,6 +185,25 @@ final class ClusterService {
     }
 
     private void change(GrpcCall call, MemberChange change, ClusterResponse response) {
-        requests.change(change, false, CallReply.of(call, all -> respond(call, all, response)));
+        change(call, change, EtcdErrors.NOT_ENOUGH_MEMBERS, response);
+    }
+
+    /// @param refused the status if the leader's rules reject the change
+    private void change(GrpcCall call, MemberChange change, GrpcStatus refused, ClusterResponse response) {
+        requests.change(change, false, result -> {
+            Failure failure = result instanceof Result.Failed<MembersResponse> failed ? failed.failure() : null;
+            if (failure != null && mustWait(failure)) {
+                call.end(ChangeRetries.NOT_YET);
+            } else if (failure != null && failure.code() == ErrorCode.CONF_CHANGE_REFUSED) {
+                call.end(refused);
+            } else {
+                CallReply.<MembersResponse>of(call, all -> respond(call, all, response)).answer(result);
+            }
+        });
+    }
+
+    private static boolean mustWait(Failure failure) {
+        return failure.outcome() == Outcome.NOT_APPLIED && (failure.code() == ErrorCode.NO_LEADER
+                || failure.code() == ErrorCode.LEADER_CHANGED || ChangeRules.isInProgress(failure));
     }
 }

@@ -20,6 +20,7 @@ public final class EtcdServices {
 
     private final Map<String, GrpcMethod> methods = new HashMap<>();
     private final CallGuard guard;
+    private final ChangeRetries changeRetries;
     private final KvService kvService;
     private final MaintenanceService maintenanceService;
     private final WatchService watchService;
@@ -54,7 +55,9 @@ public final class EtcdServices {
         Headers headers = new Headers(member.clusterId, member.id, member.term, member.revision);
         kvService = new KvService(requests, headers, limits, background);
         methods.putAll(kvService.methods());
-        methods.putAll(new ClusterService(requests, headers, limits.learnersMax()).methods());
+        // etcd's request timeout
+        changeRetries = new ChangeRetries(ticks(5_000 + 2 * member.electionMillis));
+        methods.putAll(new ClusterService(requests, headers, limits.learnersMax(), changeRetries).methods());
         maintenanceService = new MaintenanceService(requests, headers, compactionHash, background);
         methods.putAll(maintenanceService.methods());
         methods.putAll(new AuthService(headers).methods());
@@ -77,6 +80,7 @@ public final class EtcdServices {
     /// Must be called every [#TICK], by one thread at a time.
     public void tick() {
         guard.tick();
+        changeRetries.tick();
         kvService.tick();
         maintenanceService.tick();
         watchService.tick();

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// A voter is healthy if it was heard from recently; a learner must also be caught up. `force` overrides only the health checks. An
 /// instance is valid for one turn of the raft loop.
 public final class ChangeRules {
+    private static final String WAIT = "; wait until it is complete";
     private static final String NOW = "now";
     private static final String THEN = "then";
     private static final String CAUGHT_UP = "caught up";
@@ -72,9 +73,19 @@ public final class ChangeRules {
 
     private @Nullable Failure pending() {
         if (!view.conf().votersOutgoing().isEmpty()) {
-            return refused("another membership change is in progress; wait until it is complete");
+            return inProgress("another membership change is in progress");
         }
-        return pending == null ? null : refused(pending + "; wait until it is complete");
+        return pending == null ? null : inProgress(pending);
+    }
+
+    /// Rejects a change because another one is in progress.
+    public static Failure inProgress(String reason) {
+        return refused(reason + WAIT);
+    }
+
+    /// Whether the failure was created by [#inProgress], so that the same change may succeed a moment later.
+    public static boolean isInProgress(Failure failure) {
+        return failure.code() == ErrorCode.CONF_CHANGE_REFUSED && failure.detail().endsWith(WAIT);
     }
 
     private @Nullable Failure checkNewMember(MemberChange.MemberToAdd newMember, long replacedId) {

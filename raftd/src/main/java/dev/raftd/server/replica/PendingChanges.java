@@ -8,6 +8,7 @@ import dev.raftd.raft.StepResult;
 import dev.raftd.raftpb.ConfChangeI;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.server.journey.JourneyRecorder;
+import dev.raftd.server.membership.ChangeRules;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import java.util.HashMap;
@@ -70,7 +71,7 @@ final class PendingChanges {
             case StepResult.Appended a -> {
                 journeys.proposed(a.index(), a.term(), change.receivedNanos, proposedNanos);
                 if (a.confChangeRefused() != null) {
-                    change.reply.failed(Failure.notApplied(ErrorCode.CONF_CHANGE_REFUSED, a.confChangeRefused()));
+                    change.reply.failed(ChangeRules.inProgress(a.confChangeRefused()));
                     return;
                 }
                 lastChangeIndex = a.index();

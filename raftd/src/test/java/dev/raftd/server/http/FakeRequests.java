@@ -91,6 +91,8 @@ public final class FakeRequests implements Requests, Inspection {
     volatile @Nullable Failure failure;
     /// Makes only linearizable reads fail.
     public volatile @Nullable Failure readFailure;
+    /// Makes only membership changes fail.
+    public volatile @Nullable Failure changeFailure;
     /// Whether [#failure] also applies to requests for the member list.
     volatile boolean membersFail = true;
     public volatile MembersResponse members = MEMBERS;
@@ -242,6 +244,11 @@ public final class FakeRequests implements Requests, Inspection {
 
     @Override
     public void change(MemberChange change, boolean force, Reply<MembersResponse> reply) {
+        Failure failed = changeFailure;
+        if (failed != null) {
+            reply.failed(failed);
+            return;
+        }
         answer(change.description() + (force ? " by force" : ""), reply, members);
     }
 

@@ -1,0 +1,105 @@
+package dev.raftd.server.etcd;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.raftd.api.Paths;
+import dev.raftd.server.http.ForwardingCall;
+import dev.raftd.server.http.GrpcCall;
+import dev.raftd.server.http.GrpcHandler;
+import dev.raftd.server.http.GrpcMethod;
+import dev.raftd.server.http.GrpcStatus;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Makes membership changes wait for a leader and for the previous change, as in etcd. The member that received the client's call repeats
+/// it at every tick while the result is [#NOT_YET]. Thread-safe.
+final class ChangeRetries {
+    /// The change was certainly not applied, and may succeed later. Only members receive this status.
+    static final GrpcStatus NOT_YET = new GrpcStatus(GrpcStatus.GrpcCode.UNAVAILABLE,
+            "raftd: the membership change must wait for a leader or for another change");
+    private static final int WAITING_MAX = 100;
+
+    private final int timeoutTicks;
+    private final Set<RetriedChange> waiting = ConcurrentHashMap.newKeySet();
+    private volatile long tick;
+
+    ChangeRetries(int timeoutTicks) {
+        this.timeoutTicks = timeoutTicks;
+    }
+
+    GrpcMethod retried(GrpcMethod method) {
+        return new GrpcMethod.Intercepted(method, (target, call) -> call.metadata(Paths.FORWARDED_BY.toLowerCase(Locale.ROOT)) != null
+                ? target.open(call)
+                : GrpcMethod.oneRequest(one -> new RetriedChange(target, one)).open(call));
+    }
+
+    /// Must be called every [EtcdServices#TICK], by one thread at a time.
+    void tick() {
+        tick++;
+        for (RetriedChange change : List.copyOf(waiting)) {
+            waiting.remove(change);
+            change.execute(change::retry);
+        }
+    }
+
+    /// Confined to the call's event loop, except for the methods of [GrpcCall].
+    private final class RetriedChange extends ForwardingCall implements GrpcHandler {
+        private final GrpcMethod method;
+        private final long deadlineTick = tick + timeoutTicks;
+        private byte[] request = {};
+        private GrpcHandler attempt;
+        private boolean cancelled;
+
+        RetriedChange(GrpcMethod method, GrpcCall call) {
+            super(call);
+            this.method = method;
+            attempt = method.open(this);
+        }
+
+        @Override
+        public void message(byte[] message) throws InvalidProtocolBufferException {
+            request = message;
+            attempt.message(message);
+        }
+
+        @Override
+        public void halfClosed() {
+            attempt.halfClosed();
+        }
+
+        @Override
+        public void cancelled() {
+            cancelled = true;
+            attempt.cancelled();
+        }
+
+        @Override
+        public void end(GrpcStatus status) {
+            if (!status.equals(NOT_YET)) {
+                super.end(status);
+            } else if (waiting.size() >= WAITING_MAX) {
+                super.end(EtcdErrors.TOO_MANY_REQUESTS);
+            } else {
+                waiting.add(this);
+            }
+        }
+
+        private void retry() {
+            if (cancelled) {
+                return;
+            }
+            if (tick >= deadlineTick) {
+                end(EtcdErrors.TIMED_OUT);
+                return;
+            }
+            try {
+                attempt = method.open(this);
+                attempt.message(request);
+                attempt.halfClosed();
+            } catch (InvalidProtocolBufferException e) {
+                end(new GrpcStatus(GrpcStatus.GrpcCode.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage()));
+            }
+        }
+    }
+}

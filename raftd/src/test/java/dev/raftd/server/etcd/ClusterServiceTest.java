@@ -1,0 +1,94 @@
+package dev.raftd.server.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.MessageLite;
+import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Member;
+import dev.raftd.api.MembersResponse;
+import dev.raftd.server.http.FakeRequests;
+import dev.raftd.server.reply.Failure;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Membership changes at member 1 of a cluster with the voters 1, 2 and 3 and the learner 4.
+@Timeout(120)
+final class ClusterServiceTest {
+    private static final Failure NO_LEADER = Failure.notApplied(ErrorCode.NO_LEADER, "no leader");
+    private static final Failure PENDING = Failure.notApplied(ErrorCode.CONF_CHANGE_REFUSED,
+            "the previous change (entry 7) is not applied yet; wait until it is complete");
+
+    private final FakeRequests requests = new FakeRequests();
+    private EtcdServices services = requests.etcd(1);
+
+    @BeforeEach
+    void addMembers() {
+        members(1, 2, 3, 4);
+    }
+
+    private void members(long... ids) {
+        requests.members = new MembersResponse("c-1", 7,
+                LongStream.of(ids).mapToObj(id -> new Member(id, "http://127.0.0.1:" + id, null, id == 4, id == 1)).toList());
+    }
+
+    private TestCall call(String method, MessageLite.Builder request) {
+        return new TestCall(services.services().grpc().get("/etcdserverpb.Cluster/" + method)).request(request);
+    }
+
+    private TestCall remove(long id) {
+        return call("MemberRemove", EtcdApi.MemberRemoveRequest.newBuilder().setID(id));
+    }
+
+    /// Runs the steps of an attempt, each of which queues the next one on the event loop.
+    private static int responses(TestCall call) {
+        for (int step = 0; step < 10; step++) {
+            call.pending();
+        }
+        return call.pending();
+    }
+
+    @Test
+    void aChangeWaitsForALeaderAndForThePreviousChange() throws InterruptedException {
+        for (Failure failure : List.of(NO_LEADER, PENDING, Failure.notApplied(ErrorCode.LEADER_CHANGED, "member 2 is the leader"))) {
+            requests.changeFailure = failure;
+            TestCall removal = remove(3);
+            TestCall promotion = call("MemberPromote", EtcdApi.MemberPromoteRequest.newBuilder().setID(4));
+            assertThat(responses(removal) + responses(promotion)).as(failure.detail()).isZero();
+            requests.changeFailure = null;
+            services.tick();
+            removal.next(EtcdApi.MemberRemoveResponse.class);
+            promotion.next(EtcdApi.MemberPromoteResponse.class);
+        }
+    }
+
+    @Test
+    void aWaitingChangeTimesOut() throws InterruptedException {
+        requests.changeFailure = PENDING;
+        TestCall removal = remove(3);
+        for (long millis = 0; millis < 5_000 + 2 * FakeRequests.ELECTION_MILLIS; millis += EtcdServices.TICK.toMillis()) {
+            assertThat(responses(removal)).isZero();
+            services.tick();
+        }
+        assertThat(removal.end()).isEqualTo(EtcdErrors.TIMED_OUT);
+    }
+
+    @Test
+    void aCancelledChangeIsNotRetried() {
+        requests.changeFailure = NO_LEADER;
+        TestCall removal = remove(3);
+        responses(removal);
+        removal.cancel();
+        requests.changeFailure = null;
+        services.tick();
+        assertThat(responses(removal)).isZero();
+    }
+
+    @Test
+    void aChangeThatMayBeAppliedIsNotRetried() throws InterruptedException {
+        requests.changeFailure = Failure.unknown(ErrorCode.CHANGE_OUTCOME_UNKNOWN, "the change may still be applied");
+        assertThat(remove(3).end()).isEqualTo(EtcdErrors.TIMED_OUT);
+    }
+}
