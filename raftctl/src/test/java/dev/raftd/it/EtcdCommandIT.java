@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,10 +44,15 @@ final class EtcdCommandIT {
         }
     }
 
+    /// Repeats a membership change while the members have been connected for less than five seconds.
     private static String etcdctl(Member member, String... words) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("env", "ETCDCTL_API=3", "etcdctl", "--endpoints=" + member.clientUrl));
         command.addAll(List.of(words));
+        long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         Dist.Result result = Dist.run("", command);
+        while (result.status() != 0 && result.err().contains("etcdserver: unhealthy cluster") && System.nanoTime() - deadlineNanos < 0) {
+            result = Dist.run("", command);
+        }
         assertThat(result.status()).as(result.err()).isZero();
         return result.out();
     }

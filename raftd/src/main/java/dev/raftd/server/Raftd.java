@@ -1,6 +1,7 @@
 package dev.raftd.server;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.raftd.api.Evidence;
 import dev.raftd.api.IncidentsResponse.Incident;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
@@ -178,7 +179,7 @@ public final class Raftd {
             replica.listen(watches);
             EtcdServices etcd = new EtcdServices(
                     new EtcdServices.LocalMember(identity.clusterId(), config.id(), config.timing().election().toMillis(),
-                            replica::term, replica::revision),
+                            replica::term, replica::revision, this::connectedMillis),
                     config.clients().etcd().limits(), replica, watches, background);
             replica.beforeCompactions(etcd::compacting);
             timer.scheduleWithFixedDelay(new RepeatedTask("the watch progress report", etcd::tick), EtcdServices.TICK.toMillis(),
@@ -492,6 +493,11 @@ public final class Raftd {
         return new ReplicaConfig.StoreLimits(history.time().toMillis(), history.revisions(), history.oldBytesMax(),
                 quota > 0 ? quota : history.quotaBytes(),
                 quota > 0 ? ReplicaConfig.FullStore.ALARM : ReplicaConfig.FullStore.COMPACT);
+    }
+
+    private long connectedMillis(long peer) {
+        return transport.links().stream().filter(link -> link.peer() == peer && link.connected()).mapToLong(Evidence.Link::sinceMillis)
+                .findFirst().orElse(-1);
     }
 
     private HttpConfig httpConfig() {

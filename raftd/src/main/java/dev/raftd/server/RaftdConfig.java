@@ -84,7 +84,7 @@ public record RaftdConfig(long id, String name, ClusterOptions cluster, Addresse
     public record EtcdOptions(ExtraAddresses extra, Set<String> hosts, boolean fsync, EtcdServices.Limits limits,
             long snapshotEntries, long quotaBytes, ProcessOptions process) {
         public static final EtcdOptions DEFAULT = new EtcdOptions(new ExtraAddresses(List.of(), List.of(), List.of()), Set.of(), true,
-                new EtcdServices.Limits(3 << 19, 128, Integer.MAX_VALUE, Duration.ofMinutes(10)), 0, 0, ProcessOptions.DEFAULT);
+                new EtcdServices.Limits(3 << 19, 128, Integer.MAX_VALUE, Duration.ofMinutes(10), false), 0, 0, ProcessOptions.DEFAULT);
     }
 
     /// Startup, logging and exit behaviour. Programs that launch etcd rely on it.

@@ -130,6 +130,10 @@ final class EtcdCommand implements Callable<Integer> {
             "Maximum number of learners that clients can add (default: ${DEFAULT-VALUE})."})
     private int learnersMax;
 
+    @Option(names = "--strict-reconfig-check", arity = "1", paramLabel = "BOOL", defaultValue = "true", description = {
+            "Reject membership changes unless enough voters have been connected for five seconds (default: ${DEFAULT-VALUE})."})
+    private boolean strictReconfig;
+
     @Option(names = "--max-request-bytes", paramLabel = "N", defaultValue = "1572864", description = {
             "Maximum size of a request in bytes, up to 3 MiB (default: ${DEFAULT-VALUE})."})
     private long requestBytesMax;
@@ -291,7 +295,7 @@ final class EtcdCommand implements Callable<Integer> {
     }
 
     private EtcdServices.Limits limits() throws UsageException {
-        return new EtcdServices.Limits(requestBytes(), operationsMax, learnersMax, progressNotifyInterval());
+        return new EtcdServices.Limits(requestBytes(), operationsMax, learnersMax, progressNotifyInterval(), strictReconfig);
     }
 
     /// Translates the flags that have an equivalent in `raftd start` into that command.

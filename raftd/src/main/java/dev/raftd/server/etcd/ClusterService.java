@@ -26,13 +26,15 @@ final class ClusterService {
     private final Headers headers;
     private final int learnersMax;
     private final ChangeRetries retries;
+    private final StrictReconfigCheck strict;
 
     /// @param learnersMax maximum number of learners that clients can add
-    ClusterService(Requests requests, Headers headers, int learnersMax, ChangeRetries retries) {
+    ClusterService(Requests requests, Headers headers, int learnersMax, ChangeRetries retries, StrictReconfigCheck strict) {
         this.requests = requests;
         this.headers = headers;
         this.learnersMax = learnersMax;
         this.retries = retries;
+        this.strict = strict;
     }
 
     Map<String, GrpcMethod> methods() {
@@ -93,6 +95,7 @@ final class ClusterService {
         CallReply.run(call, () -> {
             String url = peerUrl(request.getPeerURLsList());
             requests.members(CallReply.of(call, before -> {
+                strict.checkAdd(before);
                 requireUnused(url, 0, before);
                 if (request.getIsLearner() && before.members().stream().filter(m -> member(m).getIsLearner()).count() >= learnersMax) {
                     throw EtcdErrors.exception(EtcdErrors.TOO_MANY_LEARNERS);
@@ -160,8 +163,13 @@ final class ClusterService {
     }
 
     private void remove(EtcdApi.MemberRemoveRequest request, GrpcCall call) {
-        CallReply.run(call, () -> change(call, new MemberChange.Remove(requireValidId(request.getID())),
-                (header, members) -> EtcdApi.MemberRemoveResponse.newBuilder().setHeader(header).addAllMembers(members).build()));
+        requests.members(CallReply.of(call, before -> {
+            long id = requireValidId(request.getID());
+            strict.checkRemove(id, before);
+            boolean isOnlyVoter = StrictReconfigCheck.voters(before).equals(List.of(id));
+            change(call, new MemberChange.Remove(id), isOnlyVoter ? EtcdErrors.NOT_ENOUGH_MEMBERS : EtcdErrors.UNHEALTHY,
+                    (header, members) -> EtcdApi.MemberRemoveResponse.newBuilder().setHeader(header).addAllMembers(members).build());
+        }));
     }
 
     private void promote(EtcdApi.MemberPromoteRequest request, GrpcCall call) {

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 
 /// All services of etcd's API, for the client port. Immutable.
 public final class EtcdServices {
@@ -30,10 +31,12 @@ public final class EtcdServices {
 
     /// Information about this member.
     ///
-    /// @param electionMillis minimum election timeout
-    /// @param term           returns the member's current term
-    /// @param revision       returns the store's current revision
-    public record LocalMember(long clusterId, long id, long electionMillis, LongSupplier term, LongSupplier revision) {}
+    /// @param electionMillis  minimum election timeout
+    /// @param term            returns the member's current term
+    /// @param revision        returns the store's current revision
+    /// @param connectedMillis returns how long another member has been connected, -1 if it is disconnected
+    public record LocalMember(long clusterId, long id, long electionMillis, LongSupplier term, LongSupplier revision,
+            LongUnaryOperator connectedMillis) {}
 
     /// Limits on client requests.
     ///
@@ -41,7 +44,8 @@ public final class EtcdServices {
     /// @param operationsMax    maximum number of operations in a transaction
     /// @param learnersMax      maximum number of learners that clients can add
     /// @param progressInterval interval at which idle watches report the current revision
-    public record Limits(int requestBytesMax, int operationsMax, int learnersMax, Duration progressInterval) {
+    /// @param strictReconfig   whether membership changes must pass etcd's `--strict-reconfig-check`
+    public record Limits(int requestBytesMax, int operationsMax, int learnersMax, Duration progressInterval, boolean strictReconfig) {
         void requireSize(MessageLite request) throws GrpcException {
             if (request.getSerializedSize() > requestBytesMax) {
                 throw EtcdErrors.exception(EtcdErrors.REQUEST_TOO_LARGE);
@@ -57,7 +61,8 @@ public final class EtcdServices {
         methods.putAll(kvService.methods());
         // etcd's request timeout
         changeRetries = new ChangeRetries(ticks(5_000 + 2 * member.electionMillis));
-        methods.putAll(new ClusterService(requests, headers, limits.learnersMax(), changeRetries).methods());
+        methods.putAll(new ClusterService(requests, headers, limits.learnersMax(), changeRetries,
+                new StrictReconfigCheck(member, limits.strictReconfig())).methods());
         maintenanceService = new MaintenanceService(requests, headers, compactionHash, background);
         methods.putAll(maintenanceService.methods());
         methods.putAll(new AuthService(headers).methods());

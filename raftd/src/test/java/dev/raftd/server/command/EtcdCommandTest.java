@@ -91,6 +91,13 @@ class EtcdCommandTest {
     }
 
     @Test
+    void theStrictReconfigurationCheckIsOnByDefault() throws Exception {
+        assertThat(config().clients().etcd().limits().strictReconfig()).isTrue();
+        assertThat(config("--strict-reconfig-check").clients().etcd().limits().strictReconfig()).isTrue();
+        assertThat(config("--strict-reconfig-check=false").clients().etcd().limits().strictReconfig()).isFalse();
+    }
+
+    @Test
     void flagsTakePrecedenceOverVariables() throws Exception {
         Map<String, String> environment = Map.of("ETCD_NAME", "variable", "ETCD_INITIAL_CLUSTER_TOKEN", "t", "ETCD_UNSAFE_NO_FSYNC",
                 "true");

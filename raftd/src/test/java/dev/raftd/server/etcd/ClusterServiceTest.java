@@ -9,6 +9,7 @@ import dev.raftd.api.MembersResponse;
 import dev.raftd.server.http.FakeRequests;
 import dev.raftd.server.reply.Failure;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -90,5 +91,51 @@ final class ClusterServiceTest {
     void aChangeThatMayBeAppliedIsNotRetried() throws InterruptedException {
         requests.changeFailure = Failure.unknown(ErrorCode.CHANGE_OUTCOME_UNKNOWN, "the change may still be applied");
         assertThat(remove(3).end()).isEqualTo(EtcdErrors.TIMED_OUT);
+    }
+
+    /// @param connectedMillis how long the other members have been connected, by id; missing ones are disconnected
+    private void strict(Map<Long, Long> connectedMillis) {
+        services = requests.etcd(1, true, id -> connectedMillis.getOrDefault(id, -1L));
+    }
+
+    private TestCall add(boolean learner) {
+        return call("MemberAdd", EtcdApi.MemberAddRequest.newBuilder().addPeerURLs("http://127.0.0.1:9").setIsLearner(learner));
+    }
+
+    @Test
+    void aStrictAddNeedsAllVotersConnectedForFiveSeconds() throws InterruptedException {
+        // this failure shows that a change has passed the check
+        requests.changeFailure = Failure.overloaded();
+        assertThat(add(false).end()).as("without the check").isEqualTo(EtcdErrors.TOO_MANY_REQUESTS);
+        strict(Map.of(2L, 5_000L, 3L, 4_999L));
+        assertThat(add(false).end()).isEqualTo(EtcdErrors.UNHEALTHY);
+        assertThat(add(true).end()).isEqualTo(EtcdErrors.UNHEALTHY);
+        strict(Map.of(2L, 5_000L, 3L, 5_000L));
+        assertThat(add(false).end()).isEqualTo(EtcdErrors.TOO_MANY_REQUESTS);
+        members(1);
+        strict(Map.of());
+        assertThat(add(false).end()).as("a single member").isEqualTo(EtcdErrors.TOO_MANY_REQUESTS);
+    }
+
+    @Test
+    void aStrictRemovalMustLeaveAQuorumThatWasConnectedForFiveSeconds() throws InterruptedException {
+        strict(Map.of(2L, 5_000L, 3L, 4_999L, 4L, 0L));
+        for (long id = 1; id <= 3; id++) {
+            assertThat(remove(id).end()).isEqualTo(EtcdErrors.UNHEALTHY);
+        }
+        remove(4).next(EtcdApi.MemberRemoveResponse.class);
+        strict(Map.of(2L, 0L));
+        remove(3).next(EtcdApi.MemberRemoveResponse.class);
+        strict(Map.of(2L, 5_000L, 3L, 5_000L));
+        remove(2).next(EtcdApi.MemberRemoveResponse.class);
+    }
+
+    @Test
+    void aRemovalThatTheLeaderRejectsHasEtcdsError() throws InterruptedException {
+        requests.changeFailure = Failure.notApplied(ErrorCode.CONF_CHANGE_REFUSED, "no quorum would remain");
+        assertThat(remove(2).end()).isEqualTo(EtcdErrors.UNHEALTHY);
+        members(1, 4);
+        strict(Map.of());
+        assertThat(remove(1).end()).isEqualTo(EtcdErrors.NOT_ENOUGH_MEMBERS);
     }
 }

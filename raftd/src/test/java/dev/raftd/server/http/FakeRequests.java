@@ -69,6 +69,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -141,8 +142,13 @@ public final class FakeRequests implements Requests, Inspection {
 
     /// etcd's services of a member with this id.
     public EtcdServices etcd(long id) {
-        return new EtcdServices(new EtcdServices.LocalMember(9, id, ELECTION_MILLIS, () -> 3, this::revision),
-                new EtcdServices.Limits(RequestSizes.DEFAULT.bodyBytesMax(), 128, 1, Duration.ofMinutes(10)), this, watches, Runnable::run);
+        return etcd(id, false, _ -> -1);
+    }
+
+    public EtcdServices etcd(long id, boolean strictReconfig, LongUnaryOperator connectedMillis) {
+        return new EtcdServices(new EtcdServices.LocalMember(9, id, ELECTION_MILLIS, () -> 3, this::revision, connectedMillis),
+                new EtcdServices.Limits(RequestSizes.DEFAULT.bodyBytesMax(), 128, 1, Duration.ofMinutes(10), strictReconfig), this, watches,
+                Runnable::run);
     }
 
     private long revision() {
