@@ -49,6 +49,7 @@ import picocli.CommandLine.Spec;
                 "etcd are accepted with a warning, but those for TLS and discovery are rejected."})
 final class EtcdCommand implements Callable<Integer> {
     private static final Pattern GO_DURATION = Pattern.compile("(\\d{1,18}(?:\\.\\d{1,9})?)(ns|us|µs|μs|ms|s|m|h)");
+    private static final Duration PROGRESS_DEFAULT = Duration.ofMinutes(10);
     private static final Duration PROGRESS_MIN = Duration.ofMillis(100);
     /// A request travels to the other members in one message of at most 4 MiB.
     private static final int REQUEST_BYTES_MAX = 3 << 20;
@@ -233,6 +234,7 @@ final class EtcdCommand implements Callable<Integer> {
         flags.forEach((flag, value) -> line.addKeyValue(flag, switch (flag) {
             // etcd enforces this value
             case "v2-deprecation" -> "write-only";
+            case "discovery-password" -> "(hidden)";
             default -> value.matches("\\d{1,18}") ? (Object) Long.valueOf(value) : value;
         }));
         line.log("starting with these flags");
@@ -503,6 +505,9 @@ final class EtcdCommand implements Callable<Integer> {
 
     private Duration progressNotifyInterval() throws UsageException {
         Duration interval = duration("--watch-progress-notify-interval", progressInterval);
+        if (interval.isZero()) {
+            return PROGRESS_DEFAULT;
+        }
         if (interval.compareTo(PROGRESS_MIN) < 0) {
             log().warn("--watch-progress-notify-interval is raised from {} to 100ms, the minimum", progressInterval);
             return PROGRESS_MIN;

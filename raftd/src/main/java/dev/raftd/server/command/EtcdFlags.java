@@ -34,23 +34,25 @@ final class EtcdFlags implements IParameterPreprocessor, IDefaultValueProvider {
 
     /// Flags that need no value.
     private static final Set<String> SWITCHES = Set.of("auto-tls", "client-cert-auth", "compact-hash-check-enabled", "debug",
-            "enable-distributed-tracing", "enable-lease-checkpoint", "enable-lease-checkpoint-persist", "enable-log-rotation",
-            "enable-pprof", "enable-v2", "enable-v2v3", "force-new-cluster", "initial-corrupt-check", "initial-election-tick-advance",
-            "memory-mlock", "peer-auto-tls", "peer-client-cert-auth", "peer-skip-client-san-verification", "pre-vote",
-            "socket-reuse-address", "socket-reuse-port", "stop-grpc-service-on-defrag", "strict-reconfig-check",
-            "txn-mode-write-with-shared-buffer", "unsafe-no-fsync");
+            "discovery-insecure-skip-tls-verify", "discovery-insecure-transport", "enable-distributed-tracing", "enable-grpc-gateway",
+            "enable-lease-checkpoint", "enable-lease-checkpoint-persist", "enable-log-rotation", "enable-pprof", "enable-v2",
+            "force-new-cluster", "initial-corrupt-check", "initial-election-tick-advance", "memory-mlock", "peer-auto-tls",
+            "peer-client-cert-auth", "peer-skip-client-san-verification", "pre-vote", "socket-reuse-address", "socket-reuse-port",
+            "stop-grpc-service-on-defrag", "strict-reconfig-check", "txn-mode-write-with-shared-buffer", "unsafe-no-fsync");
 
     /// Flags with a value that have no effect in raftd.
     private static final Set<String> IGNORED = Set.of("auth-token", "auth-token-ttl", "backend-batch-interval", "backend-batch-limit",
-            "backend-bbolt-freelist-type", "bcrypt-cost", "cipher-suites",
-            "client-cert-allowed-hostname", "compact-hash-check-time", "compaction-batch-limit", "compaction-sleep-interval",
-            "corrupt-check-time", "cors", "discovery-failure-wait", "discovery-fallback", "distributed-tracing-address",
-            "distributed-tracing-instance-id", "distributed-tracing-sampling-rate", "distributed-tracing-service-name",
-            "downgrade-check-time", "feature-gates", "grpc-keepalive-interval", "grpc-keepalive-min-time", "grpc-keepalive-timeout",
-            "log-package-levels", "log-rotation-config-json", "logger", "max-concurrent-streams", "max-wals", "metrics",
-            "peer-cert-allowed-cn", "peer-cert-allowed-hostname", "raft-read-timeout", "raft-write-timeout",
-            "self-signed-cert-validity", "tls-max-version", "tls-min-version",
-            "wal-dir", "warning-apply-duration");
+            "backend-bbolt-freelist-type", "bcrypt-cost", "cipher-suites", "client-cert-allowed-hostname", "compact-hash-check-time",
+            "compaction-batch-limit", "compaction-sleep-interval", "corrupt-check-time", "cors", "discovery-cacert", "discovery-cert",
+            "discovery-dial-timeout", "discovery-failure-wait", "discovery-fallback", "discovery-keepalive-time",
+            "discovery-keepalive-timeout", "discovery-key", "discovery-password", "discovery-proxy", "discovery-request-timeout",
+            "discovery-srv-name", "discovery-token", "discovery-user", "distributed-tracing-address", "distributed-tracing-instance-id",
+            "distributed-tracing-sampling-rate", "distributed-tracing-service-name", "downgrade-check-time", "enable-v2v3", "feature-gates",
+            "grpc-keepalive-interval", "grpc-keepalive-min-time", "grpc-keepalive-timeout", "log-output", "log-package-levels",
+            "log-rotation-config-json", "logger", "max-concurrent-streams", "max-wals", "metrics", "peer-cert-allowed-cn",
+            "peer-cert-allowed-hostname", "proxy-dial-timeout", "proxy-failure-wait", "proxy-read-timeout", "proxy-refresh-interval",
+            "proxy-write-timeout", "raft-read-timeout", "raft-write-timeout", "self-signed-cert-validity", "tls-max-version",
+            "tls-min-version", "wal-dir", "warning-apply-duration");
 
     /// Duration flags. In a configuration file, etcd reads a plain number for these as nanoseconds.
     private static final Set<String> DURATIONS = Set.of("wait-cluster-ready-timeout", "warning-unary-request-duration",
@@ -65,7 +67,8 @@ final class EtcdFlags implements IParameterPreprocessor, IDefaultValueProvider {
             Map.entry("peer-cert-file", NO_TLS), Map.entry("peer-client-cert-auth", NO_TLS), Map.entry("peer-client-cert-file", NO_TLS),
             Map.entry("peer-client-key-file", NO_TLS), Map.entry("peer-crl-file", NO_TLS), Map.entry("peer-key-file", NO_TLS),
             Map.entry("peer-trusted-ca-file", NO_TLS), Map.entry("trusted-ca-file", NO_TLS),
-            Map.entry("discovery", NO_DISCOVERY), Map.entry("discovery-srv", NO_DISCOVERY), Map.entry("discovery-endpoints", NO_DISCOVERY));
+            Map.entry("discovery", NO_DISCOVERY), Map.entry("discovery-srv", NO_DISCOVERY), Map.entry("discovery-endpoints", NO_DISCOVERY),
+            Map.entry("proxy", "raftd has no proxy mode; connect the clients to the members"));
 
     /// Flags that have no effect, with the message that etcd logs for them. Some programs look for these messages in the log.
     private static final Map<String, String> NOTICES = Map.of(
@@ -80,7 +83,7 @@ final class EtcdFlags implements IParameterPreprocessor, IDefaultValueProvider {
 
     /// Why a flag with this value is rejected, or null if it is accepted.
     private static @Nullable String refusal(String name, @Nullable String value) {
-        return value == null || value.isEmpty() || value.equals("false") ? null : REFUSED.get(name);
+        return value == null || value.isEmpty() || value.equals(name.equals("proxy") ? "off" : "false") ? null : REFUSED.get(name);
     }
 
     private static boolean isIgnored(String name) {

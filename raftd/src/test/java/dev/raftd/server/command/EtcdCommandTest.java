@@ -76,6 +76,20 @@ class EtcdCommandTest {
     }
 
     @Test
+    void rareFlagsOfEtcdAreAccepted() throws Exception {
+        assertThat(config("--enable-grpc-gateway", "--experimental-enable-v2v3", "/v2", "--proxy", "off", "--proxy-dial-timeout", "1000",
+                "--discovery-srv-name=", "--discovery-insecure-transport", "--discovery-dial-timeout", "2s", "--name", "last").name())
+                .isEqualTo("last");
+        assertThatThrownBy(() -> config("--proxy=on")).isInstanceOf(ParameterException.class).hasMessageContaining("no proxy mode");
+    }
+
+    @Test
+    void aProgressIntervalOfZeroMeansTheDefault() throws Exception {
+        assertThat(config("--watch-progress-notify-interval=0").clients().etcd().limits().progressInterval())
+                .isEqualTo(Duration.ofMinutes(10));
+    }
+
+    @Test
     void limitsAndTimesAreApplied() throws Exception {
         RaftdConfig config = config("--max-request-bytes=2000", "--heartbeat-interval=50", "--election-timeout=500");
         assertThat(config.clients().etcd().limits().requestBytesMax()).isEqualTo(2_000);
