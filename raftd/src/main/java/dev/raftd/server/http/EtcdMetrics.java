@@ -66,6 +66,8 @@ final class EtcdMetrics {
             Alias.of("etcd_server_quota_backend_bytes", "raftd_store_quota_bytes"),
             Alias.of("etcd_mvcc_db_total_size_in_bytes", "raftd_store_bytes"),
             Alias.of("etcd_mvcc_db_total_size_in_use_in_bytes", "raftd_store_bytes"),
+            Alias.counter("etcd_mvcc_put", "raftd_store_puts"),
+            Alias.counter("etcd_mvcc_delete", "raftd_store_deletes"),
             Alias.counter("etcd_debugging_mvcc_keys", "raftd_store_keys"),
             Alias.counter("etcd_debugging_mvcc_watcher", "raftd_watches"),
             Alias.of("etcd_disk_wal_fsync_duration_seconds", "raftd_log_sync_duration_seconds"),

@@ -20,6 +20,9 @@ public final class Counters {
     /// Log writer batches that contained entries.
     public final LongAdder batches = new LongAdder();
     public final LongAdder applied = new LongAdder();
+    /// Put and delete operations applied to the store.
+    public final LongAdder puts = new LongAdder();
+    public final LongAdder deletes = new LongAdder();
     /// Entries without a valid command or configuration change.
     public final LongAdder skipped = new LongAdder();
     public final SyncTimes syncs = new SyncTimes();

@@ -48,6 +48,8 @@ final class ReplicaMetrics {
         counter("raftd_entries_appended", "Entries written to the log", counters.appended);
         counter("raftd_entries_batches", "Batches of entries written to the log", counters.batches);
         counter("raftd_entries_applied", "Entries applied to the store", counters.applied);
+        counter("raftd_store_puts", "Put operations applied to the store", counters.puts);
+        counter("raftd_store_deletes", "Delete operations applied to the store", counters.deletes);
         counter("raftd_entries_skipped", "Entries without a valid command", counters.skipped);
         counter("raftd_snapshots_taken", "Snapshots taken of this member's store", counters.snapshotsTaken);
         counter("raftd_snapshots_installed", "Snapshots received from a leader", counters.snapshotsInstalled);

@@ -44,6 +44,8 @@ final class Evaluation implements RangeReader {
     private boolean isComplete = true;
     private int keysCompared;
     private long keptBytes;
+    private int putCount;
+    private int deleteCount;
 
     /// @param revision  the store's revision at which the write runs: the current one, or an earlier one to reproduce a result
     /// @param compacted the oldest revision that is readable
@@ -80,6 +82,16 @@ final class Evaluation implements RangeReader {
     /// The changes of the write, in order.
     List<StoreChange> changes() {
         return changes;
+    }
+
+    /// The number of put operations that ran.
+    int putCount() {
+        return putCount;
+    }
+
+    /// The number of delete operations that ran, including those that found no key.
+    int deleteCount() {
+        return deleteCount;
     }
 
     // checks
@@ -223,6 +235,7 @@ final class Evaluation implements RangeReader {
     }
 
     private OperationResult put(Operation.Put put) {
+        putCount++;
         KeyVersion existing = get(put.key());
         Bytes value = put.value() != null ? put.value() : existing == null ? Bytes.EMPTY : existing.value();
         long lease = put.lease() != null ? put.lease() : existing == null ? 0 : existing.lease();
@@ -239,6 +252,7 @@ final class Evaluation implements RangeReader {
     }
 
     private OperationResult delete(Operation.Delete delete) {
+        deleteCount++;
         List<KeyVersion> deleted = new ArrayList<>();
         visit(delete.keys(), deleted::add);
         for (KeyVersion existing : deleted) {

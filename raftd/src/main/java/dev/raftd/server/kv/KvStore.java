@@ -288,6 +288,7 @@ public final class KvStore {
                 return new WriteResult.WriteRefused(revision, noSpace);
             }
             commit(evaluation.changes());
+            observer.written(evaluation.putCount(), evaluation.deleteCount());
             return evaluation.isComplete() ? result : new WriteResult.DeferredRead(revision, write, before);
         }
     }
@@ -348,6 +349,7 @@ public final class KvStore {
             Evaluation evaluation = new Evaluation(view, revision, compacted);
             evaluation.run(new Write(List.of(), deletes, List.of()));
             commit(evaluation.changes());
+            observer.written(evaluation.putCount(), evaluation.deleteCount());
         }
         LeaseTable.remove(contents, lease);
         observer.leaseEnded(lease);

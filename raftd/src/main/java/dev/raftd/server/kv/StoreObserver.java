@@ -21,6 +21,9 @@ public interface StoreObserver {
     /// @param revision the revision at which the store is compacted
     void compacting(StoreView before, long revision);
 
+    /// A write ran this many put and delete operations. The end of a lease runs one delete for each of its keys.
+    default void written(int puts, int deletes) {}
+
     void leaseGranted(Lease lease);
 
     void leaseEnded(long lease);

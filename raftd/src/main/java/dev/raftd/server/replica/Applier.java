@@ -78,6 +78,12 @@ final class Applier implements StoreObserver {
     }
 
     @Override
+    public void written(int puts, int deletes) {
+        counters.puts.add(puts);
+        counters.deletes.add(deletes);
+    }
+
+    @Override
     public void leaseGranted(Lease lease) {
         leases.granted(lease);
     }

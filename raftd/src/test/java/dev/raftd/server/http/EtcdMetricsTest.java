@@ -27,6 +27,8 @@ final class EtcdMetricsTest {
         Gauge.builder().name("raftd_committed_index").help("h").register(registry).set(7);
         Gauge.builder().name("raftd_peer_connected").help("h").labelNames("peer").register(registry).labelValues("255").set(1);
         Counter.builder().name("raftd_leader_changes").help("h").register(registry).inc(3);
+        Counter.builder().name("raftd_store_puts").help("h").register(registry).inc(2);
+        Counter.builder().name("raftd_store_deletes").help("h").register(registry).inc(4);
         Counter bytes = Counter.builder().name("raftd_peer_bytes").help("h").labelNames("direction").register(registry);
         bytes.labelValues("in").inc(10);
         bytes.labelValues("out").inc(20);
@@ -34,6 +36,8 @@ final class EtcdMetricsTest {
                 .classicUpperBounds(0.1, 1).register(registry).labelValues("255").observe(0.5);
         assertThat(text().lines()).contains(
                 "etcd_server_has_leader 1.0",
+                "etcd_mvcc_put_total 2.0",
+                "etcd_mvcc_delete_total 4.0",
                 "etcd_server_proposals_committed_total 7.0",
                 "etcd_network_active_peers{Local=\"ab\",Remote=\"ff\"} 1.0",
                 "etcd_server_leader_changes_seen_total 3.0",
