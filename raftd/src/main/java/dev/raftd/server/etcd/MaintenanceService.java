@@ -16,6 +16,7 @@ import dev.raftd.server.kv.StoreRefusal;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.replica.Requests;
 import dev.raftd.server.reply.Failure;
+import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,15 +120,27 @@ final class MaintenanceService {
     /// Clients can raise and clear the alarms in the store. A member's own alarms are cleared when their cause disappears.
     private void alarm(EtcdApi.AlarmRequest request, GrpcCall call) {
         switch (request.getAction()) {
-            case GET, UNRECOGNIZED -> requests.read(true, CallReply.of(call, view -> {
-                try (view) {
-                    List<StoreAlarm> raised = view.alarms();
-                    requests.inspection().status(CallReply.of(call, s -> respond(call, request.getAlarm(), activeAlarms(s, raised))));
-                }
-            }));
+            case GET, UNRECOGNIZED -> listAlarms(request, call);
             case ACTIVATE -> setAlarm(request, true, call);
             case DEACTIVATE -> setAlarm(request, false, call);
         }
+    }
+
+    private void listAlarms(EtcdApi.AlarmRequest request, GrpcCall call) {
+        Reply<StoreView> reply = CallReply.of(call, view -> {
+            try (view) {
+                List<StoreAlarm> raised = view.alarms();
+                requests.inspection().status(CallReply.of(call, s -> respond(call, request.getAlarm(), activeAlarms(s, raised))));
+            }
+        });
+        requests.read(false, result -> {
+            if (result instanceof Result.Failed<StoreView>(Failure failure) && failure.code() == ErrorCode.NO_SPACE) {
+                // a member with a full disk cannot catch up, but must still report its alarm
+                call.execute(() -> requests.read(true, reply));
+            } else {
+                reply.answer(result);
+            }
+        });
     }
 
     private void setAlarm(EtcdApi.AlarmRequest request, boolean active, GrpcCall call) {

@@ -498,6 +498,14 @@ final class EtcdServicesTest {
     }
 
     @Test
+    void listingAlarmsNeedsALeaderUnlessTheDiskIsFull() throws InterruptedException {
+        requests.readFailure = NO_LEADER;
+        assertThat(open("etcdserverpb.Maintenance/Alarm").request(EtcdApi.AlarmRequest.newBuilder()).end()).isEqualTo(EtcdErrors.TIMED_OUT);
+        requests.readFailure = Failure.notApplied(ErrorCode.NO_SPACE, "the disk is full");
+        call("etcdserverpb.Maintenance/Alarm", EtcdApi.AlarmRequest.newBuilder(), EtcdApi.AlarmResponse.class);
+    }
+
+    @Test
     void healthIsThatOfTheMember() throws InterruptedException {
         assertThat(health("").next(EtcdApi.HealthCheckResponse.class).getStatus()).isEqualTo(ServingStatus.SERVING);
         requests.leader = 0;
