@@ -1,5 +1,8 @@
 package dev.raftd.server.http;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -10,7 +13,9 @@ import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +26,9 @@ final class JsonGateway {
     private static final JsonFormat.Printer PRINTER = JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
     private static final ObjectWriter STRING_WRITER = JsonBodies.writer(String.class);
     private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
+    private static final JsonFactory JSON = new JsonFactory();
+    /// The requests of a body are all started at once, without flow control.
+    private static final int STREAM_REQUESTS_MAX = 1_000;
 
     private final Map<String, JsonMethod> methods;
     private final GrpcRouter router;
@@ -38,19 +46,46 @@ final class JsonGateway {
     void serve(JsonMethod method, ClientRequest request, Exchange exchange) {
         JsonCall call = method.streaming() ? new StreamCall(method, request, exchange) : new UnaryCall(method, request, exchange);
         try {
-            Message.Builder message = method.request().newBuilderForType();
-            String json = new String(request.body(), StandardCharsets.UTF_8);
-            PARSER.merge(json.isBlank() ? "{}" : json, message);
+            List<byte[]> messages = messages(method, new String(request.body(), StandardCharsets.UTF_8));
             GrpcHandler handler = router.find(method.grpcPath()).open(call);
             call.handler = handler;
             exchange.onDisconnect(call::disconnected);
-            handler.message(message.build().toByteArray());
+            for (byte[] message : messages) {
+                handler.message(message);
+            }
             handler.halfClosed();
         } catch (InvalidProtocolBufferException e) {
             call.end(new GrpcStatus(GrpcStatus.GrpcCode.INVALID_ARGUMENT, e.getMessage()));
         } catch (GrpcException e) {
             call.end(e.status());
         }
+    }
+
+    private static List<byte[]> messages(JsonMethod method, String body) throws InvalidProtocolBufferException {
+        List<byte[]> messages = new ArrayList<>();
+        for (String json : body.isBlank() ? List.of("{}") : method.streaming() ? split(body) : List.of(body)) {
+            Message.Builder message = method.request().newBuilderForType();
+            PARSER.merge(json, message);
+            messages.add(message.build().toByteArray());
+        }
+        return messages;
+    }
+
+    /// Splits a sequence of JSON objects.
+    private static List<String> split(String body) throws InvalidProtocolBufferException {
+        List<String> objects = new ArrayList<>();
+        try (JsonParser parser = JSON.createParser(body.toCharArray())) {
+            while (parser.nextToken() == JsonToken.START_OBJECT && objects.size() < STREAM_REQUESTS_MAX) {
+                int start = (int) parser.currentTokenLocation().getCharOffset();
+                objects.add(body.substring(start, (int) parser.skipChildren().currentLocation().getCharOffset()));
+            }
+            if (!parser.hasCurrentToken()) {
+                return objects;
+            }
+        } catch (IOException e) {
+            throw new InvalidProtocolBufferException("request " + (objects.size() + 1) + " of the body is not valid JSON");
+        }
+        throw new InvalidProtocolBufferException("the body must be a sequence of at most " + STREAM_REQUESTS_MAX + " JSON objects");
     }
 
     /// Whether a path belongs to the gateway. Clients expect the gateway's error format for such paths.
@@ -88,10 +123,11 @@ final class JsonGateway {
             this.exchange = exchange;
         }
 
-        /// JSON clients send gRPC's `token` metadata in the header `Authorization`.
+        /// JSON clients send gRPC's `token` metadata in the header `Authorization`, and other metadata with a prefix.
         @Override
         public @Nullable String metadata(String name) {
-            return request.headers().get(name.equals("token") ? HttpHeaderNames.AUTHORIZATION : name);
+            String prefixed = request.headers().get("Grpc-Metadata-" + name);
+            return prefixed != null ? prefixed : request.headers().get(name.equals("token") ? HttpHeaderNames.AUTHORIZATION : name);
         }
 
         @Override

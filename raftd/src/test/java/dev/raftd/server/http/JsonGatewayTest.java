@@ -84,6 +84,31 @@ final class JsonGatewayTest extends ServerTest {
         }
     }
 
+    @Test
+    void aStreamTakesASequenceOfRequests() throws IOException {
+        try (RawClient client = new RawClient(port)) {
+            client.send(RawClient.request("POST /v3/lease/keepalive", "{\"ID\":\"5\",\"x\":\"é}{\"}\n {\"ID\":6}")).until("\r\n\r\n");
+            assertThat(client.chunk()).contains("\"ID\":\"5\"");
+            assertThat(client.chunk()).contains("\"ID\":\"6\"");
+            assertThat(client.chunk()).isEmpty();
+        }
+        try (RawClient client = new RawClient(port)) {
+            client.send(RawClient.request("POST /v3/watch", "{\"create_request\":{\"key\":\"aw==\"}}".repeat(2))).until("\r\n\r\n");
+            assertThat(client.chunk()).contains("\"created\":true");
+            assertThat(client.chunk()).contains("\"watch_id\":\"1\",\"created\":true");
+        }
+        for (String body : List.of("{}{", "{} 7", "{}".repeat(1_001))) {
+            assertThat(ask("POST /v3/lease/keepalive", body).status()).isEqualTo(400);
+        }
+    }
+
+    @Test
+    void metadataCanHaveTheGatewaysPrefix() throws IOException {
+        requests.leader = 0;
+        assertThat(RawClient.ask(port, "POST /v3/lease/leases HTTP/1.1\r\nHost: localhost\r\nGrpc-Metadata-hasleader: true\r\n\r\n").body())
+                .contains("etcdserver: no leader");
+    }
+
     private String countOfWaiting() throws IOException {
         return post("/v3/kv/range", "{\"key\":\"bC8=\",\"range_end\":\"bDA=\",\"count_only\":true}");
     }
