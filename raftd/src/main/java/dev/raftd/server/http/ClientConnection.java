@@ -279,7 +279,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         Exchange current = new Exchange(this, server.logging().ids().next());
         exchange = current;
         request = head;
-        keepAlive = HttpUtil.isKeepAlive(head) && limitError() == null;
+        keepAlive = HttpUtil.isKeepAlive(head) && !HeadCheck.isHttp10(head) && limitError() == null;
         try {
             current.allowOrigin(server.check().check(head, channel().localAddress()));
             Route found = server.router().route(head.method(), head.uri());
@@ -485,10 +485,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
                     .add(exchange.headers())
                     .set(Exchange.REQUEST_ID, exchange.requestId())
                     .set(Exchange.CONTENT_TYPE_OPTIONS, Exchange.NOSNIFF);
-            if (sizeBytes < 0) {
-                head.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
-            } else {
+            // HTTP/1.0 has no chunks: the stream ends with the connection
+            if (sizeBytes >= 0) {
                 head.headers().set(HttpHeaderNames.CONTENT_LENGTH, sizeBytes);
+            } else if (request == null || !HeadCheck.isHttp10(request)) {
+                head.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
             }
             out().write(head);
         }

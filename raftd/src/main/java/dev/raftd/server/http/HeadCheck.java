@@ -42,7 +42,7 @@ final class HeadCheck {
     @Nullable
     String check(HttpRequest request, SocketAddress local) throws BadRequestException {
         HttpHeaders headers = request.headers();
-        if (!HttpVersion.HTTP_1_1.equals(request.protocolVersion())) {
+        if (!HttpVersion.HTTP_1_1.equals(request.protocolVersion()) && !isHttp10(request)) {
             throw BadRequestException
                     .invalid("the request uses " + BadRequestException.quoted(request.protocolVersion().text()) + "; it must use HTTP/1.1");
         }
@@ -52,7 +52,10 @@ final class HeadCheck {
             }
         }
         checkFraming(request);
-        checkHost(headers.get(HttpHeaderNames.HOST), local);
+        // Host is optional in HTTP/1.0; browsers always send it
+        if (headers.contains(HttpHeaderNames.HOST) || !isHttp10(request)) {
+            checkHost(headers.get(HttpHeaderNames.HOST), local);
+        }
         String origin = checkOrigin(request);
         String expect = headers.get(HttpHeaderNames.EXPECT);
         if (expect != null && !HttpHeaderValues.CONTINUE.contentEqualsIgnoreCase(expect)) {
@@ -61,12 +64,16 @@ final class HeadCheck {
         return origin;
     }
 
+    static boolean isHttp10(HttpRequest request) {
+        return HttpVersion.HTTP_1_0.equals(request.protocolVersion());
+    }
+
     private @Nullable String checkOrigin(HttpRequest request) throws BadRequestException {
         HttpHeaders headers = request.headers();
         String origin = headers.get(HttpHeaderNames.ORIGIN);
         String path = ClientRequest.path(request.uri());
         if (origin != null) {
-            if (!origins.mayRead(origin, headers.get(HttpHeaderNames.HOST), request.method(), path)) {
+            if (!origins.mayRead(origin, headers.get(HttpHeaderNames.HOST, ""), request.method(), path)) {
                 throw new BadRequestException(ErrorCode.ORIGIN_REFUSED, "web pages from " + BadRequestException.quoted(origin)
                         + " may not send this request");
             }

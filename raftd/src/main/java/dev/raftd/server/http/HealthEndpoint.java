@@ -61,6 +61,11 @@ final class HealthEndpoint {
         exchange.ok(JsonBodies.MEDIA_TYPE, VERSION);
     }
 
+    /// etcd reports variables of the Go runtime here. raftd has none, but some programs expect a JSON object.
+    void debugVars(ClientRequest request, Exchange exchange) {
+        exchange.ok(JsonBodies.MEDIA_TYPE, "{}".getBytes(StandardCharsets.US_ASCII));
+    }
+
     void health(ClientRequest request, Exchange exchange) throws BadRequestException {
         Map<String, List<String>> query = query(request);
         boolean serializable = query.getOrDefault("serializable", List.of()).contains("true");

@@ -113,7 +113,7 @@ class BadInputTest extends ServerTest {
         all.add(raw("space before the method", " GET /v1/status HTTP/1.1\r\n" + HOST + "\r\n", 400));
         all.add(raw("space after the version", "GET /v1/status HTTP/1.1 \r\n" + HOST + "\r\n", 400));
         all.add(raw("no version", "GET /v1/status\r\n" + HOST + "\r\n", 400));
-        all.add(raw("HTTP/1.0", "GET /v1/status HTTP/1.0\r\n" + HOST + "\r\n", 400));
+        all.add(raw("HTTP/1.0 with an evil host", "GET /v1/status HTTP/1.0\r\nHost: evil.example\r\n\r\n", 421));
         all.add(raw("HTTP/2.0", "GET /v1/status HTTP/2.0\r\n" + HOST + "\r\n", 400));
         all.add(raw("another protocol", "GET /v1/status SPDY/3\r\n" + HOST + "\r\n", 400));
         all.add(raw("no HTTP at all", "hello\r\n\r\n", 400));

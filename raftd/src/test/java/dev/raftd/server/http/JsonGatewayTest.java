@@ -151,6 +151,25 @@ final class JsonGatewayTest extends ServerTest {
         return "{\"key\":\"aw==\",\"value\":\"" + Base64.getEncoder().encodeToString(new byte[bytes]) + "\"}";
     }
 
+    /// HAProxy's health checks have no Host header, and `ab -k` waits for the end of the connection unless keep-alive is confirmed.
+    @Test
+    void http10RequestsAreServedAndEndTheConnection() throws IOException {
+        try (RawClient client = new RawClient(port)) {
+            assertThat(client.send("GET /health HTTP/1.0\r\nConnection: keep-alive\r\n\r\n").response().status()).isEqualTo(200);
+            assertThat(client.isClosed()).isTrue();
+        }
+        try (RawClient client = new RawClient(port)) {
+            client.send("POST /v3/lease/keepalive HTTP/1.0\r\nContent-Length: 8\r\n\r\n{\"ID\":5}");
+            assertThat(client.until("\r\n\r\n")).doesNotContain("chunked");
+            assertThat(client.rest()).isEqualTo("{\"result\":{" + header(1) + ",\"ID\":\"5\"}}\n");
+        }
+    }
+
+    @Test
+    void debugVarsIsAnEmptyObject() throws IOException {
+        assertThat(ask("GET /debug/vars").body()).isEqualTo("{}");
+    }
+
     // requests that the leader serves
 
     private interface Asked {
