@@ -88,14 +88,14 @@ final class LeaseService {
         return response.setTTL(time.remainingSeconds()).setGrantedTTL(time.grantedSeconds()).build();
     }
 
-    /// Lists the leases in the order they were granted, so that leases with the same time to live appear in order of expiry.
+    /// etcd sorts the leases by expiry, which only the leader knows. The granted time to live and the order of the grants approximate it.
     private void list(EtcdApi.LeaseLeasesRequest request, GrpcCall call) {
         // as in etcd, this reads the member's own state and needs no leader
         requests.read(true, CallReply.of(call, view -> {
             try (view) {
                 EtcdApi.LeaseLeasesResponse.Builder response = EtcdApi.LeaseLeasesResponse.newBuilder()
                         .setHeader(headers.at(view.revision()));
-                view.leases().stream().sorted(Comparator.comparingLong(Lease::grantIndex))
+                view.leases().stream().sorted(Comparator.comparingLong(Lease::ttlSeconds).thenComparingLong(Lease::grantIndex))
                         .forEach(lease -> response.addLeases(EtcdApi.LeaseStatus.newBuilder().setID(lease.id())));
                 call.respond(response.build());
             }

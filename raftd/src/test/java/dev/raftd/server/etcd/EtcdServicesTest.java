@@ -530,13 +530,14 @@ final class EtcdServicesTest {
     }
 
     @Test
-    void leasesAreListedInTheOrderOfTheirGrants() throws InterruptedException {
+    void leasesAreListedByTimeToLiveAndThenInTheOrderOfTheirGrants() throws InterruptedException {
+        long longest = lease(600);
         for (long id : new long[]{9, 3, 7}) {
             call("etcdserverpb.Lease/LeaseGrant", EtcdApi.LeaseGrantRequest.newBuilder().setID(id).setTTL(60),
                     EtcdApi.LeaseGrantResponse.class);
         }
         assertThat(call("etcdserverpb.Lease/LeaseLeases", EtcdApi.LeaseLeasesRequest.newBuilder(), EtcdApi.LeaseLeasesResponse.class)
-                .getLeasesList()).extracting(EtcdApi.LeaseStatus::getID).containsExactly(9L, 3L, 7L);
+                .getLeasesList()).extracting(EtcdApi.LeaseStatus::getID).containsExactly(9L, 3L, 7L, longest);
     }
 
     @Test
