@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Every command of `etcdctl` with a cluster of three raftd members.
+/// Every command of `etcdctl` with a cluster of three raftd members. Only `migrate` is missing: it converts the v2 keys in etcd's data
+/// directory and never contacts a server.
 @Timeout(900)
 final class EtcdctlIT {
     private static final String PROGRAM = "etcdctl";
