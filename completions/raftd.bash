@@ -331,7 +331,7 @@ function _picocli_raftd_etcd() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--force-new-cluster' '--unsafe-no-fsync' '-h' '--help' '-V' '--version'"
+  local flag_opts="'--strict-reconfig-check' '--force-new-cluster' '--unsafe-no-fsync' '-h' '--help' '-V' '--version'"
   local arg_opts="'--name' '--data-dir' '--listen-client-urls' '--listen-client-http-urls' '--listen-metrics-urls' '--advertise-client-urls' '--listen-peer-urls' '--initial-advertise-peer-urls' '--initial-cluster' '--initial-cluster-state' '--initial-cluster-token' '--heartbeat-interval' '--election-timeout' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-count' '--quota-backend-bytes' '--max-txn-ops' '--max-learners' '--max-request-bytes' '--watch-progress-notify-interval' '--host-whitelist' '--snapshot-catchup-entries' '--warning-unary-request-duration' '--wait-cluster-ready-timeout' '--config-file' '--log-level' '--log-outputs' '--log-format'"
   local MODE_option_args=("periodic" "revision") # --auto-compaction-mode values
 
