@@ -2,6 +2,8 @@ package dev.raftd.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.server.etcd.EtcdServices;
+import dev.raftd.server.membership.ChangeRules;
 import dev.raftd.server.transport.TestPeer;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -214,5 +216,23 @@ final class JsonGatewayTest extends ServerTest {
                 assertThat(client.chunk()).contains("etcdserver: leader changed", "\"grpc_code\":14");
             }
         });
+    }
+
+    @Test
+    void aFollowerRetriesAMembershipChangeThatTheLeaderCannotAcceptYet() throws IOException {
+        requests.changeFailure = ChangeRules.inProgress("another change is in progress");
+        FakeRequests follower = new FakeRequests();
+        EtcdServices services = follower.etcd(2);
+        try (TestPeer leader = new TestPeer(1, server);
+                ClientServer other = new ClientServer(new HttpConfig(2, "127.0.0.1", 0, Set.of()), follower, new PrometheusRegistry(),
+                        services.services());
+                RawClient client = new RawClient(other.start())) {
+            follower.leaderUrl = leader.url();
+            client.send(RawClient.request("POST /v3/cluster/member/remove", "{\"ID\":\"5\"}"));
+            while (client.socket.getInputStream().available() == 0 && !Thread.currentThread().isInterrupted()) {
+                services.tick();
+            }
+            assertThat(client.response().body()).contains("etcdserver: request timed out");
+        }
     }
 }
