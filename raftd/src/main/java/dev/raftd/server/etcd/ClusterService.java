@@ -5,10 +5,12 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Member;
 import dev.raftd.api.Member.PendingRole;
 import dev.raftd.api.MembersResponse;
+import dev.raftd.api.Outcome;
 import dev.raftd.server.http.GrpcCall;
 import dev.raftd.server.http.GrpcException;
 import dev.raftd.server.http.GrpcMethod;
 import dev.raftd.server.http.GrpcStatus;
+import dev.raftd.server.membership.ChangeRules;
 import dev.raftd.server.membership.MemberChange;
 import dev.raftd.server.replica.Requests;
 import dev.raftd.server.reply.Failure;
@@ -23,12 +25,16 @@ final class ClusterService {
     private final Requests requests;
     private final Headers headers;
     private final int learnersMax;
+    private final ChangeRetries retries;
+    private final StrictReconfigCheck strict;
 
     /// @param learnersMax maximum number of learners that clients can add
-    ClusterService(Requests requests, Headers headers, int learnersMax) {
+    ClusterService(Requests requests, Headers headers, int learnersMax, ChangeRetries retries, StrictReconfigCheck strict) {
         this.requests = requests;
         this.headers = headers;
         this.learnersMax = learnersMax;
+        this.retries = retries;
+        this.strict = strict;
     }
 
     Map<String, GrpcMethod> methods() {
@@ -45,7 +51,7 @@ final class ClusterService {
     }
 
     private GrpcMethod atLeader(GrpcMethod method) {
-        return new GrpcMethod.AtLeader(method, () -> headers.rewriter(headers.at(0)));
+        return retries.retried(new GrpcMethod.AtLeader(method, () -> headers.rewriter(headers.at(0))));
     }
 
     /// Creates a response that contains the members.
@@ -89,6 +95,7 @@ final class ClusterService {
         CallReply.run(call, () -> {
             String url = peerUrl(request.getPeerURLsList());
             requests.members(CallReply.of(call, before -> {
+                strict.checkAdd(before);
                 requireUnused(url, 0, before);
                 if (request.getIsLearner() && before.members().stream().filter(m -> member(m).getIsLearner()).count() >= learnersMax) {
                     throw EtcdErrors.exception(EtcdErrors.TOO_MANY_LEARNERS);
@@ -158,8 +165,13 @@ final class ClusterService {
     }
 
     private void remove(EtcdApi.MemberRemoveRequest request, GrpcCall call) {
-        CallReply.run(call, () -> change(call, new MemberChange.Remove(requireValidId(request.getID())),
-                (header, members) -> EtcdApi.MemberRemoveResponse.newBuilder().setHeader(header).addAllMembers(members).build()));
+        requests.members(CallReply.of(call, before -> {
+            long id = requireValidId(request.getID());
+            strict.checkRemove(id, before);
+            boolean isOnlyVoter = StrictReconfigCheck.voters(before).equals(List.of(id));
+            change(call, new MemberChange.Remove(id), isOnlyVoter ? EtcdErrors.NOT_ENOUGH_MEMBERS : EtcdErrors.UNHEALTHY,
+                    (header, members) -> EtcdApi.MemberRemoveResponse.newBuilder().setHeader(header).addAllMembers(members).build());
+        }));
     }
 
     private void promote(EtcdApi.MemberPromoteRequest request, GrpcCall call) {
@@ -169,15 +181,8 @@ final class ClusterService {
                 if (before.members().stream().anyMatch(m -> m.id() == id && !m.learner())) {
                     throw EtcdErrors.exception(EtcdErrors.NOT_LEARNER);
                 }
-                requests.change(new MemberChange.Promote(id), false, result -> {
-                    if (result instanceof Result.Failed<MembersResponse>(Failure failure)
-                            && failure.code() == ErrorCode.CONF_CHANGE_REFUSED) {
-                        call.end(EtcdErrors.LEARNER_NOT_READY);
-                    } else {
-                        CallReply.<MembersResponse>of(call, all -> respond(call, all, (header, members) -> EtcdApi.MemberPromoteResponse
-                                .newBuilder().setHeader(header).addAllMembers(members).build())).answer(result);
-                    }
-                });
+                change(call, new MemberChange.Promote(id), EtcdErrors.LEARNER_NOT_READY,
+                        (header, members) -> EtcdApi.MemberPromoteResponse.newBuilder().setHeader(header).addAllMembers(members).build());
             }));
         });
     }
@@ -190,6 +195,25 @@ final class ClusterService {
     }
 
     private void change(GrpcCall call, MemberChange change, ClusterResponse response) {
-        requests.change(change, false, CallReply.of(call, all -> respond(call, all, response)));
+        change(call, change, EtcdErrors.NOT_ENOUGH_MEMBERS, response);
+    }
+
+    /// @param refused the status if the leader's rules reject the change
+    private void change(GrpcCall call, MemberChange change, GrpcStatus refused, ClusterResponse response) {
+        requests.change(change, false, result -> {
+            Failure failure = result instanceof Result.Failed<MembersResponse> failed ? failed.failure() : null;
+            if (failure != null && mustWait(failure)) {
+                call.end(ChangeRetries.NOT_YET);
+            } else if (failure != null && failure.code() == ErrorCode.CONF_CHANGE_REFUSED) {
+                call.end(refused);
+            } else {
+                CallReply.<MembersResponse>of(call, all -> respond(call, all, response)).answer(result);
+            }
+        });
+    }
+
+    private static boolean mustWait(Failure failure) {
+        return failure.outcome() == Outcome.NOT_APPLIED && (failure.code() == ErrorCode.NO_LEADER
+                || failure.code() == ErrorCode.LEADER_CHANGED || ChangeRules.isInProgress(failure));
     }
 }

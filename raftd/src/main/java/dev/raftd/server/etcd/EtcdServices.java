@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 
 /// All services of etcd's API, for the client port. Immutable.
 public final class EtcdServices {
@@ -20,6 +21,7 @@ public final class EtcdServices {
 
     private final Map<String, GrpcMethod> methods = new HashMap<>();
     private final CallGuard guard;
+    private final ChangeRetries changeRetries;
     private final KvService kvService;
     private final MaintenanceService maintenanceService;
     private final WatchService watchService;
@@ -29,10 +31,12 @@ public final class EtcdServices {
 
     /// Information about this member.
     ///
-    /// @param electionMillis minimum election timeout
-    /// @param term           returns the member's current term
-    /// @param revision       returns the store's current revision
-    public record LocalMember(long clusterId, long id, long electionMillis, LongSupplier term, LongSupplier revision) {}
+    /// @param electionMillis  minimum election timeout
+    /// @param term            returns the member's current term
+    /// @param revision        returns the store's current revision
+    /// @param connectedMillis returns how long another member has been connected, -1 if it is disconnected
+    public record LocalMember(long clusterId, long id, long electionMillis, LongSupplier term, LongSupplier revision,
+            LongUnaryOperator connectedMillis) {}
 
     /// Limits on client requests.
     ///
@@ -40,7 +44,8 @@ public final class EtcdServices {
     /// @param operationsMax    maximum number of operations in a transaction
     /// @param learnersMax      maximum number of learners that clients can add
     /// @param progressInterval interval at which idle watches report the current revision
-    public record Limits(int requestBytesMax, int operationsMax, int learnersMax, Duration progressInterval) {
+    /// @param strictReconfig   whether membership changes must pass etcd's `--strict-reconfig-check`
+    public record Limits(int requestBytesMax, int operationsMax, int learnersMax, Duration progressInterval, boolean strictReconfig) {
         void requireSize(MessageLite request) throws GrpcException {
             if (request.getSerializedSize() > requestBytesMax) {
                 throw EtcdErrors.exception(EtcdErrors.REQUEST_TOO_LARGE);
@@ -54,7 +59,10 @@ public final class EtcdServices {
         Headers headers = new Headers(member.clusterId, member.id, member.term, member.revision);
         kvService = new KvService(requests, headers, limits, background);
         methods.putAll(kvService.methods());
-        methods.putAll(new ClusterService(requests, headers, limits.learnersMax()).methods());
+        // etcd's request timeout
+        changeRetries = new ChangeRetries(ticks(5_000 + 2 * member.electionMillis));
+        methods.putAll(new ClusterService(requests, headers, limits.learnersMax(), changeRetries,
+                new StrictReconfigCheck(member, limits.strictReconfig())).methods());
         maintenanceService = new MaintenanceService(requests, headers, compactionHash, background);
         methods.putAll(maintenanceService.methods());
         methods.putAll(new AuthService(headers).methods());
@@ -77,6 +85,7 @@ public final class EtcdServices {
     /// Must be called every [#TICK], by one thread at a time.
     public void tick() {
         guard.tick();
+        changeRetries.tick();
         kvService.tick();
         maintenanceService.tick();
         watchService.tick();

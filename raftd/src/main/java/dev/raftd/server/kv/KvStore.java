@@ -299,6 +299,7 @@ public final class KvStore {
                 return new WriteResult.WriteRefused(revision, noSpace);
             }
             commit(evaluation.changes());
+            observer.written(evaluation.putCount(), evaluation.deleteCount());
             return evaluation.isComplete() ? result : new WriteResult.DeferredRead(revision, write, before);
         }
     }
@@ -363,6 +364,7 @@ public final class KvStore {
                 }
             });
             commit(deletes);
+            observer.written(0, deletes.size());
         }
         LeaseTable.remove(contents, lease);
         leaseCount--;

@@ -500,6 +500,14 @@ final class EtcdServicesTest {
     }
 
     @Test
+    void listingAlarmsNeedsALeaderUnlessTheDiskIsFull() throws InterruptedException {
+        requests.readFailure = NO_LEADER;
+        assertThat(open("etcdserverpb.Maintenance/Alarm").request(EtcdApi.AlarmRequest.newBuilder()).end()).isEqualTo(EtcdErrors.TIMED_OUT);
+        requests.readFailure = Failure.notApplied(ErrorCode.NO_SPACE, "the disk is full");
+        call("etcdserverpb.Maintenance/Alarm", EtcdApi.AlarmRequest.newBuilder(), EtcdApi.AlarmResponse.class);
+    }
+
+    @Test
     void healthIsThatOfTheMember() throws InterruptedException {
         assertThat(health("").next(EtcdApi.HealthCheckResponse.class).getStatus()).isEqualTo(ServingStatus.SERVING);
         requests.leader = 0;
@@ -524,13 +532,14 @@ final class EtcdServicesTest {
     }
 
     @Test
-    void leasesAreListedInTheOrderOfTheirGrants() throws InterruptedException {
+    void leasesAreListedByTimeToLiveAndThenInTheOrderOfTheirGrants() throws InterruptedException {
+        long longest = lease(600);
         for (long id : new long[]{9, 3, 7}) {
             call("etcdserverpb.Lease/LeaseGrant", EtcdApi.LeaseGrantRequest.newBuilder().setID(id).setTTL(60),
                     EtcdApi.LeaseGrantResponse.class);
         }
         assertThat(call("etcdserverpb.Lease/LeaseLeases", EtcdApi.LeaseLeasesRequest.newBuilder(), EtcdApi.LeaseLeasesResponse.class)
-                .getLeasesList()).extracting(EtcdApi.LeaseStatus::getID).containsExactly(9L, 3L, 7L);
+                .getLeasesList()).extracting(EtcdApi.LeaseStatus::getID).containsExactly(9L, 3L, 7L, longest);
     }
 
     @Test

@@ -69,6 +69,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -91,6 +92,8 @@ public final class FakeRequests implements Requests, Inspection {
     volatile @Nullable Failure failure;
     /// Makes only linearizable reads fail.
     public volatile @Nullable Failure readFailure;
+    /// Makes only membership changes fail.
+    public volatile @Nullable Failure changeFailure;
     /// Whether [#failure] also applies to requests for the member list.
     volatile boolean membersFail = true;
     public volatile MembersResponse members = MEMBERS;
@@ -139,8 +142,13 @@ public final class FakeRequests implements Requests, Inspection {
 
     /// etcd's services of a member with this id.
     public EtcdServices etcd(long id) {
-        return new EtcdServices(new EtcdServices.LocalMember(9, id, ELECTION_MILLIS, () -> 3, this::revision),
-                new EtcdServices.Limits(RequestSizes.DEFAULT.bodyBytesMax(), 128, 1, Duration.ofMinutes(10)), this, watches, Runnable::run);
+        return etcd(id, false, _ -> -1);
+    }
+
+    public EtcdServices etcd(long id, boolean strictReconfig, LongUnaryOperator connectedMillis) {
+        return new EtcdServices(new EtcdServices.LocalMember(9, id, ELECTION_MILLIS, () -> 3, this::revision, connectedMillis),
+                new EtcdServices.Limits(RequestSizes.DEFAULT.bodyBytesMax(), 128, 1, Duration.ofMinutes(10), strictReconfig), this, watches,
+                Runnable::run);
     }
 
     private long revision() {
@@ -242,6 +250,11 @@ public final class FakeRequests implements Requests, Inspection {
 
     @Override
     public void change(MemberChange change, boolean force, Reply<MembersResponse> reply) {
+        Failure failed = changeFailure;
+        if (failed != null) {
+            reply.failed(failed);
+            return;
+        }
         answer(change.description() + (force ? " by force" : ""), reply, members);
     }
 

@@ -2,6 +2,8 @@ package dev.raftd.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.server.etcd.EtcdServices;
+import dev.raftd.server.membership.ChangeRules;
 import dev.raftd.server.transport.TestPeer;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -84,6 +86,31 @@ final class JsonGatewayTest extends ServerTest {
         }
     }
 
+    @Test
+    void aStreamTakesASequenceOfRequests() throws IOException {
+        try (RawClient client = new RawClient(port)) {
+            client.send(RawClient.request("POST /v3/lease/keepalive", "{\"ID\":\"5\",\"x\":\"é}{\"}\n {\"ID\":6}")).until("\r\n\r\n");
+            assertThat(client.chunk()).contains("\"ID\":\"5\"");
+            assertThat(client.chunk()).contains("\"ID\":\"6\"");
+            assertThat(client.chunk()).isEmpty();
+        }
+        try (RawClient client = new RawClient(port)) {
+            client.send(RawClient.request("POST /v3/watch", "{\"create_request\":{\"key\":\"aw==\"}}".repeat(2))).until("\r\n\r\n");
+            assertThat(client.chunk()).contains("\"created\":true");
+            assertThat(client.chunk()).contains("\"watch_id\":\"1\",\"created\":true");
+        }
+        for (String body : List.of("{}{", "{} 7", "{}".repeat(1_001))) {
+            assertThat(ask("POST /v3/lease/keepalive", body).status()).isEqualTo(400);
+        }
+    }
+
+    @Test
+    void metadataCanHaveTheGatewaysPrefix() throws IOException {
+        requests.leader = 0;
+        assertThat(RawClient.ask(port, "POST /v3/lease/leases HTTP/1.1\r\nHost: localhost\r\nGrpc-Metadata-hasleader: true\r\n\r\n").body())
+                .contains("etcdserver: no leader");
+    }
+
     private String countOfWaiting() throws IOException {
         return post("/v3/kv/range", "{\"key\":\"bC8=\",\"range_end\":\"bDA=\",\"count_only\":true}");
     }
@@ -124,6 +151,25 @@ final class JsonGatewayTest extends ServerTest {
 
     private static String putOfZeros(int bytes) {
         return "{\"key\":\"aw==\",\"value\":\"" + Base64.getEncoder().encodeToString(new byte[bytes]) + "\"}";
+    }
+
+    /// HAProxy's health checks have no Host header, and `ab -k` waits for the end of the connection unless keep-alive is confirmed.
+    @Test
+    void http10RequestsAreServedAndEndTheConnection() throws IOException {
+        try (RawClient client = new RawClient(port)) {
+            assertThat(client.send("GET /health HTTP/1.0\r\nConnection: keep-alive\r\n\r\n").response().status()).isEqualTo(200);
+            assertThat(client.isClosed()).isTrue();
+        }
+        try (RawClient client = new RawClient(port)) {
+            client.send("POST /v3/lease/keepalive HTTP/1.0\r\nContent-Length: 8\r\n\r\n{\"ID\":5}");
+            assertThat(client.until("\r\n\r\n")).doesNotContain("chunked");
+            assertThat(client.rest()).isEqualTo("{\"result\":{" + header(1) + ",\"ID\":\"5\"}}\n");
+        }
+    }
+
+    @Test
+    void debugVarsIsAnEmptyObject() throws IOException {
+        assertThat(ask("GET /debug/vars").body()).isEqualTo("{}");
     }
 
     // requests that the leader serves
@@ -170,5 +216,23 @@ final class JsonGatewayTest extends ServerTest {
                 assertThat(client.chunk()).contains("etcdserver: leader changed", "\"grpc_code\":14");
             }
         });
+    }
+
+    @Test
+    void aFollowerRetriesAMembershipChangeThatTheLeaderCannotAcceptYet() throws IOException {
+        requests.changeFailure = ChangeRules.inProgress("another change is in progress");
+        FakeRequests follower = new FakeRequests();
+        EtcdServices services = follower.etcd(2);
+        try (TestPeer leader = new TestPeer(1, server);
+                ClientServer other = new ClientServer(new HttpConfig(2, "127.0.0.1", 0, Set.of()), follower, new PrometheusRegistry(),
+                        services.services());
+                RawClient client = new RawClient(other.start())) {
+            follower.leaderUrl = leader.url();
+            client.send(RawClient.request("POST /v3/cluster/member/remove", "{\"ID\":\"5\"}"));
+            while (client.socket.getInputStream().available() == 0 && !Thread.currentThread().isInterrupted()) {
+                services.tick();
+            }
+            assertThat(client.response().body()).contains("etcdserver: request timed out");
+        }
     }
 }
