@@ -68,7 +68,7 @@ final class FieldFaults {
                         Set.of(CauseCode.EXITED, CauseCode.LOST_DATA), FieldFaults::logDeleted).repairedBy(AdvisedStep.REPLACE));
     }
 
-    private static ActiveFault allDisks(Scene scene, DiskFault.Kind kind, int argument) throws IOException {
+    static ActiveFault allDisks(Scene scene, DiskFault.Kind kind, int argument) throws IOException {
         ActiveFault all = () -> {};
         for (Host host : scene.cluster().hosts()) {
             all = both(all, disk(host, kind, argument));

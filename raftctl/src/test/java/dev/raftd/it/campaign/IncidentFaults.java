@@ -314,7 +314,7 @@ final class IncidentFaults {
                         IncidentFaults::restored));
     }
 
-    private static void addLearner(Scene scene, Host joining, String peerUrl) throws IOException, InterruptedException {
+    static void addLearner(Scene scene, Host joining, String peerUrl) throws IOException, InterruptedException {
         String body = "{\"id\":" + joining.id + ",\"peerUrl\":\"" + peerUrl + "\",\"learner\":true}";
         requireOk(scene.cluster().awaitLeader().member.post(Paths.MEMBERS, body));
     }

@@ -211,7 +211,7 @@ final class OnCallFaults {
                         Set.of(CauseCode.EXITED, CauseCode.LOST_DATA), OnCallFaults::emptySegments).repairedBy(AdvisedStep.REPLACE));
     }
 
-    private static ActiveFault restart(Host host) {
+    static ActiveFault restart(Host host) {
         return () -> {
             host.kill();
             host.start();
@@ -250,7 +250,7 @@ final class OnCallFaults {
         return option(scene, "--data-dir", damaged.toString());
     }
 
-    private static void put(Scene scene, Host host, String key, int bytes) throws IOException, InterruptedException {
+    static void put(Scene scene, Host host, String key, int bytes) throws IOException, InterruptedException {
         requireOk(host.member.put(key, "x".repeat(bytes), scene.workspace().uniqueName(key)));
     }
 
@@ -299,7 +299,7 @@ final class OnCallFaults {
     }
 
     /// Deletes keys and their old versions, so that they do not affect later faults in the same cluster.
-    private static void discard(Scene scene, String prefix) throws IOException, InterruptedException {
+    static void discard(Scene scene, String prefix) throws IOException, InterruptedException {
         Member leader = scene.cluster().awaitLeader().member;
         requireOk(leader.delete(Paths.KV + "?prefix=" + prefix));
         HttpResponse<String> last = leader.put("discarded", "x", scene.workspace().uniqueName("discarded"));
@@ -323,7 +323,8 @@ final class OnCallFaults {
                         Set.of(CauseCode.SNAPSHOT_PENDING), OnCallFaults::throttledSnapshot));
     }
 
-    private static ActiveFault evenSplit(Scene scene) throws IOException, InterruptedException {
+    /// Adds a fourth voter, and its client URL to the endpoints.
+    static Host fourthVoter(Scene scene) throws IOException, InterruptedException {
         Host fourth = added(scene);
         fourth.start();
         scene.cluster().awaitServing(fourth, "fourth-" + fourth.id);
@@ -333,13 +334,18 @@ final class OnCallFaults {
         scene.cluster().awaitServing("four-voters-" + fourth.id);
         scene.cluster().awaitServing(fourth, "promoted-" + fourth.id);
         scene.endpoints().add(fourth.location.clientUrl());
+        return fourth;
+    }
+
+    private static ActiveFault evenSplit(Scene scene) throws IOException, InterruptedException {
+        Host fourth = fourthVoter(scene);
         List<Host> otherSite = scene.others();
         ActiveFault split = both(cut(scene, otherSite, true, true), cut(scene.withVictim(fourth, scene.other()), otherSite, true, true));
         return both(split, removal(scene, fourth));
     }
 
     /// Starts a new member with one option set to another value.
-    private static ActiveFault joinedWith(Scene scene, Host joining, String name, String value) throws IOException {
+    static ActiveFault joinedWith(Scene scene, Host joining, String name, String value) throws IOException {
         Member wrong = joining.member.withCommand(command -> with(command, name, value), Map.of());
         wrong.start();
         scene.endpoints().add(joining.location.clientUrl());

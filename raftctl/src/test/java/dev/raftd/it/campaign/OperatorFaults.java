@@ -65,7 +65,7 @@ final class OperatorFaults {
 
     static Stream<OperatorFault> all() {
         return Stream.of(processes(), networks(), disks(), machines(), StartFaults.all(), SiteFaults.all(), MemberChangeFaults.all(),
-                ProductionFaults.all(), FieldFaults.all(), IncidentFaults.all(), OnCallFaults.all())
+                ProductionFaults.all(), FieldFaults.all(), IncidentFaults.all(), OnCallFaults.all(), OutageFaults.all())
                 .flatMap(List::stream);
     }
 
