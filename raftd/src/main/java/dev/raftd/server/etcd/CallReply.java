@@ -2,6 +2,7 @@ package dev.raftd.server.etcd;
 
 import dev.raftd.server.http.GrpcCall;
 import dev.raftd.server.http.GrpcException;
+import dev.raftd.server.http.GrpcStatus;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
 
@@ -19,10 +20,22 @@ final class CallReply {
     static <T> Reply<T> of(GrpcCall call, ValueReply<T> answer) {
         return result -> call.execute(() -> {
             switch (result) {
-                case Result.Ok<T>(T value) -> run(call, () -> answer.answer(value));
+                case Result.Ok<T>(T value) -> answer(call, answer, value);
                 case Result.Failed<T> failed -> call.end(EtcdErrors.of(failed.failure()));
             }
         });
+    }
+
+    private static <T> void answer(GrpcCall call, ValueReply<T> answer, T value) {
+        try {
+            answer.answer(value);
+        } catch (GrpcException e) {
+            call.end(e.status());
+        } catch (RuntimeException e) {
+            // a call that never ends would keep its share of the limits
+            call.end(GrpcStatus.INTERNAL_ERROR);
+            throw e;
+        }
     }
 
     /// A step of serving a call.

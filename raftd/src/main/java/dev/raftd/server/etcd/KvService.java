@@ -5,6 +5,7 @@ import dev.raftd.server.http.GrpcCall;
 import dev.raftd.server.http.GrpcException;
 import dev.raftd.server.http.GrpcMethod;
 import dev.raftd.server.http.GrpcStatus;
+import dev.raftd.server.http.PendingCall;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.OperationResult;
 import dev.raftd.server.kv.RangeQuery;
@@ -14,6 +15,7 @@ import dev.raftd.server.kv.Write;
 import dev.raftd.server.kv.WriteCheck;
 import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.replica.Requests;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,6 +24,8 @@ import java.util.concurrent.Executor;
 /// etcd's `KV` service: reads, puts, deletes, transactions, compaction.
 final class KvService {
     private static final long RESPONSE_BYTES_MAX = StoreView.RESPONSE_BYTES_MAX;
+    /// Approximate memory of a comparison or operation without its keys and values. Its encoding can be as short as five bytes.
+    private static final int TRANSACTION_ITEM_BYTES = 160;
 
     private final Requests requests;
     private final Headers headers;
@@ -111,8 +115,9 @@ final class KvService {
         });
     }
 
-    private void transaction(EtcdApi.TxnRequest request, GrpcCall call) {
+    private void transaction(EtcdApi.TxnRequest request, PendingCall call) {
         CallReply.run(call, () -> {
+            call.hold(Math.clamp(itemCount(request) * TRANSACTION_ITEM_BYTES, 0, Integer.MAX_VALUE));
             Write write = Messages.transaction(request, limits.operationsMax());
             WriteCheck.Fault fault = WriteCheck.of(write, limits.operationsMax());
             if (fault != null) {
@@ -130,6 +135,19 @@ final class KvService {
                 writeIfResponseFits(call, write, this::transaction);
             }
         });
+    }
+
+    /// The number of comparisons and operations, including nested ones.
+    private static long itemCount(EtcdApi.TxnRequest request) {
+        return request.getCompareCount() + itemCount(request.getSuccessList()) + itemCount(request.getFailureList());
+    }
+
+    private static long itemCount(List<EtcdApi.RequestOp> operations) {
+        long count = operations.size();
+        for (EtcdApi.RequestOp operation : operations) {
+            count += operation.hasRequestTxn() ? itemCount(operation.getRequestTxn()) : 0;
+        }
+        return count;
     }
 
     /// Rejects a write whose response would be too large.

@@ -367,6 +367,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
         enter(ClientConnectionState.BUSY);
         try {
+            // the gateway's requests are counted as gRPC calls
+            if (to.body() != Route.BodyKind.UNLABELLED_JSON) {
+                current.holdBody(received.length);
+            }
             to.handler().handle(new ClientRequest(head.method(), head.uri(), head.headers(), received), current);
         } catch (BadRequestException e) {
             current.refuse(e, false);
@@ -392,6 +396,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
     UnreadResponses unreadEvents() {
         return unreadEvents;
+    }
+
+    RequestMemory requestMemory() {
+        return server.connectionLimits().requestMemory();
     }
 
     LargeResponses largeResponses() {

@@ -81,7 +81,8 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
                 new WatchEndpoint(services.watches(), requests, limits.connections().max(), limits.times().progressMillis()),
                 new JsonGateway(services.json(), grpc));
         ChannelGroup connections = new DefaultChannelGroup("clients", GlobalEventExecutor.INSTANCE, true);
-        context = new ServerContext(config, new HeadCheck(config, origins), router, metrics, new ConnectionLimits(limits),
+        context = new ServerContext(config, new HeadCheck(config, origins), router, metrics,
+                new ConnectionLimits(limits, Runtime.getRuntime().maxMemory()),
                 new ServerContext.RequestLogging(new RequestIds(), new SlowRequestLog(limits.times().slowMicros())),
                 new LargeResponses(limits.sizes().bufferedBytesMax()),
                 new ServerContext.OpenConnections(connections, new AtomicBoolean()));

@@ -19,15 +19,21 @@ final class ConnectionLimits {
 
     private final HttpConfig.Connections limits;
     private final Semaphore bodyBytes;
+    private final RequestMemory requestMemory;
     private final Semaphore calls = new Semaphore(CALLS_MAX);
     private final AtomicInteger total = new AtomicInteger();
     private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
     /// Connections beyond the limits, oldest first.
     private final LinkedHashSet<ClientConnection> overLimit = new LinkedHashSet<>();
 
-    ConnectionLimits(HttpConfig.HttpLimits limits) {
+    ConnectionLimits(HttpConfig.HttpLimits limits, long heapBytes) {
         this.limits = limits.connections();
         bodyBytes = new Semaphore(limits.sizes().bufferedBytesMax());
+        requestMemory = new RequestMemory(limits.sizes().bufferedBytesMax(), heapBytes);
+    }
+
+    RequestMemory requestMemory() {
+        return requestMemory;
     }
 
     /// One permit for each byte of incomplete request bodies.

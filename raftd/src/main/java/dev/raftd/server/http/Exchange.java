@@ -47,6 +47,7 @@ final class Exchange {
     private boolean answered;
     private HttpHeaders headers = EmptyHttpHeaders.INSTANCE;
     private @Nullable Runnable disconnectTask;
+    private @Nullable Runnable releaseBody;
 
     Exchange(ClientConnection connection, String requestId) {
         this.connection = connection;
@@ -56,6 +57,30 @@ final class Exchange {
     void routed(Route to) {
         route = to.name();
         isWrite = !to.method().equals(HttpMethod.GET);
+    }
+
+    RequestMemory requestMemory() {
+        return connection.requestMemory();
+    }
+
+    /// Counts the request's body towards the limit of [RequestMemory] until the request is answered.
+    void holdBody(int bytes) throws BadRequestException {
+        if (!RequestMemory.isCounted(bytes)) {
+            return;
+        }
+        releaseBody = requestMemory().hold(bytes);
+        if (releaseBody == null) {
+            throw new BadRequestException(ErrorCode.OVERLOADED,
+                    "pending requests already take " + requestMemory().pendingBytesMax() + " bytes, which is the limit");
+        }
+    }
+
+    private void markAnswered() {
+        answered = true;
+        if (releaseBody != null) {
+            releaseBody.run();
+            releaseBody = null;
+        }
     }
 
     /// Adds a header to the response.
@@ -249,7 +274,7 @@ final class Exchange {
 
     /// Starts a streaming response.
     ClientConnection.StreamOutput stream() {
-        answered = true;
+        markAnswered();
         return connection.streamOutput(this);
     }
 
@@ -278,7 +303,7 @@ final class Exchange {
         if (answered) {
             throw new IllegalStateException("request " + requestId + " was answered twice");
         }
-        answered = true;
+        markAnswered();
         connection.answer(this, response, last);
     }
 }

@@ -18,6 +18,11 @@ public abstract class ForwardingCall implements GrpcCall {
     }
 
     @Override
+    public RequestMemory memory() {
+        return call.memory();
+    }
+
+    @Override
     public void send(MessageLite message) {
         call.send(message);
     }

@@ -11,6 +11,11 @@ public interface GrpcCall {
     @Nullable
     String metadata(String name);
 
+    /// The memory limits that all requests share.
+    default RequestMemory memory() {
+        return RequestMemory.UNLIMITED;
+    }
+
     void send(MessageLite message);
 
     /// Sends an encoded message. The array must not be changed afterwards.

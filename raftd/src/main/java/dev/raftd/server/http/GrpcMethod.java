@@ -1,6 +1,8 @@
 package dev.raftd.server.http;
 
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import java.util.function.BiConsumer;
@@ -30,7 +32,7 @@ public interface GrpcMethod {
     ///
     /// @param handler  answers one request and ends the call passed to it
     /// @param rewriter see [AtLeader]
-    record EachAtLeader<T extends MessageLite>(Parser<T> parser, BiConsumer<T, GrpcCall> handler, Supplier<UnaryOperator<byte[]>> rewriter)
+    record EachAtLeader<T extends Message>(Parser<T> parser, BiConsumer<T, GrpcCall> handler, Supplier<UnaryOperator<byte[]>> rewriter)
             implements
                 GrpcMethod {
         @Override
@@ -54,8 +56,10 @@ public interface GrpcMethod {
     }
 
     /// A method that takes one request, which is served when the client has finished sending.
-    static <T extends MessageLite> GrpcMethod unary(Parser<T> parser, BiConsumer<T, GrpcCall> handler) {
-        return call -> new UnaryHandler<>(parser, handler, call);
+    static <T extends Message> GrpcMethod unary(Parser<T> parser, BiConsumer<T, ? super PendingCall> handler) {
+        // unknown fields can take 50 times their encoded size
+        Parser<T> knownFields = DiscardUnknownFieldsParser.wrap(parser);
+        return call -> new UnaryHandler<>(knownFields, handler, call);
     }
 
     /// Ends calls that send a second request, which the handler could mistake for the first.
@@ -102,35 +106,47 @@ public interface GrpcMethod {
     }
 
     /// Handles the single request of a unary or server-streaming call. The request is served once the client has finished sending, so a
-    /// call with a second request has no effect.
+    /// call with a second request has no effect. Until then it stays encoded, because a parsed message can be much larger.
     final class UnaryHandler<T extends MessageLite> implements GrpcHandler {
         private final Parser<T> parser;
-        private final BiConsumer<T, GrpcCall> handler;
-        private final GrpcCall call;
-        private @Nullable T request;
+        private final BiConsumer<T, ? super PendingCall> handler;
+        private final PendingCall call;
+        private byte @Nullable [] request;
 
-        private UnaryHandler(Parser<T> parser, BiConsumer<T, GrpcCall> handler, GrpcCall call) {
+        private UnaryHandler(Parser<T> parser, BiConsumer<T, ? super PendingCall> handler, GrpcCall call) {
             this.parser = parser;
             this.handler = handler;
-            this.call = call;
+            this.call = new PendingCall(call);
         }
 
         @Override
-        public void message(byte[] message) throws InvalidProtocolBufferException {
+        public void message(byte[] message) {
             if (request != null) {
                 call.end(SECOND_REQUEST);
                 return;
             }
-            request = parser.parseFrom(message);
+            request = message;
         }
 
         @Override
         public void halfClosed() {
-            if (request == null) {
+            byte[] encoded = request;
+            request = null;
+            if (encoded == null) {
                 call.end(new GrpcStatus(GrpcStatus.GrpcCode.INTERNAL, "the request message is missing"));
                 return;
             }
-            handler.accept(request, call);
+            try {
+                call.hold(encoded.length);
+                handler.accept(parser.parseFrom(encoded), call);
+            } catch (GrpcException e) {
+                call.end(e.status());
+            } catch (InvalidProtocolBufferException e) {
+                call.end(GrpcStream.undecodable(e));
+            } catch (RuntimeException e) {
+                call.release();
+                throw e;
+            }
         }
     }
 }

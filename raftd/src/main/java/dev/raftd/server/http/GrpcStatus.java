@@ -3,6 +3,7 @@ package dev.raftd.server.http;
 /// The status of a gRPC call: one of gRPC's codes and, unless it succeeded, a message.
 public record GrpcStatus(GrpcCode code, String message) {
     public static final GrpcStatus OK = new GrpcStatus(GrpcCode.OK, "");
+    public static final GrpcStatus INTERNAL_ERROR = new GrpcStatus(GrpcCode.UNKNOWN, "an internal error occurred; see the member's log");
 
     /// gRPC's codes; the ordinal is the number on the wire.
     public enum GrpcCode {

@@ -189,7 +189,7 @@ final class GrpcStream implements GrpcCall {
     private void fault(RuntimeException e) {
         LOG.error("{} failed", path, e);
         cancel();
-        finish(new GrpcStatus(GrpcStatus.GrpcCode.UNKNOWN, "an internal error occurred; see the member's log"));
+        finish(GrpcStatus.INTERNAL_ERROR);
     }
 
     // input
@@ -223,7 +223,7 @@ final class GrpcStream implements GrpcCall {
         }
     }
 
-    private static GrpcStatus undecodable(InvalidProtocolBufferException e) {
+    static GrpcStatus undecodable(InvalidProtocolBufferException e) {
         // protobuf has no exception type for its limit of 100 nested messages; each transaction takes two of them
         return String.valueOf(e.getMessage()).contains("too many levels of nesting")
                 ? new GrpcStatus(GrpcStatus.GrpcCode.INVALID_ARGUMENT,
@@ -321,6 +321,11 @@ final class GrpcStream implements GrpcCall {
     public @Nullable String metadata(String name) {
         CharSequence value = headers.get(name);
         return value == null ? null : value.toString();
+    }
+
+    @Override
+    public RequestMemory memory() {
+        return server.connectionLimits().requestMemory();
     }
 
     @Override

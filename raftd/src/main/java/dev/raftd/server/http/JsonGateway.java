@@ -8,6 +8,7 @@ import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
@@ -77,21 +78,27 @@ final class JsonGateway {
     /// A gRPC call from a client that uses JSON.
     private abstract static class JsonCall implements GrpcCall {
         final JsonMethod method;
-        final ClientRequest request;
+        /// Not the whole request, because a stream would keep its body in memory.
+        final HttpHeaders headers;
         final Exchange exchange;
         @Nullable
         GrpcHandler handler;
 
         JsonCall(JsonMethod method, ClientRequest request, Exchange exchange) {
             this.method = method;
-            this.request = request;
+            headers = request.headers();
             this.exchange = exchange;
         }
 
         /// JSON clients send gRPC's `token` metadata in the header `Authorization`.
         @Override
         public @Nullable String metadata(String name) {
-            return request.headers().get(name.equals("token") ? HttpHeaderNames.AUTHORIZATION : name);
+            return headers.get(name.equals("token") ? HttpHeaderNames.AUTHORIZATION : name);
+        }
+
+        @Override
+        public RequestMemory memory() {
+            return exchange.requestMemory();
         }
 
         @Override

@@ -1,0 +1,40 @@
+package dev.raftd.server.http;
+
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+
+/// Limits the memory of requests that have arrived but are not answered yet, across all connections. Thread-safe.
+public final class RequestMemory {
+    /// For calls without a connection.
+    static final RequestMemory UNLIMITED = new RequestMemory(Integer.MAX_VALUE, 0);
+    /// Smaller requests are not counted, because the limits on the number of pending requests already bound their memory.
+    private static final int UNCOUNTED_BYTES_MAX = 1 << 10;
+    /// With this heap, pending requests have the same limit as unread responses. The limit grows with the heap.
+    private static final long REFERENCE_HEAP_BYTES = 512 << 20;
+
+    private final int pendingBytesMax;
+    private final Semaphore pendingBytes;
+
+    /// @param bufferedBytesMax see [HttpConfig.RequestSizes]
+    RequestMemory(int bufferedBytesMax, long heapBytes) {
+        pendingBytesMax = Math.clamp((long) ((double) heapBytes / REFERENCE_HEAP_BYTES * bufferedBytesMax), bufferedBytesMax / 2,
+                Integer.MAX_VALUE);
+        pendingBytes = new Semaphore(pendingBytesMax);
+    }
+
+    int pendingBytesMax() {
+        return pendingBytesMax;
+    }
+
+    static boolean isCounted(int bytes) {
+        return bytes > UNCOUNTED_BYTES_MAX;
+    }
+
+    /// Counts a request until the caller runs the returned action, which it must do once.
+    ///
+    /// @return null if the limit is reached
+    @Nullable
+    Runnable hold(int bytes) {
+        return pendingBytes.tryAcquire(bytes) ? () -> pendingBytes.release(bytes) : null;
+    }
+}

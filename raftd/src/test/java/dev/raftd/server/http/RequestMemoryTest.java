@@ -1,0 +1,100 @@
+package dev.raftd.server.http;
+
+import static dev.raftd.server.http.RawHttp2Client.DATA;
+import static dev.raftd.server.http.RawHttp2Client.END_HEADERS;
+import static dev.raftd.server.http.RawHttp2Client.END_STREAM;
+import static dev.raftd.server.http.RawHttp2Client.HEADERS;
+import static dev.raftd.server.http.RawHttp2Client.PING;
+import static dev.raftd.server.http.RawHttp2Client.RST_STREAM;
+import static dev.raftd.server.http.RawHttp2Client.call;
+import static dev.raftd.server.http.RawHttp2Client.frame;
+import static dev.raftd.server.http.RawHttp2Client.join;
+import static dev.raftd.server.http.RawHttp2Client.message;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.http.HttpConfig.RequestCounts;
+import dev.raftd.server.http.HttpConfig.RequestSizes;
+import dev.raftd.server.http.RawHttp2Client.Frame;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Requests that the member has received but not answered yet. The memory limits are small.
+@Timeout(120)
+final class RequestMemoryTest extends ServerTest {
+    private static final RequestSizes D = RequestSizes.DEFAULT;
+    private static final int BUFFERED_BYTES_MAX = 512 << 10;
+    private static final int CALLS = 1_000;
+    private static final ByteString KEY = ByteString.copyFromUtf8("a");
+    private static final EtcdApi.RangeRequest.Builder LARGE_RANGE = EtcdApi.RangeRequest.newBuilder()
+            .setKey(ByteString.copyFrom(new byte[16_000]));
+
+    RequestMemoryTest() {
+        super(new RequestSizes(D.head(), D.bodyBytesMax(), D.valueBytesMax(), D.rangeBytesMax(), BUFFERED_BYTES_MAX),
+                RequestCounts.DEFAULT);
+    }
+
+    private static byte[] request(int stream, String method, MessageLite.Builder request) {
+        byte[] bytes = request.build().toByteArray();
+        return join(frame(HEADERS, END_HEADERS, stream, call("/etcdserverpb." + method)),
+                frame(DATA, END_STREAM, stream, message(0, bytes.length, bytes)));
+    }
+
+    private static byte[] cancel(int stream) {
+        return frame(RST_STREAM, 0, stream, new byte[4]);
+    }
+
+    /// Waits until the server has processed all frames.
+    private static void sync(RawHttp2Client client) throws IOException {
+        assertThat(client.send(frame(PING, 0, 0, new byte[8])).await(PING)).isNotNull();
+    }
+
+    private void answerAll(RawHttp2Client client) throws IOException {
+        requests.delaysResponses = false;
+        for (Runnable answer = requests.delayed.poll(); answer != null; answer = requests.delayed.poll()) {
+            answer.run();
+        }
+        sync(client);
+    }
+
+    /// Sends and cancels calls, which the member does not answer.
+    private void fill(RawHttp2Client client, String method, MessageLite.Builder request) throws IOException {
+        requests.delaysResponses = true;
+        for (int i = 0; i < CALLS; i++) {
+            client.send(join(request(2 * i + 1, method, request), cancel(2 * i + 1)));
+        }
+        sync(client);
+        assertThat(requests.delayed.size()).as("pending requests").isLessThan(CALLS);
+    }
+
+    @Test
+    void largeRequestsCountUntilTheyAreAnsweredEvenIfTheyAreCancelled() throws IOException {
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            fill(client, "KV/Range", LARGE_RANGE);
+            requests.delaysResponses = false;
+            assertThat(client.send(request(9_001, "KV/Range", LARGE_RANGE)).end(9_001)).extracting(Frame::grpcStatus).isEqualTo(8);
+            String large = "{\"value\":\"" + "x".repeat(20_000) + "\"}";
+            assertThat(ask("PUT /v1/kv/a", large).status()).isEqualTo(503);
+            assertThat(ask("POST /v3/kv/range", "{\"key\":\"" + "x".repeat(40_000) + "\"}").status()).isEqualTo(429);
+            assertThat(ask("POST /v3/kv/range", "{\"key\":\"aw==\"}").status()).as("small requests are served").isEqualTo(200);
+            answerAll(client);
+            assertThat(client.send(request(9_003, "KV/Range", LARGE_RANGE)).end(9_003)).extracting(Frame::grpcStatus).isEqualTo(0);
+            for (int i = 0; i < 100; i++) {
+                assertThat(ask("PUT /v1/kv/a", large).status()).isEqualTo(200);
+            }
+        }
+    }
+
+    @Test
+    void aShortTransactionWithManyComparisonsCounts() throws IOException {
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            fill(client, "KV/Txn", EtcdApi.TxnRequest.newBuilder()
+                    .addAllCompare(Collections.nCopies(128, EtcdApi.Compare.newBuilder().setKey(KEY).build())));
+        }
+    }
+}
