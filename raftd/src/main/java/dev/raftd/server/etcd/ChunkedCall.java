@@ -106,7 +106,7 @@ abstract class ChunkedCall implements GrpcHandler {
     }
 
     @Override
-    public final void cancelled() {
+    public void cancelled() {
         ended = true;
         if (!creatingChunk) {
             close();

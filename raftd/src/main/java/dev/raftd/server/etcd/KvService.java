@@ -1,6 +1,7 @@
 package dev.raftd.server.etcd;
 
 import com.google.protobuf.MessageLite;
+import dev.raftd.server.http.AsyncSemaphore;
 import dev.raftd.server.http.GrpcCall;
 import dev.raftd.server.http.GrpcException;
 import dev.raftd.server.http.GrpcMethod;
@@ -32,6 +33,7 @@ final class KvService {
     private final EtcdServices.Limits limits;
     private final Executor background;
     private final Set<ChunkedCall> rangeStreams = ConcurrentHashMap.newKeySet();
+    private final AsyncSemaphore streamPermits = new AsyncSemaphore(RangeStreamCall.STREAMS_MAX);
 
     KvService(Requests requests, Headers headers, EtcdServices.Limits limits, Executor background) {
         this.requests = requests;
@@ -44,7 +46,8 @@ final class KvService {
         return Map.of(
                 "/etcdserverpb.KV/Range", GrpcMethod.unary(EtcdApi.RangeRequest.parser(), this::range),
                 "/etcdserverpb.KV/RangeStream",
-                GrpcMethod.oneRequest(call -> new RangeStreamCall(call, requests, headers, background, rangeStreams)),
+                GrpcMethod.oneRequest(
+                        call -> new RangeStreamCall(new PendingCall(call), requests, headers, background, streamPermits, rangeStreams)),
                 "/etcdserverpb.KV/Put", GrpcMethod.unary(EtcdApi.PutRequest.parser(), this::put),
                 "/etcdserverpb.KV/DeleteRange", GrpcMethod.unary(EtcdApi.DeleteRangeRequest.parser(), this::delete),
                 "/etcdserverpb.KV/Txn", GrpcMethod.unary(EtcdApi.TxnRequest.parser(), this::transaction),

@@ -148,5 +148,10 @@ public interface GrpcMethod {
                 throw e;
             }
         }
+
+        @Override
+        public void cancelled() {
+            call.cancelled();
+        }
     }
 }

@@ -1,11 +1,18 @@
 package dev.raftd.server.http;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// A call that holds shared resources until the server ends it. A cancellation does not release them, because the member still keeps the
-/// request until it is answered. Confined to the call's event loop, except for the methods of [GrpcCall].
+/// A call that holds shared resources until the server ends it. A cancellation releases them only while the call waits for
+/// permits; later, the member keeps the request until it is answered. Confined to the call's event loop, except for the methods of
+/// [GrpcCall].
 public final class PendingCall extends ForwardingCall {
+    private static final Logger LOG = LoggerFactory.getLogger(PendingCall.class);
+
     private volatile @Nullable Runnable release;
+    private boolean waiting;
+    private boolean cancelled;
 
     public PendingCall(GrpcCall call) {
         super(call);
@@ -23,6 +30,39 @@ public final class PendingCall extends ForwardingCall {
             throw new GrpcException(GrpcStatus.GrpcCode.RESOURCE_EXHAUSTED, "etcdserver: too many requests");
         }
         onRelease(held);
+    }
+
+    /// Runs a task on the event loop once the call has acquired permits, unless the call is cancelled before that.
+    public void acquire(AsyncSemaphore semaphore, long permits, Runnable task) {
+        if (cancelled) {
+            release();
+            return;
+        }
+        AsyncSemaphore.Claim claim = semaphore.claim(permits);
+        onRelease(claim::release);
+        waiting = true;
+        claim.acquire(() -> execute(() -> resume(task)));
+    }
+
+    private void resume(Runnable task) {
+        waiting = false;
+        if (cancelled) {
+            return;
+        }
+        try {
+            task.run();
+        } catch (RuntimeException e) {
+            LOG.error("a gRPC call failed", e);
+            end(GrpcStatus.INTERNAL_ERROR);
+        }
+    }
+
+    /// Must be called by the call's handler; see [GrpcHandler#cancelled].
+    public void cancelled() {
+        cancelled = true;
+        if (waiting) {
+            release();
+        }
     }
 
     private void onRelease(Runnable task) {

@@ -97,4 +97,34 @@ final class RequestMemoryTest extends ServerTest {
                     .addAllCompare(Collections.nCopies(128, EtcdApi.Compare.newBuilder().setKey(KEY).build())));
         }
     }
+
+    /// Starts 100 calls and cancels all except the last one, which must be served in the end.
+    private void assertCallsWait(String method, MessageLite.Builder request, int concurrentMax) throws IOException {
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            requests.delaysResponses = true;
+            for (int stream = 1; stream < 200; stream += 2) {
+                client.send(request(stream, method, request));
+            }
+            for (int stream = 1; stream < 199; stream += 2) {
+                client.send(cancel(stream));
+            }
+            sync(client);
+            assertThat(requests.openViews()).isEqualTo(concurrentMax);
+            requests.delaysResponses = false;
+            List.copyOf(requests.delayed).forEach(Runnable::run);
+            assertThat(client.end(199)).extracting(Frame::grpcStatus).isEqualTo(0);
+            assertThat(requests.calls).as("cancelled calls do not run").hasSize(concurrentMax + 1);
+        }
+    }
+
+    @Test
+    void rangeStreamsWaitWithoutAView() throws IOException {
+        assertCallsWait("KV/RangeStream", EtcdApi.RangeRequest.newBuilder().setKey(KEY), 64);
+    }
+
+    @Test
+    void fewerSortedRangeStreamsRunAtOnce() throws IOException {
+        assertCallsWait("KV/RangeStream",
+                EtcdApi.RangeRequest.newBuilder().setKey(KEY).setSortOrder(EtcdApi.RangeRequest.SortOrder.DESCEND), 8);
+    }
 }
