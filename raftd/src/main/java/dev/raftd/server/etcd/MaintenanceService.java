@@ -5,11 +5,13 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.server.etcd.CompactionHash.RevisionHash;
+import dev.raftd.server.http.AsyncSemaphore;
 import dev.raftd.server.http.EtcdVersion;
 import dev.raftd.server.http.GrpcCall;
 import dev.raftd.server.http.GrpcException;
 import dev.raftd.server.http.GrpcMethod;
 import dev.raftd.server.http.GrpcStatus;
+import dev.raftd.server.http.PendingCall;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.StoreAlarm;
 import dev.raftd.server.kv.StoreRefusal;
@@ -24,7 +26,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -41,8 +42,9 @@ final class MaintenanceService {
     private final Executor background;
     private final Semaphore snapshots = new Semaphore(SNAPSHOTS_MAX);
     private final Set<ChunkedCall> snapshotCalls = ConcurrentHashMap.newKeySet();
-    /// Only one hash is computed at a time, because each computation builds a list of all versions of all keys.
-    private final ReentrantLock hashing = new ReentrantLock();
+    /// Only one hash is computed at a time, because each computation builds a list of all versions of all keys. Further calls wait
+    /// without a view.
+    private final AsyncSemaphore hashing = new AsyncSemaphore(1);
     private final CompactionHash compactionHash;
 
     /// @param background runs tasks that read the whole store or wait for the disk
@@ -180,12 +182,12 @@ final class MaintenanceService {
         }).build();
     }
 
-    private void hash(EtcdApi.HashRequest request, GrpcCall call) {
+    private void hash(EtcdApi.HashRequest request, PendingCall call) {
         withHash(call, 0, (view, hash) -> call
                 .respond(EtcdApi.HashResponse.newBuilder().setHeader(headers.at(view.revision())).setHash(hash.hash()).build()));
     }
 
-    private void hashKv(EtcdApi.HashKVRequest request, GrpcCall call) {
+    private void hashKv(EtcdApi.HashKVRequest request, PendingCall call) {
         withHash(call, Math.max(0, request.getRevision()), (view, hash) -> call.respond(EtcdApi.HashKVResponse.newBuilder()
                 .setHeader(headers.at(view.revision()))
                 .setHash(hash.hash())
@@ -200,18 +202,18 @@ final class MaintenanceService {
     }
 
     /// @param revision 0 for the current one
-    private void withHash(GrpcCall call, long revision, HashConsumer consumer) {
-        requests.read(true, CallReply.of(call, view -> background.execute(() -> {
-            hashing.lock();
+    private void withHash(PendingCall call, long revision, HashConsumer consumer) {
+        call.acquire(hashing, 1, () -> requests.read(true, CallReply.of(call, view -> background.execute(() -> {
             try (view) {
                 CallReply.run(call, () -> {
                     requireReadable(view, revision);
                     consumer.answer(view, hash(view, revision));
                 });
-            } finally {
-                hashing.unlock();
+            } catch (RuntimeException e) {
+                call.end(GrpcStatus.INTERNAL_ERROR);
+                throw e;
             }
-        })));
+        }))));
     }
 
     /// A request for the current revision (0) never uses [CompactionHash]: a member that restarted after the compaction no longer has that

@@ -127,4 +127,9 @@ final class RequestMemoryTest extends ServerTest {
         assertCallsWait("KV/RangeStream",
                 EtcdApi.RangeRequest.newBuilder().setKey(KEY).setSortOrder(EtcdApi.RangeRequest.SortOrder.DESCEND), 8);
     }
+
+    @Test
+    void hashesWaitWithoutAView() throws IOException {
+        assertCallsWait("Maintenance/HashKV", EtcdApi.HashKVRequest.newBuilder(), 1);
+    }
 }
