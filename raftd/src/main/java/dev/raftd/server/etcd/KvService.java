@@ -7,6 +7,7 @@ import dev.raftd.server.http.GrpcException;
 import dev.raftd.server.http.GrpcMethod;
 import dev.raftd.server.http.GrpcStatus;
 import dev.raftd.server.http.PendingCall;
+import dev.raftd.server.http.RequestMemory;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.OperationResult;
 import dev.raftd.server.kv.RangeQuery;
@@ -107,7 +108,7 @@ final class KvService {
         });
     }
 
-    private void delete(EtcdApi.DeleteRangeRequest request, GrpcCall call) {
+    private void delete(EtcdApi.DeleteRangeRequest request, PendingCall call) {
         CallReply.run(call, () -> {
             Write write = Write.of(Messages.delete(request));
             limits.requireSize(request);
@@ -153,18 +154,24 @@ final class KvService {
         return count;
     }
 
-    /// Rejects a write whose response would be too large.
-    private void writeIfResponseFits(GrpcCall call, Write transaction, KvResponse response) {
+    /// Rejects a write whose response would be too large, and delays it until there is memory for the response.
+    private void writeIfResponseFits(PendingCall call, Write transaction, KvResponse response) {
         if (!transaction.mayReturnManyKeys()) {
             write(call, transaction, response);
             return;
         }
         // check the size of the response before the write is proposed, because it cannot be rejected once it is in the log
         requests.read(true, CallReply.of(call, view -> {
+            long bytes;
             try (view) {
-                requireSize(view.sizeBytes(transaction, RESPONSE_BYTES_MAX));
+                bytes = view.sizeBytes(transaction, RESPONSE_BYTES_MAX);
             }
-            write(call, transaction, response);
+            requireSize(bytes);
+            if (RequestMemory.isLargeResult(bytes)) {
+                call.acquire(call.memory().resultBytes(), bytes, () -> write(call, transaction, response));
+            } else {
+                write(call, transaction, response);
+            }
         }));
     }
 

@@ -415,6 +415,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         request = null;
         if (!channel().isActive() || state == ClientConnectionState.CLOSING) {
             response.release();
+            answered.responseWritten();
             return;
         }
         if (head) {
@@ -429,6 +430,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         ChannelFuture future = out().write(response).addListener(f -> {
             unreadLargeResponses -= largeCount;
             release.run();
+            answered.responseWritten();
         });
         if (closes) {
             enterClosing();
@@ -560,7 +562,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         HttpConfig.ClientTimeouts times = server.config().limits().times().client();
         long now = System.nanoTime();
         boolean blocksWatches = (unreadLargeResponses > 0 || unreadEvents.sharedBytes() > 0) && largeResponses().hasWaitingWatches();
-        if (out().isStuck(now, blocksWatches ? Math.min(LargeResponses.STALL_MILLIS, times.responseMillis()) : times.responseMillis())) {
+        boolean blocksOthers = blocksWatches || unreadLargeResponses > 0 && requestMemory().resultBytes().hasWaiters();
+        if (out().isStuck(now, blocksOthers ? Math.min(LargeResponses.STALL_MILLIS, times.responseMillis()) : times.responseMillis())) {
             close();
             return;
         }

@@ -48,6 +48,7 @@ final class Exchange {
     private HttpHeaders headers = EmptyHttpHeaders.INSTANCE;
     private @Nullable Runnable disconnectTask;
     private @Nullable Runnable releaseBody;
+    private AsyncSemaphore.@Nullable Claim resultMemory;
 
     Exchange(ClientConnection connection, String requestId) {
         this.connection = connection;
@@ -72,6 +73,29 @@ final class Exchange {
         if (releaseBody == null) {
             throw new BadRequestException(ErrorCode.OVERLOADED,
                     "pending requests already take " + requestMemory().pendingBytesMax() + " bytes, which is the limit");
+        }
+    }
+
+    /// Runs a write once there is memory for its result. The memory stays reserved until the response is written.
+    void reserveResult(long bytes, Runnable write) {
+        if (!RequestMemory.isLargeResult(bytes)) {
+            write.run();
+            return;
+        }
+        AsyncSemaphore.Claim claim = requestMemory().resultBytes().claim(bytes);
+        resultMemory = claim;
+        onDisconnect(() -> {
+            if (claim.cancel()) {
+                problem(ErrorCode.OVERLOADED, "the client closed the connection while the request was waiting for memory");
+            }
+        });
+        claim.acquire(() -> later(write));
+    }
+
+    /// The response was written to the socket, or dropped.
+    void responseWritten() {
+        if (resultMemory != null) {
+            resultMemory.release();
         }
     }
 

@@ -9,17 +9,32 @@ public final class RequestMemory {
     static final RequestMemory UNLIMITED = new RequestMemory(Integer.MAX_VALUE, 0);
     /// Smaller requests are not counted, because the limits on the number of pending requests already bound their memory.
     private static final int UNCOUNTED_BYTES_MAX = 1 << 10;
+    /// Writes with smaller results never wait for memory.
+    private static final int UNCOUNTED_RESULT_BYTES_MAX = 4 << 10;
     /// With this heap, pending requests have the same limit as unread responses. The limit grows with the heap.
     private static final long REFERENCE_HEAP_BYTES = 512 << 20;
 
     private final int pendingBytesMax;
     private final Semaphore pendingBytes;
+    private final AsyncSemaphore resultBytes;
 
     /// @param bufferedBytesMax see [HttpConfig.RequestSizes]
     RequestMemory(int bufferedBytesMax, long heapBytes) {
         pendingBytesMax = Math.clamp((long) ((double) heapBytes / REFERENCE_HEAP_BYTES * bufferedBytesMax), bufferedBytesMax / 2,
                 Integer.MAX_VALUE);
         pendingBytes = new Semaphore(pendingBytesMax);
+        // a result exists twice while it is encoded
+        resultBytes = new AsyncSemaphore(bufferedBytesMax / 2);
+    }
+
+    /// One permit for each byte that proposed writes are expected to return. A write acquires them before it is proposed, because it
+    /// cannot be rejected later.
+    public AsyncSemaphore resultBytes() {
+        return resultBytes;
+    }
+
+    public static boolean isLargeResult(long bytes) {
+        return bytes > UNCOUNTED_RESULT_BYTES_MAX;
     }
 
     int pendingBytesMax() {

@@ -94,7 +94,7 @@ final class TxnEndpoint {
                 exchange.problem(ErrorCode.INVALID_ARGUMENT, "the keys and values that the transaction reads exceed "
                         + bytesMax + " bytes; read them in pages with GET " + Paths.KV);
             } else {
-                transaction(write, id, bytes, exchange);
+                exchange.reserveResult(bytes, () -> transaction(write, id, bytes, exchange));
             }
         }));
     }

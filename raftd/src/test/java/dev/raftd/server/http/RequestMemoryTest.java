@@ -132,4 +132,31 @@ final class RequestMemoryTest extends ServerTest {
     void hashesWaitWithoutAView() throws IOException {
         assertCallsWait("Maintenance/HashKV", EtcdApi.HashKVRequest.newBuilder(), 1);
     }
+
+    @Test
+    void writesWithLargeResultsWaitBeforeTheyAreProposed() throws Exception {
+        ask("PUT /v1/kv/a", "{\"value\":\"" + "x".repeat(BUFFERED_BYTES_MAX / 3) + "\"}");
+        EtcdApi.TxnRequest.Builder txn = EtcdApi.TxnRequest.newBuilder()
+                .addSuccess(EtcdApi.RequestOp.newBuilder().setRequestPut(EtcdApi.PutRequest.newBuilder().setKey(KEY.concat(KEY))))
+                .addSuccess(EtcdApi.RequestOp.newBuilder()
+                        .setRequestRange(EtcdApi.RangeRequest.newBuilder().setKey(KEY).setRangeEnd(ByteString.copyFromUtf8("b"))));
+        String body = "{\"then\":[{\"put\":\"x\",\"value\":\"y\"},{\"get\":\"a\",\"prefix\":true}]}";
+        requests.delaysResponses = true;
+        try (RawHttp2Client grpc = new RawHttp2Client(port); RawClient http = new RawClient(port)) {
+            grpc.send(request(1, "KV/Txn", txn));
+            requests.delayed.take().run();
+            Runnable firstWrite = requests.delayed.take();
+            http.send(RawClient.request("POST /v1/txn", body));
+            requests.delayed.take().run();
+            grpc.send(request(3, "KV/Txn", txn));
+            requests.delayed.take().run();
+            sync(grpc);
+            sync(grpc);
+            assertThat(requests.delayed).as("further proposals").isEmpty();
+            firstWrite.run();
+            requests.delayed.take().run();
+            assertThat(http.response().status()).isEqualTo(200);
+            assertThat(requests.delayed.take()).as("the last proposal").isNotNull();
+        }
+    }
 }
