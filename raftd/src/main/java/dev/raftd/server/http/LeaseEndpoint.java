@@ -3,6 +3,7 @@ package dev.raftd.server.http;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
+import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.LeaseRequest;
 import dev.raftd.api.LeaseResponse;
@@ -11,6 +12,7 @@ import dev.raftd.api.Paths;
 import dev.raftd.api.RevisionResponse;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.Lease;
+import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.lease.LeaseClock.LeaseTime;
 import dev.raftd.server.replica.CommandResult;
 import dev.raftd.server.replica.Requests;
@@ -77,13 +79,28 @@ final class LeaseEndpoint {
                 exchange.problem(ErrorCode.LEASE_NOT_FOUND, "lease " + LeaseIds.text(id) + " does not exist or has expired");
                 return;
             }
-            requests.read(true, exchange.reply(store -> {
-                try (store) {
-                    exchange.json(leaseWriter,
-                            new LeaseResponse(LeaseIds.text(id), time.grantedSeconds(), time.remainingSeconds(), store.leaseKeys(id)));
-                }
-            }));
+            if (renew) {
+                // without the keys, a renewal never fails for lack of memory
+                exchange.json(leaseWriter, response(time, List.of()));
+            } else {
+                requests.read(true, exchange.reply(store -> respondWithKeys(time, store, exchange)));
+            }
         })));
+    }
+
+    private void respondWithKeys(LeaseTime time, StoreView store, Exchange exchange) {
+        boolean accepted = exchange.json(leaseWriter, store.leaseKeysSizeBytes(time.id()), () -> {
+            try (store) {
+                return response(time, store.leaseKeys(time.id()));
+            }
+        });
+        if (!accepted) {
+            store.close();
+        }
+    }
+
+    private static LeaseResponse response(LeaseTime time, List<Bytes> keys) {
+        return new LeaseResponse(LeaseIds.text(time.id()), time.grantedSeconds(), time.remainingSeconds(), keys);
     }
 
     void revoke(ClientRequest request, Exchange exchange) throws BadRequestException {

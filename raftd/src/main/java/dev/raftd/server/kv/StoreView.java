@@ -264,6 +264,11 @@ public final class StoreView implements AutoCloseable {
         return LeaseTable.keys(view, lease);
     }
 
+    /// The approximate memory that [#leaseKeys] needs.
+    public long leaseKeysSizeBytes(long lease) {
+        return LeaseTable.keysSizeBytes(view, lease);
+    }
+
     /// For the snapshot encoder.
     View view() {
         return view;

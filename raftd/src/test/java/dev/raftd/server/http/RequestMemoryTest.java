@@ -159,4 +159,17 @@ final class RequestMemoryTest extends ServerTest {
             assertThat(requests.delayed.take()).as("the last proposal").isNotNull();
         }
     }
+
+    @Test
+    void theKeysOfALeaseCountAsALargeResponseButDoNotBlockItsRenewal() throws IOException {
+        ask("POST /v3/lease/grant", "{\"ID\":7,\"TTL\":60}");
+        ask("POST /v3/kv/put", "{\"lease\":7,\"key\":\"" + "eHh4".repeat(30_000) + "\"}");
+        Runnable release = server.context.largeResponses().add(BUFFERED_BYTES_MAX);
+        assertThat(ask("GET /v1/leases/7").status()).isEqualTo(503);
+        assertThat(requests.openViews()).isZero();
+        assertThat(ask("POST /v1/leases/7/keep-alive").body()).contains("\"ttlSeconds\":60").doesNotContain("xxx");
+        release.run();
+        assertThat(ask("GET /v1/leases/7").body()).contains("x".repeat(90_000));
+        assertThat(requests.openViews()).isZero();
+    }
 }
