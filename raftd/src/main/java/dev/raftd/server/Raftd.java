@@ -507,14 +507,19 @@ public final class Raftd {
     }
 
     private HttpConfig.Connections connections() {
-        if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os)) {
-            return config.clients().connections();
+        HttpConfig.Connections wanted = config.clients().connections().withinHeap(Runtime.getRuntime().maxMemory());
+        if (!wanted.equals(config.clients().connections())) {
+            LOG.info("using --max-connections {} instead of {}, because each connection needs 256 KiB of heap", wanted.max(),
+                    config.clients().connections().max());
         }
-        HttpConfig.Connections allowed = config.clients().connections().within(os.getMaxFileDescriptorCount());
-        if (!allowed.equals(config.clients().connections())) {
+        if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os)) {
+            return wanted;
+        }
+        HttpConfig.Connections allowed = wanted.within(os.getMaxFileDescriptorCount());
+        if (!allowed.equals(wanted)) {
             LOG.warn(
                     "using --max-connections {} instead of {}, because this process may open only {} files; raise that limit with 'ulimit -n'",
-                    allowed.max(), config.clients().connections().max(), os.getMaxFileDescriptorCount());
+                    allowed.max(), wanted.max(), os.getMaxFileDescriptorCount());
         }
         return allowed;
     }

@@ -14,13 +14,16 @@ import org.jspecify.annotations.Nullable;
 /// such connections are allowed, and a new one evicts the oldest.
 final class ConnectionLimits {
     private static final int OVER_LIMIT_MAX = 64;
-    /// Maximum number of concurrent gRPC calls. Each takes about 2 kB while it waits.
+    /// Bounds for the limit on concurrent gRPC calls.
+    private static final int CALLS_MIN = 16_000;
     private static final int CALLS_MAX = 100_000;
+    /// A call takes about 2 KiB while it waits, and all calls may take an eighth of the heap.
+    private static final int HEAP_BYTES_PER_CALL = 16 << 10;
 
     private final HttpConfig.Connections limits;
     private final Semaphore bodyBytes;
     private final RequestMemory requestMemory;
-    private final Semaphore calls = new Semaphore(CALLS_MAX);
+    private final Semaphore calls;
     private final AtomicInteger total = new AtomicInteger();
     private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
     /// Connections beyond the limits, oldest first.
@@ -29,6 +32,7 @@ final class ConnectionLimits {
     ConnectionLimits(HttpConfig.HttpLimits limits, long heapBytes) {
         this.limits = limits.connections();
         bodyBytes = new Semaphore(limits.sizes().bufferedBytesMax());
+        calls = new Semaphore(Math.clamp(heapBytes / HEAP_BYTES_PER_CALL, CALLS_MIN, CALLS_MAX));
         requestMemory = new RequestMemory(limits.sizes().bufferedBytesMax(), heapBytes);
     }
 

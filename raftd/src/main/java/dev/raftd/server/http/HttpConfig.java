@@ -47,9 +47,16 @@ public record HttpConfig(long id, String listenHost, int listenPort, Set<String>
     public record Connections(int max, int perAddressMax) {
         public static final Connections DEFAULT = new Connections(8_192, 4_096);
         private static final int RESERVED_FILES = 512;
+        /// A connection can buffer 64 KiB outside the shared limits, and all connections may take a quarter of the heap.
+        private static final int HEAP_BYTES_PER_CONNECTION = 256 << 10;
 
         public Connections {
             requirePositive(max, perAddressMax);
+        }
+
+        /// Lowers the total to fit the heap.
+        public Connections withinHeap(long heapBytes) {
+            return new Connections(Math.clamp(heapBytes / HEAP_BYTES_PER_CONNECTION, 1, max), perAddressMax);
         }
 
         /// Lowers the total to fit the process's open file limit. Reserves some file descriptors for the log, snapshots and peers.

@@ -1,7 +1,9 @@
 package dev.raftd.server.http;
 
 import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
@@ -13,13 +15,24 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the API's records. Each endpoint creates its readers and writers once and reuses them.
 final class JsonBodies {
     static final String MEDIA_TYPE = "application/json";
-    private static final ObjectMapper MAPPER = ApiJson.strict();
+    /// Limits the memory of a parsed body: `{},` has three bytes, but takes more than 100 in a tree.
+    static final int ELEMENTS_MAX = 200_000;
+    static final String TOO_MANY_ELEMENTS = "the body has more than " + ELEMENTS_MAX + " JSON elements; split the request";
+    private static final ObjectMapper MAPPER = mapper();
 
     private JsonBodies() {}
+
+    private static ObjectMapper mapper() {
+        ObjectMapper mapper = ApiJson.strict();
+        JsonFactory factory = mapper.getFactory();
+        factory.setStreamReadConstraints(factory.streamReadConstraints().rebuild().maxTokenCount(ELEMENTS_MAX).build());
+        return mapper;
+    }
 
     static ObjectReader reader(Class<?> type) {
         return MAPPER.readerFor(type);
@@ -50,12 +63,18 @@ final class JsonBodies {
                     + BadRequestException.quoted(e.getPropertyName()) + "; supported fields are "
                     + String.join(", ", e.getKnownPropertyIds().stream().map(Object::toString).sorted().toList()));
         } catch (JsonMappingException e) {
-            throw new BadRequestException(ErrorCode.MALFORMED_JSON, describe(e));
+            throw new BadRequestException(ErrorCode.MALFORMED_JSON, hasTooManyElements(e.getCause()) ? TOO_MANY_ELEMENTS : describe(e));
         } catch (JacksonException e) {
-            throw new BadRequestException(ErrorCode.MALFORMED_JSON, "the body is not valid JSON" + location(e));
+            throw new BadRequestException(ErrorCode.MALFORMED_JSON,
+                    hasTooManyElements(e) ? TOO_MANY_ELEMENTS : "the body is not valid JSON" + location(e));
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /// Jackson uses one exception type for all of its limits.
+    private static boolean hasTooManyElements(@Nullable Throwable e) {
+        return e instanceof StreamConstraintsException && String.valueOf(e.getMessage()).startsWith("Token count");
     }
 
     private static String describe(JsonMappingException e) {

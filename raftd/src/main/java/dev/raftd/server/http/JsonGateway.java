@@ -39,6 +39,7 @@ final class JsonGateway {
     void serve(JsonMethod method, ClientRequest request, Exchange exchange) {
         JsonCall call = method.streaming() ? new StreamCall(method, request, exchange) : new UnaryCall(method, request, exchange);
         try {
+            requireFewElements(request.body());
             Message.Builder message = method.request().newBuilderForType();
             String json = new String(request.body(), StandardCharsets.UTF_8);
             PARSER.merge(json.isBlank() ? "{}" : json, message);
@@ -51,6 +52,16 @@ final class JsonGateway {
             call.end(new GrpcStatus(GrpcStatus.GrpcCode.INVALID_ARGUMENT, e.getMessage()));
         } catch (GrpcException e) {
             call.end(e.status());
+        }
+    }
+
+    /// Counts the characters that start an element; the lenient parser also accepts `;`. Keys and values are base64, so they have none.
+    private static void requireFewElements(byte[] body) throws GrpcException {
+        int elements = 0;
+        for (byte b : body) {
+            if ((b == ',' || b == ';' || b == '{' || b == '[') && ++elements > JsonBodies.ELEMENTS_MAX) {
+                throw new GrpcException(GrpcStatus.GrpcCode.INVALID_ARGUMENT, "raftd: " + JsonBodies.TOO_MANY_ELEMENTS);
+            }
         }
     }
 

@@ -165,9 +165,9 @@ final class Http2BadInputTest {
     void callsAboveTheLimitOfTheMemberAreRefusedUntilOneEnds() throws IOException {
         List<RawHttp2Client> full = new ArrayList<>();
         try (RawHttp2Client client = new RawHttp2Client(port)) {
-            while (full.size() < 10) {
+            for (int left = server.context.connectionLimits().calls().availablePermits(); left > 0; left -= 10_000) {
                 full.add(new RawHttp2Client(port));
-                openCalls(full.getLast(), 10_000);
+                openCalls(full.getLast(), Math.min(left, 10_000));
             }
             assertRefused(client, 1);
             full.getFirst().send(frame(RST_STREAM, 0, 1, new byte[4])).send(frame(PING, 0, 0, new byte[8])).await(PING);

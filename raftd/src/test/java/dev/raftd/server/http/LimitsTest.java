@@ -209,6 +209,14 @@ class LimitsTest extends ServerTest {
     }
 
     @Test
+    void theLimitsOnConnectionsAndCallsFollowTheHeap() {
+        assertThat(Connections.DEFAULT.withinHeap(400 << 20).max()).isEqualTo(1_600);
+        assertThat(Connections.DEFAULT.withinHeap(4L << 30)).isEqualTo(Connections.DEFAULT);
+        assertThat(new ConnectionLimits(HttpConfig.HttpLimits.DEFAULT, 400 << 20).calls().availablePermits()).isEqualTo(25_600);
+        assertThat(new ConnectionLimits(HttpConfig.HttpLimits.DEFAULT, 4L << 30).calls().availablePermits()).isEqualTo(100_000);
+    }
+
+    @Test
     void readysAreStreamed() throws Exception {
         try (RawClient client = new RawClient(port)) {
             RawClient.Response head = client.send(RawClient.request("GET /v1/ready/stream", "")).response();

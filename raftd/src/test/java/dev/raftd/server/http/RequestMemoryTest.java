@@ -172,4 +172,12 @@ final class RequestMemoryTest extends ServerTest {
         assertThat(ask("GET /v1/leases/7").body()).contains("x".repeat(90_000));
         assertThat(requests.openViews()).isZero();
     }
+
+    @Test
+    void jsonWithTooManyElementsIsRejectedBeforeItFillsTheHeap() throws IOException {
+        String elements = "[" + "0,".repeat(210_000) + "0]";
+        assertThat(ask("POST /v3/kv/range", "{\"key\":\"aw==\",\"x\":" + elements + "}").body()).contains("more than 200000 JSON elements");
+        assertThat(ask("PUT /v1/kv/a", "{\"value\":{\"base64\":" + elements + "}}").body()).contains("more than 200000 JSON elements");
+        assertThat(ask("PUT /v1/kv/a", "{\"value\":\"" + elements + "\"}").status()).isEqualTo(200);
+    }
 }
