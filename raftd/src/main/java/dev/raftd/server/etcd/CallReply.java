@@ -18,7 +18,7 @@ final class CallReply {
     }
 
     static <T> Reply<T> of(GrpcCall call, ValueReply<T> answer) {
-        return result -> call.execute(() -> {
+        return Reply.on(call::execute, result -> {
             switch (result) {
                 case Result.Ok<T>(T value) -> answer(call, answer, value);
                 case Result.Failed<T> failed -> call.end(EtcdErrors.of(failed.failure()));

@@ -160,7 +160,7 @@ final class Exchange {
 
     /// Creates a reply that passes the value to the event loop, or sends the failure.
     <T> Reply<T> reply(Consumer<T> ok) {
-        return answer -> later(() -> {
+        return Reply.on(this::later, answer -> {
             switch (answer) {
                 case Result.Ok<T>(T value) -> ok.accept(value);
                 case Result.Failed<T>(Failure failure) -> failed(failure);

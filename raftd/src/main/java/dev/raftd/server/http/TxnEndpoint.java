@@ -79,7 +79,7 @@ final class TxnEndpoint {
             });
         }
         RequestId id = KvEndpoint.requestId(request);
-        if (!write.mayReturnManyKeys()) {
+        if (!write.mayReturnKeys()) {
             transaction(write, id, 0, exchange);
             return;
         }

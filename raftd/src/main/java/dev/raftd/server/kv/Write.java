@@ -59,6 +59,11 @@ public record Write(List<Compare> compares, List<Operation> operations, List<Ope
         return keysReturned() > 1;
     }
 
+    /// Whether the result may contain a key-value.
+    public boolean mayReturnKeys() {
+        return keysReturned() > 0;
+    }
+
     /// Maximum number of key-values in the result; a range counts as two.
     private int keysReturned() {
         return Math.max(keysReturned(operations), keysReturned(otherwise));

@@ -120,6 +120,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
     private final SegmentedLog log;
     private final SnapshotFiles files;
     private final Executor background;
+    private final DeferredResults deferredResults;
     private final LongSupplier nanoTime;
     private final PeerProbe probe;
     private final Instruments instruments;
@@ -151,6 +152,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         self = config.self().id();
         log = stored.log();
         background = environment.background;
+        deferredResults = new DeferredResults(background);
         nanoTime = environment.nanoTime;
         probe = environment.probe;
         instruments = instruments(environment.recording);
@@ -464,11 +466,11 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
     private void answer(Result<CommandResult> result, @Nullable RequestId requestId, Reply<CommandResult> reply) {
         if (result instanceof Result.Ok<CommandResult>(CommandResult done) && done.result() instanceof WriteResult.DeferredRead deferred) {
             StoreView view = processor.view().reader().get();
-            background.execute(() -> {
+            deferredResults.answer(() -> {
                 try (view) {
-                    reply.ok(new CommandResult(done.index(), done.term(), view.read(deferred)));
+                    return new CommandResult(done.index(), done.term(), view.read(deferred));
                 }
-            });
+            }, reply);
         } else if (exceedsQuota(result) && raisesSpaceAlarm() && !isStaleQuotaRejection(requestId)
                 && !processor.view().store().spaceAlarm()) {
             // as in etcd, raise the alarm before the client receives the error

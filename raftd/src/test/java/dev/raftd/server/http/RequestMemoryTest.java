@@ -161,6 +161,14 @@ final class RequestMemoryTest extends ServerTest {
     }
 
     @Test
+    void aTransactionThatReturnsOneValueIsMeasuredToo() throws Exception {
+        ask("PUT /v1/kv/a", "{\"value\":\"" + "x".repeat(BUFFERED_BYTES_MAX / 3) + "\"}");
+        requests.calls.clear();
+        assertThat(ask("POST /v1/txn", "{\"then\":[{\"put\":\"x\",\"value\":\"y\"},{\"get\":\"a\"}]}").status()).isEqualTo(200);
+        assertThat(requests.calls).as("the size is checked before the write").containsExactly("read true", "write null");
+    }
+
+    @Test
     void theKeysOfALeaseCountAsALargeResponseButDoNotBlockItsRenewal() throws IOException {
         ask("POST /v3/lease/grant", "{\"ID\":7,\"TTL\":60}");
         ask("POST /v3/kv/put", "{\"lease\":7,\"key\":\"" + "eHh4".repeat(30_000) + "\"}");
