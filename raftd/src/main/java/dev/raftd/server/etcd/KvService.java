@@ -1,10 +1,13 @@
 package dev.raftd.server.etcd;
 
 import com.google.protobuf.MessageLite;
+import dev.raftd.server.http.AsyncSemaphore;
 import dev.raftd.server.http.GrpcCall;
 import dev.raftd.server.http.GrpcException;
 import dev.raftd.server.http.GrpcMethod;
 import dev.raftd.server.http.GrpcStatus;
+import dev.raftd.server.http.PendingCall;
+import dev.raftd.server.http.RequestMemory;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.OperationResult;
 import dev.raftd.server.kv.RangeQuery;
@@ -15,6 +18,7 @@ import dev.raftd.server.kv.Write;
 import dev.raftd.server.kv.WriteCheck;
 import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.replica.Requests;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,12 +27,15 @@ import java.util.concurrent.Executor;
 /// etcd's `KV` service: reads, puts, deletes, transactions, compaction.
 final class KvService {
     private static final long RESPONSE_BYTES_MAX = StoreView.RESPONSE_BYTES_MAX;
+    /// Approximate memory of a comparison or operation without its keys and values. Its encoding can be as short as five bytes.
+    private static final int TRANSACTION_ITEM_BYTES = 160;
 
     private final Requests requests;
     private final Headers headers;
     private final EtcdServices.Limits limits;
     private final Executor background;
     private final Set<ChunkedCall> rangeStreams = ConcurrentHashMap.newKeySet();
+    private final AsyncSemaphore streamPermits = new AsyncSemaphore(RangeStreamCall.STREAMS_MAX);
 
     KvService(Requests requests, Headers headers, EtcdServices.Limits limits, Executor background) {
         this.requests = requests;
@@ -41,7 +48,8 @@ final class KvService {
         return Map.of(
                 "/etcdserverpb.KV/Range", GrpcMethod.unary(EtcdApi.RangeRequest.parser(), this::range),
                 "/etcdserverpb.KV/RangeStream",
-                GrpcMethod.oneRequest(call -> new RangeStreamCall(call, requests, headers, background, rangeStreams)),
+                GrpcMethod.oneRequest(
+                        call -> new RangeStreamCall(new PendingCall(call), requests, headers, background, streamPermits, rangeStreams)),
                 "/etcdserverpb.KV/Put", GrpcMethod.unary(EtcdApi.PutRequest.parser(), this::put),
                 "/etcdserverpb.KV/DeleteRange", GrpcMethod.unary(EtcdApi.DeleteRangeRequest.parser(), this::delete),
                 "/etcdserverpb.KV/Txn", GrpcMethod.unary(EtcdApi.TxnRequest.parser(), this::transaction),
@@ -101,7 +109,7 @@ final class KvService {
         });
     }
 
-    private void delete(EtcdApi.DeleteRangeRequest request, GrpcCall call) {
+    private void delete(EtcdApi.DeleteRangeRequest request, PendingCall call) {
         CallReply.run(call, () -> {
             Write write = Write.of(Messages.delete(request));
             limits.requireSize(request);
@@ -112,8 +120,9 @@ final class KvService {
         });
     }
 
-    private void transaction(EtcdApi.TxnRequest request, GrpcCall call) {
+    private void transaction(EtcdApi.TxnRequest request, PendingCall call) {
         CallReply.run(call, () -> {
+            call.hold(Math.clamp(itemCount(request) * TRANSACTION_ITEM_BYTES, 0, Integer.MAX_VALUE));
             Write write = Messages.transaction(request, limits.operationsMax());
             WriteCheck.Fault fault = WriteCheck.of(write, limits.operationsMax());
             if (fault != null) {
@@ -133,18 +142,37 @@ final class KvService {
         });
     }
 
-    /// Rejects a write whose response would be too large.
-    private void writeIfResponseFits(GrpcCall call, Write transaction, KvResponse response) {
+    /// The number of comparisons and operations, including nested ones.
+    private static long itemCount(EtcdApi.TxnRequest request) {
+        return request.getCompareCount() + itemCount(request.getSuccessList()) + itemCount(request.getFailureList());
+    }
+
+    private static long itemCount(List<EtcdApi.RequestOp> operations) {
+        long count = operations.size();
+        for (EtcdApi.RequestOp operation : operations) {
+            count += operation.hasRequestTxn() ? itemCount(operation.getRequestTxn()) : 0;
+        }
+        return count;
+    }
+
+    /// Rejects a write whose response would be too large, and delays it until there is memory for the response.
+    private void writeIfResponseFits(PendingCall call, Write transaction, KvResponse response) {
         if (!transaction.mayReturnManyKeys()) {
             write(call, transaction, response);
             return;
         }
         // check the size of the response before the write is proposed, because it cannot be rejected once it is in the log
         requests.read(true, CallReply.of(call, view -> {
+            long bytes;
             try (view) {
-                requireSize(view.sizeBytes(transaction, RESPONSE_BYTES_MAX));
+                bytes = view.sizeBytes(transaction, RESPONSE_BYTES_MAX);
             }
-            write(call, transaction, response);
+            requireSize(bytes);
+            if (RequestMemory.isLargeResult(bytes)) {
+                call.acquire(call.memory().resultBytes(), bytes, () -> write(call, transaction, response));
+            } else {
+                write(call, transaction, response);
+            }
         }));
     }
 

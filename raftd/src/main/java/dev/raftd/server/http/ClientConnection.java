@@ -367,6 +367,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
         enter(ClientConnectionState.BUSY);
         try {
+            // the gateway's requests are counted as gRPC calls
+            if (to.body() != Route.BodyKind.UNLABELLED_JSON) {
+                current.holdBody(received.length);
+            }
             to.handler().handle(new ClientRequest(head.method(), head.uri(), head.headers(), received), current);
         } catch (BadRequestException e) {
             current.refuse(e, false);
@@ -394,6 +398,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         return unreadEvents;
     }
 
+    RequestMemory requestMemory() {
+        return server.connectionLimits().requestMemory();
+    }
+
     LargeResponses largeResponses() {
         return server.largeResponses();
     }
@@ -407,6 +415,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         request = null;
         if (!channel().isActive() || state == ClientConnectionState.CLOSING) {
             response.release();
+            answered.responseWritten();
             return;
         }
         if (head) {
@@ -421,6 +430,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         ChannelFuture future = out().write(response).addListener(f -> {
             unreadLargeResponses -= largeCount;
             release.run();
+            answered.responseWritten();
         });
         if (closes) {
             enterClosing();
@@ -553,7 +563,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         HttpConfig.ClientTimeouts times = server.config().limits().times().client();
         long now = System.nanoTime();
         boolean blocksWatches = (unreadLargeResponses > 0 || unreadEvents.sharedBytes() > 0) && largeResponses().hasWaitingWatches();
-        if (out().isStuck(now, blocksWatches ? Math.min(LargeResponses.STALL_MILLIS, times.responseMillis()) : times.responseMillis())) {
+        boolean blocksOthers = blocksWatches || unreadLargeResponses > 0 && requestMemory().resultBytes().hasWaiters();
+        if (out().isStuck(now, blocksOthers ? Math.min(LargeResponses.STALL_MILLIS, times.responseMillis()) : times.responseMillis())) {
             close();
             return;
         }

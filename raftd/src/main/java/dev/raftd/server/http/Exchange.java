@@ -47,6 +47,8 @@ final class Exchange {
     private boolean answered;
     private HttpHeaders headers = EmptyHttpHeaders.INSTANCE;
     private @Nullable Runnable disconnectTask;
+    private @Nullable Runnable releaseBody;
+    private AsyncSemaphore.@Nullable Claim resultMemory;
 
     Exchange(ClientConnection connection, String requestId) {
         this.connection = connection;
@@ -56,6 +58,53 @@ final class Exchange {
     void routed(Route to) {
         route = to.name();
         isWrite = !to.method().equals(HttpMethod.GET);
+    }
+
+    RequestMemory requestMemory() {
+        return connection.requestMemory();
+    }
+
+    /// Counts the request's body towards the limit of [RequestMemory] until the request is answered.
+    void holdBody(int bytes) throws BadRequestException {
+        if (!RequestMemory.isCounted(bytes)) {
+            return;
+        }
+        releaseBody = requestMemory().hold(bytes);
+        if (releaseBody == null) {
+            throw new BadRequestException(ErrorCode.OVERLOADED,
+                    "pending requests already take " + requestMemory().pendingBytesMax() + " bytes, which is the limit");
+        }
+    }
+
+    /// Runs a write once there is memory for its result. The memory stays reserved until the response is written.
+    void reserveResult(long bytes, Runnable write) {
+        if (!RequestMemory.isLargeResult(bytes)) {
+            write.run();
+            return;
+        }
+        AsyncSemaphore.Claim claim = requestMemory().resultBytes().claim(bytes);
+        resultMemory = claim;
+        onDisconnect(() -> {
+            if (claim.cancel()) {
+                problem(ErrorCode.OVERLOADED, "the client closed the connection while the request was waiting for memory");
+            }
+        });
+        claim.acquire(() -> later(write));
+    }
+
+    /// The response was written to the socket, or dropped.
+    void responseWritten() {
+        if (resultMemory != null) {
+            resultMemory.release();
+        }
+    }
+
+    private void markAnswered() {
+        answered = true;
+        if (releaseBody != null) {
+            releaseBody.run();
+            releaseBody = null;
+        }
     }
 
     /// Adds a header to the response.
@@ -111,7 +160,7 @@ final class Exchange {
 
     /// Creates a reply that passes the value to the event loop, or sends the failure.
     <T> Reply<T> reply(Consumer<T> ok) {
-        return answer -> later(() -> {
+        return Reply.on(this::later, answer -> {
             switch (answer) {
                 case Result.Ok<T>(T value) -> ok.accept(value);
                 case Result.Failed<T>(Failure failure) -> failed(failure);
@@ -249,7 +298,7 @@ final class Exchange {
 
     /// Starts a streaming response.
     ClientConnection.StreamOutput stream() {
-        answered = true;
+        markAnswered();
         return connection.streamOutput(this);
     }
 
@@ -278,7 +327,7 @@ final class Exchange {
         if (answered) {
             throw new IllegalStateException("request " + requestId + " was answered twice");
         }
-        answered = true;
+        markAnswered();
         connection.answer(this, response, last);
     }
 }

@@ -11,6 +11,7 @@ import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
@@ -46,6 +47,7 @@ final class JsonGateway {
     void serve(JsonMethod method, ClientRequest request, Exchange exchange) {
         JsonCall call = method.streaming() ? new StreamCall(method, request, exchange) : new UnaryCall(method, request, exchange);
         try {
+            requireFewElements(request.body());
             List<byte[]> messages = messages(method, new String(request.body(), StandardCharsets.UTF_8));
             GrpcHandler handler = router.find(method.grpcPath()).open(call);
             call.handler = handler;
@@ -88,6 +90,16 @@ final class JsonGateway {
         throw new InvalidProtocolBufferException("the body must be a sequence of at most " + STREAM_REQUESTS_MAX + " JSON objects");
     }
 
+    /// Counts the characters that start an element; the lenient parser also accepts `;`. Keys and values are base64, so they have none.
+    private static void requireFewElements(byte[] body) throws GrpcException {
+        int elements = 0;
+        for (byte b : body) {
+            if ((b == ',' || b == ';' || b == '{' || b == '[') && ++elements > JsonBodies.ELEMENTS_MAX) {
+                throw new GrpcException(GrpcStatus.GrpcCode.INVALID_ARGUMENT, "raftd: " + JsonBodies.TOO_MANY_ELEMENTS);
+            }
+        }
+    }
+
     /// Whether a path belongs to the gateway. Clients expect the gateway's error format for such paths.
     static boolean serves(String path) {
         return path.startsWith("/v3/") || path.startsWith("/v3beta/");
@@ -112,22 +124,28 @@ final class JsonGateway {
     /// A gRPC call from a client that uses JSON.
     private abstract static class JsonCall implements GrpcCall {
         final JsonMethod method;
-        final ClientRequest request;
+        /// Not the whole request, because a stream would keep its body in memory.
+        final HttpHeaders headers;
         final Exchange exchange;
         @Nullable
         GrpcHandler handler;
 
         JsonCall(JsonMethod method, ClientRequest request, Exchange exchange) {
             this.method = method;
-            this.request = request;
+            headers = request.headers();
             this.exchange = exchange;
         }
 
         /// JSON clients send gRPC's `token` metadata in the header `Authorization`, and other metadata with a prefix.
         @Override
         public @Nullable String metadata(String name) {
-            String prefixed = request.headers().get("Grpc-Metadata-" + name);
-            return prefixed != null ? prefixed : request.headers().get(name.equals("token") ? HttpHeaderNames.AUTHORIZATION : name);
+            String prefixed = headers.get("Grpc-Metadata-" + name);
+            return prefixed != null ? prefixed : headers.get(name.equals("token") ? HttpHeaderNames.AUTHORIZATION : name);
+        }
+
+        @Override
+        public RequestMemory memory() {
+            return exchange.requestMemory();
         }
 
         @Override
