@@ -31,6 +31,8 @@ public final class KvStore {
     private static final int RESULT_BYTES_MAX = 8 << 20;
     /// Number of old versions that a running compaction examines for each new version.
     private static final int COMPACTION_FACTOR = 4;
+    /// For this purpose, a large version counts as several versions of this size.
+    private static final int BYTES_PER_CHANGE = 256;
     /// Limits a slice of the compaction to about 80 ms, even after many keys were deleted at once.
     private static final int CHANGES_PER_SLICE_MAX = 10_000;
 
@@ -330,8 +332,8 @@ public final class KvStore {
             for (StoreChange change : changes) {
                 contents.add(change);
                 LeaseTable.update(contents, change);
+                unaccountedChanges += Math.max(1, change.after().size() / BYTES_PER_CHANGE);
             }
-            unaccountedChanges += changes.size();
         }
     }
 
@@ -405,7 +407,7 @@ public final class KvStore {
         return versions.compact(compacted, budget);
     }
 
-    /// Continues a running compaction in proportion to the keys written since the last call. The quota no longer counts compacted
+    /// Continues a running compaction in proportion to the data written since the last call. The quota no longer counts compacted
     /// versions, so they would fill the heap if writes were faster than the compaction.
     public void compactAfterWrites() {
         int changes = (int) Math.min(unaccountedChanges, CHANGES_PER_SLICE_MAX);

@@ -582,6 +582,20 @@ class KvStoreTest {
         assertThat(writer.store.continueCompaction(0)).as("complete after one transaction").isTrue();
     }
 
+    /// Large values that were compacted stay in the heap until the compaction has passed all the small versions before them.
+    @Test
+    void aCompactionKeepsUpWithLargeValues() {
+        StoreDriver writer = new StoreDriver();
+        Write small = Write.put(Bytes.utf8("small"), Bytes.EMPTY);
+        IntStream.range(0, 2_000).forEach(_ -> writer.apply(small));
+        long revision = writer.applied(small).revision();
+        writer.store.compactAfterWrites();
+        writer.apply(new Command.Compact(revision));
+        writer.apply(Write.put(Bytes.utf8("large"), Bytes.of(new byte[200_000])));
+        writer.store.compactAfterWrites();
+        assertThat(writer.store.continueCompaction(0)).isTrue();
+    }
+
     @Test
     void theNumberOfLeasesSurvivesASnapshot() throws CodecException {
         List.of(1L, 2L, 2L, 3L).forEach(id -> driver.apply(new Command.GrantLease(id, 60)));
