@@ -162,7 +162,7 @@ final class LinkTrouble {
         return isDown(link) && !isReconnecting || link.connectMillis() >= Link.CONNECT_MILLIS_MAX;
     }
 
-    /// The two ends of a cut notice it up to a few seconds apart. A single timeout is the first sign.
+    /// The two sides may notice a partition a few seconds apart. A single timeout is the first sign.
     private static boolean hasFailures(@Nullable Link link) {
         return isFailing(link) || link != null && link.timeouts() > 0;
     }
@@ -182,7 +182,7 @@ final class LinkTrouble {
         return state.members().stream()
                 .filter(e -> ClusterState.link(e, silent.id()).filter(link -> connectsSometimes(e, link, silent.how())).isPresent())
                 .findFirst().map(e -> Cause.of(CauseCode.SLOW_NETWORK, silent.id(),
-                        "the network to " + MemberIds.member(silent.id()) + " loses many packets: only some of them arrive",
+                        "the network to " + MemberIds.member(silent.id()) + " loses many packets: only some connections succeed",
                         line(e, silent.id()), "request to " + silent.url() + ": " + silent.detail()));
     }
 

@@ -163,7 +163,7 @@ final class MemberTrouble {
                 e -> state.heardAgoMillis(e, id).isEmpty() && e.members().stream().noneMatch(m -> m.id() == id && m.clientUrl() != null));
     }
 
-    /// A machine refuses connections to a member that is not started. If they time out, the machine is down or a firewall drops them.
+    /// A machine refuses connections to a member that is not running. If they time out, the machine is down or a firewall drops them.
     private static Cause newMember(SilentMember silent, @Nullable Link link, List<String> lines) {
         String name = MemberIds.member(silent.id());
         boolean timesOut = link != null && link.cause().equals("no_answer");

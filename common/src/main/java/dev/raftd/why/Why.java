@@ -46,7 +46,7 @@ public final class Why {
         // a learner never delays writes
         Predicate<Cause> concernsLearner = cause -> cause.member() != 0 && !state.voters().contains(cause.member());
         demote(causes, concernsLearner, concernsLearner.negate().and(cause -> cause.code().compareTo(CauseCode.LOG_WRITER_QUEUE) <= 0));
-        // catching up ends without help, and is often the result of another cause
+        // a member catches up by itself, and its lag often has another cause
         demote(causes, cause -> CATCHING_UP.contains(cause.code()),
                 concernsLearner.negate().and(cause -> cause.code().compareTo(CauseCode.LEADER_UNSTABLE) <= 0));
         // a slow member also answers raftctl late, so other causes may explain a silent client port

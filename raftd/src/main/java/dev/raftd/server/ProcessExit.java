@@ -103,7 +103,7 @@ final class ProcessExit implements FatalHandler {
         }
     }
 
-    /// Whether the start failed because this member runs in another process. Its peers must then not be told that it has exited.
+    /// Whether the start failed because this member runs in another process. If so, its peers must not receive an exit notice.
     private boolean isAlreadyRunning(ExitReason reason) {
         return reason.code().equals("locked") || reason.code().equals("address_in_use") && dir == null && isDataDirLocked();
     }

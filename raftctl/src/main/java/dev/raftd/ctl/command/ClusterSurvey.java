@@ -250,7 +250,7 @@ final class ClusterSurvey {
         return new SilentMember(member.id(), endpoint.url(), failureKind(attempt), reason(endpoint, attempt));
     }
 
-    /// A given endpoint on the machine of a member that has not announced a client URL. Its response shows whether the machine is up.
+    /// An endpoint from `-e` on the machine of a member that has not announced a client URL. Its response shows whether the machine is up.
     /// Returns null if there is none, or if the member shares its machine with another member.
     private @Nullable Endpoint endpointOnMachineOf(Member member) {
         String host = host(member.peerUrl());

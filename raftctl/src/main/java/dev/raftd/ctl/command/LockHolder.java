@@ -45,7 +45,7 @@ final class LockHolder {
         }
         if (request.ttlSeconds < 1) {
             throw CommandException.usage("usage", "--ttl must be 1 or more",
-                    "use the number of seconds after which a dead client is replaced");
+                    "specify the number of seconds after which a dead client is replaced");
         }
         Cluster cluster = invocation.cluster();
         Runnable stop = () -> {

@@ -122,7 +122,7 @@ class FailuresTest {
                     + " 'raftctl get --help'",
             "put k|VALUE is missing; pass it after the key, or use --file",
             "lease grant 0|SECONDS must be 1 or more; see 'raftctl lease grant --help'",
-            "lock a --ttl 0|--ttl must be 1 or more; use the number of seconds after which a dead client is replaced",
+            "lock a --ttl 0|--ttl must be 1 or more; specify the number of seconds after which a dead client is replaced",
             "put k v --file f|pass the input either as an argument or with --file; see --help",
             "ls --limit 0|--limit must be 1 or more; see 'raftctl ls --help'",
             "ls --limit x|--limit: 'x' is not a number; see 'raftctl ls --help'",

@@ -255,7 +255,7 @@ final class WatchStream implements GrpcHandler {
         });
     }
 
-    /// Resumes one watch at a time and stops when the stream is full, because further watches would read their changes in vain.
+    /// Resumes one watch at a time and stops when the stream is full, because further watches could not send their changes.
     private void resumeNext() {
         if (!paused.isEmpty() && !lacksMemory && hasRoom()) {
             paused.removeFirst().requireStarted().resume();

@@ -114,7 +114,7 @@ final class GrpcForwarder {
         client.connectionPool().evictAll();
     }
 
-    /// A call that is safe to repeat. Its attempts respond through it. Confined to the call's event loop, except for [#end].
+    /// A call that is safe to repeat. It wraps the call for each attempt. Confined to the call's event loop, except for [#end].
     private final class RetriedCall extends ForwardingCall implements GrpcHandler {
         private final String path;
         private final GrpcMethod.AtLeader method;
@@ -163,7 +163,7 @@ final class GrpcForwarder {
             } catch (InvalidProtocolBufferException e) {
                 finish(new GrpcStatus(GrpcStatus.GrpcCode.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage()));
             } catch (RuntimeException e) {
-                // an exception must not reach the timer that retries the calls, because it would stop
+                // an exception must not reach the retry timer, because that would stop the timer
                 LOG.error("{} failed", path, e);
                 finish(new GrpcStatus(GrpcStatus.GrpcCode.UNKNOWN, "an internal error occurred; see the member's log"));
             }

@@ -22,7 +22,7 @@ public interface GrpcMethod {
     /// A unary method that only the leader can serve. Other members forward its calls.
     ///
     /// @param rewriter   called before a request is forwarded; the returned function rewrites the leader's encoded response
-    /// @param repeatable whether a call is safe to retry although the leader may have served it
+    /// @param repeatable whether a call is safe to retry even if the leader has already served it
     record AtLeader(GrpcMethod local, Supplier<UnaryOperator<byte[]>> rewriter, boolean repeatable) implements GrpcMethod {
         /// A method that is not safe to retry.
         public AtLeader(GrpcMethod local, Supplier<UnaryOperator<byte[]>> rewriter) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads and writes the API's records. Each endpoint creates its readers and writers once and reuses them.
 final class JsonBodies {
     static final String MEDIA_TYPE = "application/json";
-    /// Limits the memory of a parsed body: `{},` has three bytes, but takes more than 100 in a tree.
+    /// Limits the memory of a parsed body: `{},` is three bytes long, but takes more than 100 bytes once parsed.
     static final int ELEMENTS_MAX = 200_000;
     static final String TOO_MANY_ELEMENTS = "the body has more than " + ELEMENTS_MAX + " JSON elements; split the request";
     private static final ObjectMapper MAPPER = mapper();

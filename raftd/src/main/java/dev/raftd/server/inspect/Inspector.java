@@ -132,7 +132,7 @@ public final class Inspector implements Inspection {
         Observation observed = member.observe();
         StatusResponse status = statusReporter.status(raft, observed);
         Supplier<Evidence> evidence = diagnostics.evidence(raft, observed, status, member.waiting(), index);
-        // the complete evidence of a leader requires the disk
+        // building a leader's complete evidence would read from the disk
         boolean leads = raft.diagnostics().leading() != null;
         diagnosis.sample(leads ? diagnostics.sampledEvidence(raft, observed, status, member.waiting()) : evidence.get(), clock.millis());
     }

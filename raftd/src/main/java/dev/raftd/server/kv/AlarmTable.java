@@ -13,7 +13,7 @@ import java.util.List;
 ///     table    row id               value
 ///     ALARMS   member(8) cause(1)   empty
 final class AlarmTable {
-    /// Maximum number of alarms with the same cause. Alarms of one cause therefore never prevent the first alarm of another.
+    /// Maximum number of alarms with the same cause. The limit is per cause, so that one cause cannot crowd out another.
     static final int ALARMS_MAX = 256;
 
     private static final AlarmCause[] CAUSES = AlarmCause.values();

@@ -18,7 +18,7 @@ final class IdempotencyTable {
     static final int ENTRIES_KEPT = 1 << 21;
 
     private static final int BUCKET_BITS = 16;
-    /// Eight times the highest average. Only keys that a client has chosen for their hash can fill a bucket.
+    /// Eight times the average bucket size of a full table. Only deliberately colliding keys can fill a bucket.
     private static final int BUCKET_RESULTS_MAX = 8 * (ENTRIES_KEPT >> BUCKET_BITS);
     private static final int RESULT_BYTES_MIN = 2 * Long.BYTES + 4;
     private static final int RESULT_BYTES_MAX = 2 * Long.BYTES + 4 * 10;

@@ -48,7 +48,7 @@ public record KeyRange(Bytes from, Bytes to) {
         return key.compareTo(from) >= 0 && (to.isEmpty() || key.compareTo(to) < 0);
     }
 
-    /// Whether the range contains no possible key.
+    /// Whether the range cannot contain any key.
     boolean isEmpty() {
         return !to.isEmpty() && from.compareTo(to) >= 0;
     }

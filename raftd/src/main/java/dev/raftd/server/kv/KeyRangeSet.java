@@ -66,7 +66,7 @@ final class KeyRangeSet {
 
     /// Visits the parts of a range that are not in this set, in key order, until the visitor returns false.
     ///
-    /// @return false if the visitor did
+    /// @return false if the visitor returned false
     boolean visitGaps(KeyRange keys, Predicate<KeyRange> visitor) {
         if (keys.isEmpty()) {
             return true;

@@ -31,7 +31,7 @@ public final class KvStore {
     private static final int RESULT_BYTES_MAX = 8 << 20;
     /// Number of old versions that a running compaction examines for each new version.
     private static final int COMPACTION_FACTOR = 4;
-    /// For this purpose, a large version counts as several versions of this size.
+    /// When compaction is paced, a large version counts as several versions of this size.
     private static final int BYTES_PER_CHANGE = 256;
     /// Limits a slice of the compaction to about 80 ms, even after many keys were deleted at once.
     private static final int CHANGES_PER_SLICE_MAX = 10_000;

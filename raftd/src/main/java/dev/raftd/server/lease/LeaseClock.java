@@ -40,7 +40,7 @@ public final class LeaseClock {
     private final Map<Long, Timer> timers = new HashMap<>();
     /// The timers that are not expiring.
     private final TreeSet<Timer> byDeadline = new TreeSet<>(BY_DEADLINE);
-    /// The expiring timers; their deadline is that of the next retry.
+    /// The expiring timers; their deadline is the time of the next retry.
     private final TreeSet<Timer> retries = new TreeSet<>(BY_DEADLINE);
     private boolean leading;
     private long tick;

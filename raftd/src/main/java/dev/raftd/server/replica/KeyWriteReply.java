@@ -74,7 +74,7 @@ public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<Command
             case TOO_MANY_ALARMS ->
                 Failure.notApplied(ErrorCode.INVALID_ARGUMENT, "too many alarms are active; clear them: etcdctl alarm disarm");
             case TOO_MANY_IDEMPOTENCY_KEYS -> Failure.notApplied(ErrorCode.INVALID_ARGUMENT,
-                    "too many recent Idempotency-Keys have a hash similar to this one; retry with a new key, or use a session");
+                    "too many recent Idempotency-Keys collide with this one; retry with a new key, or use a session");
             case CORRUPT -> Failure.notApplied(ErrorCode.CORRUPT_ALARM, "a client has raised the CORRUPT alarm");
             case SEQUENCE_TOO_OLD ->
                 Failure.unknown(ErrorCode.SESSION_EXPIRED, "the session no longer knows whether this sequence number was applied");

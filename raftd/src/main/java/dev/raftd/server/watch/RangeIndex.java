@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Finds the watched ranges that contain a key. Confined to one thread.
 ///
 /// Single keys are found by hash. All other ranges are in an interval tree: an AVL tree ordered by the lower bound, in which each node
-/// knows the highest upper bound below it. Its memory is linear in the number of ranges, however they overlap.
+/// knows the highest upper bound below it. Its memory is linear in the number of ranges, even if they overlap.
 ///
 /// @param <T> what is registered for a range
 final class RangeIndex<T> {
