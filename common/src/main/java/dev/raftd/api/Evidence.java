@@ -198,7 +198,10 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     ///
     /// @param code    `cpu_starved` or `memory_short`
     /// @param message a sentence fragment that describes the last ten seconds
-    public record Shortage(String code, String message, long agoMillis) {}
+    public record Shortage(String code, String message, long agoMillis) {
+        /// A member repeats its report every few seconds during a shortage, or less often if it is short of CPU time.
+        public static final long VALID_MILLIS = 15_000;
+    }
 
     /// Progress of a snapshot transfer.
     public record SnapshotProgress(long index, long sentBytes, long totalBytes, long sinceMillis) {}

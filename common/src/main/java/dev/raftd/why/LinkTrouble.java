@@ -17,6 +17,8 @@ final class LinkTrouble {
     private static final long RECONNECT_MILLIS_MAX = 3_000;
     /// Packet loss does not explain a longer silence.
     private static final long LOSS_SILENCE_MILLIS_MAX = 10_000;
+    /// A single restart breaks a connection once or twice.
+    private static final int BREAKS_MIN = 3;
 
     private final ClusterState state;
 
@@ -47,10 +49,28 @@ final class LinkTrouble {
             return Optional.empty();
         }
         List<String> lines = List.of(line(one, other.id()), line(other, one.id()));
-        Cause cause = portSilent(one, other, out, in, lines).orElseGet(() -> oneHears == otherHears || isDown(out) || isDown(in)
+        Optional<Cause> closedPort = portSilent(one, other, out, in, lines)
+                .or(() -> otherHears ? Optional.empty() : closesConnections(one, out, in, lines));
+        Cause cause = closedPort.orElseGet(() -> oneHears == otherHears || isCut(out) || isCut(in)
                 ? Cause.of(CauseCode.PARTITION, other.id(), partitionSentence(one, other) + (isDown(out) ? since(out) : ""), lines)
                 : oneWay(otherHears ? other : one, otherHears ? one : other, other.id(), lines));
         return Optional.of(unlessStarting(cause, one, other));
+    }
+
+    /// Another program, such as a proxy, accepts connections at the peer URL and closes them again.
+    private Optional<Cause> closesConnections(Evidence caller, @Nullable Link out, @Nullable Link in, List<String> lines) {
+        return out != null && out.cause().equals("connection_broken") && out.breaks() >= BREAKS_MIN && isReliable(in)
+                ? Optional.of(portSilent(caller, out, lines))
+                : Optional.empty();
+    }
+
+    /// A member also ends a connection if it receives no messages from its peer. That says nothing about the peer's port.
+    private static boolean isWaitingForMessages(Link link) {
+        return link.cause().equals("silent") && ClusterState.canConnect(link);
+    }
+
+    private static boolean isCut(@Nullable Link link) {
+        return link != null && isDown(link) && !isWaitingForMessages(link);
     }
 
     /// After a member has started, the others need a second or two to connect to it again. Until then, the network looks broken.
@@ -89,10 +109,10 @@ final class LinkTrouble {
         if (blocked.isPresent()) {
             return blocked;
         }
-        if (out != null && isFailing(out) && (isReliable(in) || isRefused(out))) {
+        if (out != null && isFailing(out) && !isWaitingForMessages(out) && (isReliable(in) || isRefused(out))) {
             return Optional.of(portSilent(one, out, lines));
         }
-        return in != null && isFailing(in) && (isReliable(out) || isRefused(in))
+        return in != null && isFailing(in) && !isWaitingForMessages(in) && (isReliable(out) || isRefused(in))
                 ? Optional.of(portSilent(other, in, lines))
                 : Optional.empty();
     }
@@ -148,8 +168,8 @@ final class LinkTrouble {
         Link out = ClusterState.link(one, other.id()).orElse(null);
         Link in = ClusterState.link(other, one.id()).orElse(null);
         List<String> lines = List.of(line(one, other.id()), line(other, one.id()));
-        boolean isCut = isFailing(out) && hasFailures(in) || isFailing(in) && hasFailures(out);
-        return portSilent(one, other, out, in, lines).or(() -> isCut
+        boolean bothFail = isFailing(out) && hasFailures(in) || isFailing(in) && hasFailures(out);
+        return portSilent(one, other, out, in, lines).or(() -> bothFail
                 ? Optional.of(Cause.of(CauseCode.PARTITION, other.id(), partitionSentence(one, other), lines))
                 : Optional.empty()).map(cause -> unlessStarting(cause, one, other));
     }

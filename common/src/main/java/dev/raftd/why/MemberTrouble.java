@@ -150,8 +150,9 @@ final class MemberTrouble {
             return Cause.of(CauseCode.PAUSED, id, name + " accepts connections, but does not respond" + lastHeard(observer, id), lines);
         }
         if (silent.how() == SilentMember.FailureKind.REFUSED && LinkTrouble.isRefused(link)) {
-            return new Cause(CauseCode.UNREACHABLE, id, name + " has been down" + LinkTrouble.since(link)
-                    + ": no process listens on its ports", "start the member; if it exits again, its log says why", lines, 0);
+            return outOfMemory(id, link, lines).orElseGet(() -> new Cause(CauseCode.UNREACHABLE, id,
+                    name + " has been down" + LinkTrouble.since(link) + ": no process listens on its ports",
+                    "start the member; if it exits again, its log says why", lines, 0));
         }
         String outage = LinkTrouble.isDown(link) ? " has been unreachable" + LinkTrouble.since(link) : " is unreachable";
         return Cause.of(CauseCode.UNREACHABLE, id, name + outage, lines);
@@ -185,14 +186,29 @@ final class MemberTrouble {
         if (silent == null || silent.how() != SilentMember.FailureKind.NO_ANSWER) {
             return Optional.empty();
         }
-        return state.members().stream().map(e -> ClusterState.link(e, id)).flatMap(Optional::stream).map(Link::shortage)
-                .filter(Objects::nonNull).min(Comparator.comparingLong(Shortage::agoMillis)).map(last -> {
+        return lastShortage(id).filter(last -> last.agoMillis() <= Shortage.VALID_MILLIS).map(last -> {
                     boolean isMemory = last.code().equals(CauseCode.MEMORY_SHORT.toString());
                     return Cause.of(isMemory ? CauseCode.MEMORY_SHORT : CauseCode.CPU_STARVED, id,
                             MemberIds.member(id) + (isMemory ? "'s heap is too small" : " gets too little CPU") + " and answers late",
                             MemberIds.member(id) + " reported " + Phrases.time(last.agoMillis()) + " ago: " + last.message(),
                             requestLine(id).orElse(silent.detail())).withDelay(lagMillis(id));
                 }).or(() -> bursts(id));
+    }
+
+    private Optional<Shortage> lastShortage(long id) {
+        return state.members().stream().map(e -> ClusterState.link(e, id)).flatMap(Optional::stream).map(Link::shortage)
+                .filter(Objects::nonNull).min(Comparator.comparingLong(Shortage::agoMillis));
+    }
+
+    /// A member cannot report that it ran out of memory, but it reports a shortage just before.
+    private Optional<Cause> outOfMemory(long id, Link link, List<String> lines) {
+        String name = MemberIds.member(id);
+        return lastShortage(id).filter(last -> last.code().equals(CauseCode.MEMORY_SHORT.toString()))
+                .filter(last -> last.agoMillis() - link.sinceMillis() <= Shortage.VALID_MILLIS)
+                .map(last -> new Cause(CauseCode.EXITED, id,
+                        name + " has been down" + LinkTrouble.since(link) + " and probably ran out of memory; its last report: "
+                                + last.message(),
+                        "if its log confirms that, give it a larger heap (RAFTD_JAVA_OPTS=-Xmx...) before you start it again", lines, 0));
     }
 
     /// A member with very little CPU needs many seconds to report that. But it sends its messages in bursts, while a paused member sends
@@ -238,7 +254,8 @@ final class MemberTrouble {
         String name = MemberIds.member(id);
         String ago = " " + Phrases.time(exit.agoMillis()) + " ago";
         if (exit.status() == 0) {
-            return new Cause(CauseCode.EXITED, id, name + " was stopped on purpose" + ago, "start the member", lines, 0);
+            return new Cause(CauseCode.EXITED, id, name + " was stopped on purpose" + ago,
+                    "start the member if it is not running; a restart may take several seconds", lines, 0);
         }
         boolean hasLostData = exit.code().startsWith("data_");
         return new Cause(hasLostData ? CauseCode.LOST_DATA : CauseCode.EXITED, id,

@@ -251,4 +251,21 @@ class LinkTroubleTest extends ThreeMembers {
         assertThat(newest().first().code()).isEqualTo(CauseCode.SLOW_NETWORK);
         assertThat(newest().first().member()).isEqualTo(1);
     }
+
+    @Test
+    void aPortThatAcceptsConnectionsIsNotBlamedForMissingMessages() {
+        one.link(3, "silent", "nothing received for 3000 ms").lastHeard(3, 3_100);
+        assertThat(newest().first().sentence())
+                .isEqualTo("messages from member 3 do not reach member 1, while messages in the other direction arrive");
+    }
+
+    @Test
+    void aProxyThatClosesEveryConnectionIsNotAPartition() {
+        one.breaks = 6;
+        one.linkSinceMillis = 35;
+        one.link(3, "connection_broken", "the connection was closed").lastHeard(3, 1_000);
+        three.lastHeard(1, 6_000);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.PEER_PORT_SILENT);
+        assertThat(newest().first().member()).isEqualTo(3);
+    }
 }

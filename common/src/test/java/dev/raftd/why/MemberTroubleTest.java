@@ -208,4 +208,16 @@ class MemberTroubleTest extends ThreeMembers {
         assertThat(firstIfThreeIsSilent(FailureKind.UNREACHABLE).code()).as("nothing arrived since the attempt that timed out began")
                 .isEqualTo(CauseCode.UNREACHABLE);
     }
+
+    @Test
+    void aMemberThatEndsJustAfterReportingAFullHeapProbablyRanOutOfMemory() {
+        List<SilentMember> silent = List.of(silent(3, SilentMember.FailureKind.REFUSED));
+        one.linkSinceMillis = 60_000;
+        one.shortage = new Shortage("memory_short", "its heap of 64 MiB is 87 % full", 60_200);
+        one.match(3, 0).lastHeard(3, 60_000).link(3, "connection_refused", "");
+        assertThat(why(new WhyQuestion.Newest(), silent, one, two).first().sentence()).contains("probably ran out of memory", "87 % full");
+        one.shortage = new Shortage("memory_short", "its heap of 64 MiB is 87 % full", 600_000);
+        one.link(3, "connection_refused", "");
+        assertThat(why(new WhyQuestion.Newest(), silent, one, two).first().code()).isEqualTo(CauseCode.UNREACHABLE);
+    }
 }

@@ -42,6 +42,7 @@ import dev.raftd.server.transport.ProcessNotice;
 import dev.raftd.server.transport.TransportConfig;
 import dev.raftd.server.transport.UrlProbe;
 import dev.raftd.server.watch.Watches;
+import dev.raftd.why.CauseCode;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -206,6 +207,7 @@ public final class Raftd {
             scheduleHashChecks(replica);
             scheduleIncidentTasks(replica.inspection());
             CollectionTrigger.forThisProcess().ifPresent(Raftd::triggerCollections);
+            HeapWarning.start(sentence -> notifyPeers(CauseCode.MEMORY_SHORT.toString(), sentence));
             opened.keep();
         }
     }
@@ -280,8 +282,12 @@ public final class Raftd {
         inspector.sample();
         Incident shortage = inspector.shortage();
         if (shortage != null) {
-            new ProcessNotice(null, shortage.code(), shortage.detail()).send(config.id(), transport.peerUrls(), NOTICE_TIMEOUT);
+            notifyPeers(shortage.code(), shortage.detail());
         }
+    }
+
+    private void notifyPeers(String code, String sentence) {
+        new ProcessNotice(null, code, sentence).send(config.id(), transport.peerUrls(), NOTICE_TIMEOUT);
     }
 
     private @Nullable RecordingWriter recordings() {

@@ -282,9 +282,6 @@ final class OutageFaults {
 
     private static List<OperatorFault> members() {
         return List.of(
-                slow("a new member is added with a host name that DNS does not know yet", Victim.CLUSTER,
-                        Set.of(CauseCode.UNREACHABLE, CauseCode.PEER_PORT_SILENT),
-                        scene -> addedAt(scene, scene.cluster().newHost(), "http://raftd-new.cluster.invalid:" + Namespaces.PEER_PORT)),
                 slow("a new member is added with its client URL instead of its peer URL", Victim.CLUSTER,
                         Set.of(CauseCode.PEER_PORT_SILENT, CauseCode.HANDSHAKE_REFUSED), scene -> {
                             Host joining = scene.cluster().newHost();

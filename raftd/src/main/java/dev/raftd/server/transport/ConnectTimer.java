@@ -2,6 +2,7 @@ package dev.raftd.server.transport;
 
 import dev.raftd.api.Evidence;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.Socket;
@@ -77,8 +78,8 @@ final class ConnectTimer {
             // the JDK rounds its deadline to milliseconds, so the measured time may be just below the timeout
             recordSeconds.accept((System.nanoTime() - startNanos) / NANOS_PER_SECOND);
             return Evidence.Link.CONNECT_MILLIS_MAX;
-        } catch (NoRouteToHostException e) {
-            // a machine that is turned off causes this error after an arbitrary time, which is not a round trip
+        } catch (NoRouteToHostException | BindException e) {
+            // neither error takes a round trip: the peer's machine is turned off, or this machine has no free port
             return Evidence.Link.CONNECT_MILLIS_MAX;
         } catch (IOException e) {
             // a refused connection takes one round trip as well

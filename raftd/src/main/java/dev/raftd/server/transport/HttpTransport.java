@@ -167,7 +167,9 @@ public final class HttpTransport implements Transport, AutoCloseable {
     private void heard(long peer) {
         PeerLink link = links.get(peer);
         if (link != null) {
-            link.heard(System.nanoTime());
+            long nowNanos = System.nanoTime();
+            link.heard(nowNanos);
+            notices.heard(peer, nowNanos);
         }
     }
 

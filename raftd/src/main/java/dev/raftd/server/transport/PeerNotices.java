@@ -2,13 +2,12 @@ package dev.raftd.server.transport;
 
 import dev.raftd.api.Evidence;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the last [ProcessNotice] of each peer. An exit notice is kept until the peer connects again. Thread-safe.
+/// Keeps the last [ProcessNotice] of each peer. A notice is dropped if the peer still sends messages long after it, and an exit notice also
+/// if the peer connects again. Thread-safe.
 final class PeerNotices {
-    /// A member repeats its notice every second during a shortage, or less often if it is short of CPU time.
-    private static final long SHORTAGE_MILLIS_MAX = 15_000;
-
     private record ReceivedNotice(ProcessNotice notice, long atNanos) {}
 
     private final ConcurrentHashMap<Long, ReceivedNotice> lastNotices = new ConcurrentHashMap<>();
@@ -20,6 +19,14 @@ final class PeerNotices {
 
     void connected(long peer) {
         lastNotices.computeIfPresent(peer, (_, received) -> received.notice.status() == null ? received : null);
+    }
+
+    /// The shortage has ended, or the exit notice came from a second process with the same id.
+    void heard(long peer, long nowNanos) {
+        ReceivedNotice received = lastNotices.get(peer);
+        if (received != null && TimeUnit.NANOSECONDS.toMillis(nowNanos - received.atNanos) > Evidence.Shortage.VALID_MILLIS) {
+            lastNotices.remove(peer, received);
+        }
     }
 
     Evidence.@Nullable Exit exit(long peer) {
@@ -36,9 +43,6 @@ final class PeerNotices {
         if (received == null || received.notice.status() != null) {
             return null;
         }
-        long agoMillis = PeerLink.millisSince(received.atNanos);
-        return agoMillis > SHORTAGE_MILLIS_MAX
-                ? null
-                : new Evidence.Shortage(received.notice.code(), received.notice.message(), agoMillis);
+        return new Evidence.Shortage(received.notice.code(), received.notice.message(), PeerLink.millisSince(received.atNanos));
     }
 }

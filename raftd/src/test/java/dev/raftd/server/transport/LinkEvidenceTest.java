@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /// The evidence that a member reports about its connections.
@@ -177,5 +178,15 @@ class LinkEvidenceTest {
             assertThat(onlyLink(a).droppedAgoMillis()).isNotNegative();
             assertThat(onlyLink(a).queuedMax()).isPositive();
         }
+    }
+
+    @Test
+    void anExitNoticeIsDiscardedIfThePeerKeepsSendingMessages() {
+        PeerNotices notices = new PeerNotices();
+        notices.received(2, new ProcessNotice(69, "address_in_use", "a second process could not listen"));
+        notices.heard(2, System.nanoTime());
+        assertThat(notices.exit(2)).as("messages that were on their way").isNotNull();
+        notices.heard(2, System.nanoTime() + TimeUnit.SECONDS.toNanos(16));
+        assertThat(notices.exit(2)).isNull();
     }
 }
