@@ -508,7 +508,8 @@ public final class Raftd {
                 Math.max(0, config.addresses().listenClient().port()),
                 hosts,
                 new HttpConfig.HttpLimits(connections(), d.sizes().withBodyBytes(config.clients().etcd().limits().requestBytesMax()),
-                        d.times().withSlowRequest(config.clients().etcd().process().slowRequest()),
+                        d.times().withSlowRequest(config.clients().etcd().process().slowRequest())
+                                .withRequestTimeout(config.timing().requestTimeout()),
                         d.counts()));
     }
 

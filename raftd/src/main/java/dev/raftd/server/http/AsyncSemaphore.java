@@ -1,6 +1,7 @@
 package dev.raftd.server.http;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -18,20 +19,38 @@ public final class AsyncSemaphore {
     }
 
     /// @param permits a claim above the maximum is granted when it is the only one
-    Claim claim(long permits) {
-        return new Claim(Math.min(permits, permitsMax));
+    /// @param expired runs on any thread if [#expire] cancels the claim; must not block or throw
+    Claim claim(long permits, Runnable expired) {
+        return new Claim(Math.min(permits, permitsMax), expired);
     }
 
     synchronized boolean hasWaiters() {
         return !waiting.isEmpty();
     }
 
+    /// Cancels the claims that have waited for this long, and runs their `expired` tasks.
+    void expire(int millis) {
+        long now = System.nanoTime();
+        List<Claim> overdue;
+        synchronized (this) {
+            overdue = waiting.keySet().stream().takeWhile(claim -> ResponseOutput.hasElapsed(claim.startNanos, now, millis)).toList();
+        }
+        for (Claim claim : overdue) {
+            if (claim.cancel()) {
+                claim.expired.run();
+            }
+        }
+    }
+
     /// A number of permits that are acquired at most once.
     final class Claim {
         private final long permits;
+        private final Runnable expired;
+        private final long startNanos = System.nanoTime();
         private boolean granted;
 
-        private Claim(long permits) {
+        private Claim(long permits, Runnable expired) {
+            this.expired = expired;
             this.permits = permits;
         }
 

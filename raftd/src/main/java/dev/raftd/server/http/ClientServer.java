@@ -93,6 +93,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         forwarder.tick();
         proxy.tick(requests.leader());
         context.largeResponses().tick();
+        context.connectionLimits().requestMemory().resultBytes().expire(config.limits().times().requestMillis());
     }
 
     /// Listens for clients at the configured address.

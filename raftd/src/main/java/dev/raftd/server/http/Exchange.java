@@ -82,7 +82,8 @@ final class Exchange {
             write.run();
             return;
         }
-        AsyncSemaphore.Claim claim = requestMemory().resultBytes().claim(bytes);
+        AsyncSemaphore.Claim claim = requestMemory().resultBytes().claim(bytes, () -> problemLater(ErrorCode.OVERLOADED,
+                "the request timed out while it was waiting for memory for its result", Outcome.NOT_APPLIED));
         resultMemory = claim;
         onDisconnect(() -> {
             if (claim.cancel()) {

@@ -115,21 +115,26 @@ public record HttpConfig(long id, String listenHost, int listenPort, Set<String>
     /// @param journeyMillis for another member to return its part of a journey
     /// @param drainMillis   for in-flight requests to finish during shutdown
     /// @param slowMicros    threshold in microseconds for logging a slow request to etcd's KV service; 0 to log none
-    public record Times(ClientTimeouts client, int proxyMillis, int journeyMillis, int drainMillis, int slowMicros) {
-        public static final Times DEFAULT = new Times(new ClientTimeouts(5_000, 30_000, 30_000, 75_000), 10_000, 1_000, 5_000, 0);
+    /// @param requestMillis for a write to get memory for its result
+    public record Times(ClientTimeouts client, int proxyMillis, int journeyMillis, int drainMillis, int slowMicros, int requestMillis) {
+        public static final Times DEFAULT = new Times(new ClientTimeouts(5_000, 30_000, 30_000, 75_000), 10_000, 1_000, 5_000);
 
         public Times {
-            requirePositive(proxyMillis, journeyMillis, drainMillis);
+            requirePositive(proxyMillis, journeyMillis, drainMillis, requestMillis);
         }
 
-        /// Disables slow request logging.
+        /// Disables slow request logging, and uses `proxyMillis` as the request timeout.
         public Times(ClientTimeouts client, int proxyMillis, int journeyMillis, int drainMillis) {
-            this(client, proxyMillis, journeyMillis, drainMillis, 0);
+            this(client, proxyMillis, journeyMillis, drainMillis, 0, proxyMillis);
         }
 
         public Times withSlowRequest(Duration slow) {
             return new Times(client, proxyMillis, journeyMillis, drainMillis,
-                    (int) Math.min(slow.toNanos() / 1_000, Integer.MAX_VALUE));
+                    (int) Math.min(slow.toNanos() / 1_000, Integer.MAX_VALUE), requestMillis);
+        }
+
+        public Times withRequestTimeout(Duration timeout) {
+            return new Times(client, proxyMillis, journeyMillis, drainMillis, slowMicros, Math.toIntExact(timeout.toMillis()));
         }
 
         /// Interval at which an idle stream sends a keep-alive; much shorter than the client's and the server's timeouts.

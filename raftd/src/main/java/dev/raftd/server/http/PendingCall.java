@@ -9,6 +9,8 @@ import org.slf4j.LoggerFactory;
 /// [GrpcCall].
 public final class PendingCall extends ForwardingCall {
     private static final Logger LOG = LoggerFactory.getLogger(PendingCall.class);
+    private static final GrpcStatus TOO_MANY_REQUESTS = new GrpcStatus(GrpcStatus.GrpcCode.RESOURCE_EXHAUSTED,
+            "etcdserver: too many requests");
 
     private volatile @Nullable Runnable release;
     private boolean waiting;
@@ -27,7 +29,7 @@ public final class PendingCall extends ForwardingCall {
         }
         Runnable held = memory().hold(bytes);
         if (held == null) {
-            throw new GrpcException(GrpcStatus.GrpcCode.RESOURCE_EXHAUSTED, "etcdserver: too many requests");
+            throw new GrpcException(TOO_MANY_REQUESTS.code(), TOO_MANY_REQUESTS.message());
         }
         onRelease(held);
     }
@@ -38,7 +40,7 @@ public final class PendingCall extends ForwardingCall {
             release();
             return;
         }
-        AsyncSemaphore.Claim claim = semaphore.claim(permits);
+        AsyncSemaphore.Claim claim = semaphore.claim(permits, () -> end(TOO_MANY_REQUESTS));
         onRelease(claim::release);
         waiting = true;
         claim.acquire(() -> execute(() -> resume(task)));

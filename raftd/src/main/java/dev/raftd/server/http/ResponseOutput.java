@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 /// Responses written while the socket is being read are flushed together afterwards.
 final class ResponseOutput {
     private static final long LINGER_MILLIS = 1_000;
-    /// A client that reads less than this within the response timeout counts as stuck.
+    /// A client that reads less than this, or less than 1/64 of its output, within the response timeout counts as stuck.
     private static final int PROGRESS_BYTES_MIN = 4 << 10;
 
     private final ChannelHandlerContext ctx;
@@ -95,7 +95,8 @@ final class ResponseOutput {
         }
         ChannelOutboundBuffer buffer = ctx.channel().unsafe().outboundBuffer();
         long progress = buffer == null ? 0 : buffer.currentProgress();
-        if (progress - progressBytes >= PROGRESS_BYTES_MIN) {
+        long unreadBytes = buffer == null ? 0 : buffer.totalPendingWriteBytes();
+        if (progress - progressBytes >= Math.max(PROGRESS_BYTES_MIN, unreadBytes / UnreadResponses.PROGRESS_DIVISOR)) {
             progressBytes = progress;
             lastProgressNanos = nowNanos;
         }

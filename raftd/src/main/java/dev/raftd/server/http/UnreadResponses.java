@@ -14,7 +14,7 @@ final class UnreadResponses {
     private static final int UNSHARED_BYTES = LargeResponses.LARGE_BYTES;
     private static final int BLOCK_BYTES = 64 << 10;
     /// A client makes progress when it has read 1/64 of its memory, so it cannot keep the memory by reading a few bytes at a time.
-    private static final int PROGRESS_DIVISOR = 64;
+    static final int PROGRESS_DIVISOR = 64;
 
     private final LargeResponses allConnections;
     private final @Nullable Runnable close;

@@ -135,11 +135,7 @@ final class RequestMemoryTest extends ServerTest {
 
     @Test
     void writesWithLargeResultsWaitBeforeTheyAreProposed() throws Exception {
-        ask("PUT /v1/kv/a", "{\"value\":\"" + "x".repeat(BUFFERED_BYTES_MAX / 3) + "\"}");
-        EtcdApi.TxnRequest.Builder txn = EtcdApi.TxnRequest.newBuilder()
-                .addSuccess(EtcdApi.RequestOp.newBuilder().setRequestPut(EtcdApi.PutRequest.newBuilder().setKey(KEY.concat(KEY))))
-                .addSuccess(EtcdApi.RequestOp.newBuilder()
-                        .setRequestRange(EtcdApi.RangeRequest.newBuilder().setKey(KEY).setRangeEnd(ByteString.copyFromUtf8("b"))));
+        EtcdApi.TxnRequest.Builder txn = writeWithLargeResult();
         String body = "{\"then\":[{\"put\":\"x\",\"value\":\"y\"},{\"get\":\"a\",\"prefix\":true}]}";
         requests.delaysResponses = true;
         try (RawHttp2Client grpc = new RawHttp2Client(port); RawClient http = new RawClient(port)) {
@@ -187,5 +183,31 @@ final class RequestMemoryTest extends ServerTest {
         assertThat(ask("POST /v3/kv/range", "{\"key\":\"aw==\",\"x\":" + elements + "}").body()).contains("more than 200000 JSON elements");
         assertThat(ask("PUT /v1/kv/a", "{\"value\":{\"base64\":" + elements + "}}").body()).contains("more than 200000 JSON elements");
         assertThat(ask("PUT /v1/kv/a", "{\"value\":\"" + elements + "\"}").status()).isEqualTo(200);
+    }
+
+    /// Stores a value, and returns a write whose result needs more than half of the memory for results.
+    private EtcdApi.TxnRequest.Builder writeWithLargeResult() throws IOException {
+        ask("PUT /v1/kv/a", "{\"value\":\"" + "x".repeat(BUFFERED_BYTES_MAX / 3) + "\"}");
+        return EtcdApi.TxnRequest.newBuilder()
+                .addSuccess(EtcdApi.RequestOp.newBuilder().setRequestPut(EtcdApi.PutRequest.newBuilder().setKey(KEY.concat(KEY))))
+                .addSuccess(EtcdApi.RequestOp.newBuilder()
+                        .setRequestRange(EtcdApi.RangeRequest.newBuilder().setKey(KEY).setRangeEnd(ByteString.copyFromUtf8("b"))));
+    }
+
+    @Test
+    @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void writesThatWaitForResultMemoryTimeOut() throws Exception {
+        serve(new HttpConfig.Times(LONG_TIMEOUTS.client(), 50, 50, 1));
+        EtcdApi.TxnRequest.Builder txn = writeWithLargeResult();
+        requests.delaysResponses = true;
+        try (RawHttp2Client grpc = new RawHttp2Client(port)) {
+            grpc.send(request(1, "KV/Txn", txn));
+            requests.delayed.take().run();
+            assertThat(requests.delayed.take()).as("the write that holds the memory").isNotNull();
+            requests.delaysResponses = false;
+            assertThat(grpc.send(request(3, "KV/Txn", txn)).end(3)).extracting(Frame::grpcStatus).isEqualTo(8);
+            assertThat(ask("POST /v1/txn", "{\"then\":[{\"put\":\"x\",\"value\":\"y\"},{\"get\":\"a\"}]}").body())
+                    .contains("overloaded", "not-applied");
+        }
     }
 }

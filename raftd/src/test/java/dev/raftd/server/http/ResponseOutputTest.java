@@ -63,4 +63,13 @@ final class ResponseOutputTest {
         channel.read(1);
         assertThat(isStuckAfter(31)).isTrue();
     }
+
+    @Test
+    void aClientThatReadsATinyPartOfALargeResponseIsStuck() {
+        output.write(Unpooled.wrappedBuffer(new byte[10 << 20]));
+        channel.read(8_000);
+        assertThat(isStuckAfter(20)).isFalse();
+        channel.read(8_000);
+        assertThat(isStuckAfter(31)).isTrue();
+    }
 }
