@@ -4,9 +4,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.raftd.api.Paths;
 import dev.raftd.server.http.ForwardingCall;
 import dev.raftd.server.http.GrpcCall;
+import dev.raftd.server.http.GrpcException;
 import dev.raftd.server.http.GrpcHandler;
 import dev.raftd.server.http.GrpcMethod;
 import dev.raftd.server.http.GrpcStatus;
+import dev.raftd.server.http.PendingCall;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -31,7 +33,7 @@ final class ChangeRetries {
     GrpcMethod retried(GrpcMethod method) {
         return new GrpcMethod.Intercepted(method, (target, call) -> call.metadata(Paths.FORWARDED_BY.toLowerCase(Locale.ROOT)) != null
                 ? target.open(call)
-                : GrpcMethod.oneRequest(one -> new RetriedChange(target, one)).open(call));
+                : GrpcMethod.oneRequest(one -> new RetriedChange(target, new PendingCall(one))).open(call));
     }
 
     /// Must be called every [EtcdServices#TICK], by one thread at a time.
@@ -46,21 +48,29 @@ final class ChangeRetries {
     /// Confined to the call's event loop, except for the methods of [GrpcCall].
     private final class RetriedChange extends ForwardingCall implements GrpcHandler {
         private final GrpcMethod method;
+        private final PendingCall pending;
         private final long deadlineTick = tick + timeoutTicks;
         private byte[] request = {};
         private GrpcHandler attempt;
         private boolean cancelled;
 
-        RetriedChange(GrpcMethod method, GrpcCall call) {
+        RetriedChange(GrpcMethod method, PendingCall call) {
             super(call);
+            pending = call;
             this.method = method;
             attempt = method.open(this);
         }
 
         @Override
         public void message(byte[] message) throws InvalidProtocolBufferException {
-            request = message;
-            attempt.message(message);
+            try {
+                // the request stays in memory between attempts
+                pending.hold(message.length);
+                request = message;
+                attempt.message(message);
+            } catch (GrpcException e) {
+                end(e.status());
+            }
         }
 
         @Override
@@ -71,6 +81,7 @@ final class ChangeRetries {
         @Override
         public void cancelled() {
             cancelled = true;
+            pending.release();
             attempt.cancelled();
         }
 

@@ -203,7 +203,7 @@ final class GrpcStream implements GrpcCall {
                 if (message != null) {
                     messageStartNanos = 0;
                     server.metrics().grpcReceived(message.length);
-                    if (!last && message.length > UNCOUNTED_BYTES_MAX && handler instanceof GrpcMethod.UnaryHandler) {
+                    if (!last && message.length > UNCOUNTED_BYTES_MAX && takesOneRequest()) {
                         holdRequest(message.length);
                     }
                     handler.message(message);
@@ -229,6 +229,10 @@ final class GrpcStream implements GrpcCall {
                 ? new GrpcStatus(GrpcStatus.GrpcCode.INVALID_ARGUMENT,
                         "raftd: the request is nested too deeply; nest transactions at most 50 levels deep")
                 : new GrpcStatus(GrpcStatus.GrpcCode.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage());
+    }
+
+    private boolean takesOneRequest() {
+        return handler instanceof GrpcMethod.UnaryHandler || handler instanceof GrpcMethod.SingleRequestHandler;
     }
 
     private void holdRequest(int bytes) throws GrpcException {

@@ -210,4 +210,18 @@ final class RequestMemoryTest extends ServerTest {
                     .contains("overloaded", "not-applied");
         }
     }
+
+    @Test
+    @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void unfinishedMembershipCallsCount() throws IOException {
+        byte[] add = EtcdApi.MemberAddRequest.newBuilder().addPeerURLs("x".repeat(16_000)).build().toByteArray();
+        requests.leader = 1;
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            for (int stream = 1; stream < 100; stream += 2) {
+                client.send(join(frame(HEADERS, END_HEADERS, stream, call("/etcdserverpb.Cluster/MemberAdd")),
+                        frame(DATA, 0, stream, message(0, add.length, add))));
+            }
+            assertThat(client.end(99)).extracting(Frame::grpcStatus).isEqualTo(8);
+        }
+    }
 }
