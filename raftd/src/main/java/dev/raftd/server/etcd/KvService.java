@@ -7,7 +7,6 @@ import dev.raftd.server.http.GrpcException;
 import dev.raftd.server.http.GrpcMethod;
 import dev.raftd.server.http.GrpcStatus;
 import dev.raftd.server.http.PendingCall;
-import dev.raftd.server.http.RequestMemory;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.OperationResult;
 import dev.raftd.server.kv.RangeQuery;
@@ -168,11 +167,7 @@ final class KvService {
                 bytes = view.sizeBytes(transaction, RESPONSE_BYTES_MAX);
             }
             requireSize(bytes);
-            if (RequestMemory.isLargeResult(bytes)) {
-                call.acquire(call.memory().resultBytes(), bytes, () -> write(call, transaction, response));
-            } else {
-                write(call, transaction, response);
-            }
+            call.reserveResult(bytes, () -> write(call, transaction, response));
         }));
     }
 

@@ -48,7 +48,7 @@ final class Exchange {
     private HttpHeaders headers = EmptyHttpHeaders.INSTANCE;
     private @Nullable Runnable disconnectTask;
     private @Nullable Runnable releaseBody;
-    private AsyncSemaphore.@Nullable Claim resultMemory;
+    private @Nullable Runnable releaseResult;
 
     Exchange(ClientConnection connection, String requestId) {
         this.connection = connection;
@@ -84,7 +84,7 @@ final class Exchange {
         }
         AsyncSemaphore.Claim claim = requestMemory().resultBytes().claim(bytes, () -> problemLater(ErrorCode.OVERLOADED,
                 "the request timed out while it was waiting for memory for its result", Outcome.NOT_APPLIED));
-        resultMemory = claim;
+        releaseWhenWritten(claim::release);
         onDisconnect(() -> {
             if (claim.cancel()) {
                 problem(ErrorCode.OVERLOADED, "the client closed the connection while the request was waiting for memory");
@@ -93,10 +93,15 @@ final class Exchange {
         claim.acquire(() -> later(write));
     }
 
+    /// Sets the task that frees the memory for a write's result.
+    void releaseWhenWritten(Runnable release) {
+        releaseResult = release;
+    }
+
     /// The response was written to the socket, or dropped.
     void responseWritten() {
-        if (resultMemory != null) {
-            resultMemory.release();
+        if (releaseResult != null) {
+            releaseResult.run();
         }
     }
 
@@ -228,10 +233,14 @@ final class Exchange {
 
     /// Sends the result of a change, even beyond the memory limit: a rejection would suggest that the change was not applied.
     void jsonIgnoringLimit(ObjectWriter writer, long estimatedBytes, Object value) {
+        jsonIgnoringLimit(estimatedBytes, () -> JsonBodies.bytes(writer, value));
+    }
+
+    void jsonIgnoringLimit(long estimatedBytes, Supplier<byte[]> body) {
         if (estimatedBytes < LargeResponses.LARGE_BYTES) {
-            json(writer, value);
+            ok(JsonBodies.MEDIA_TYPE, body.get());
         } else {
-            encodeAnyway(JsonBodies.MEDIA_TYPE, estimatedBytes, () -> JsonBodies.bytes(writer, value));
+            encodeAnyway(JsonBodies.MEDIA_TYPE, estimatedBytes, body);
         }
     }
 

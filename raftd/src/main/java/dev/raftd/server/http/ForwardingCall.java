@@ -43,6 +43,11 @@ public abstract class ForwardingCall implements GrpcCall {
     }
 
     @Override
+    public void sendResult(MessageLite message, Runnable release) {
+        call.sendResult(message, release);
+    }
+
+    @Override
     public void end(GrpcStatus status) {
         call.end(status);
     }

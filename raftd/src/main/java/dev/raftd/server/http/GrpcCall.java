@@ -33,6 +33,14 @@ public interface GrpcCall {
         messages.forEach(this::send);
     }
 
+    /// Sends the result of an applied write, even beyond the limit for unread responses, because its memory is already reserved.
+    ///
+    /// @param release frees that memory; runs when the client has received the message or the call has ended
+    default void sendResult(MessageLite message, Runnable release) {
+        send(message);
+        release.run();
+    }
+
     void end(GrpcStatus status);
 
     /// Sends the only message of a successful call.

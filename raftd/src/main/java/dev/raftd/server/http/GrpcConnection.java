@@ -3,6 +3,7 @@ package dev.raftd.server.http;
 import dev.raftd.server.replica.WakeUpBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
@@ -57,6 +58,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     private final @Nullable String limitError;
     private final Runnable onClosed;
     private final UnreadResponses unreadResponses;
+    private int unreadResults;
     private @Nullable ChannelHandlerContext ctx;
     private @Nullable Future<?> tickTask;
     /// Whether a flush is already due at the end of the current read or batch of tasks.
@@ -211,9 +213,25 @@ final class GrpcConnection extends Http2ConnectionHandler {
         return unreadResponses;
     }
 
+    /// Keeps the memory for a write's result reserved while the result is unread.
+    void releaseWhenWritten(ChannelFuture written, int sizeBytes, Runnable release) {
+        // a connection with only small responses never counts as stalled, so it could keep the memory forever
+        if (sizeBytes < LargeResponses.LARGE_BYTES) {
+            release.run();
+            return;
+        }
+        unreadResults++;
+        written.addListener(f -> {
+            unreadResults--;
+            release.run();
+        });
+    }
+
     private void tick() {
         HttpConfig.ClientTimeouts times = server.config().limits().times().client();
-        if (server.largeResponses().isMemoryLow() && unreadResponses.isStalled(times.responseMillis())) {
+        boolean blocksWrites = unreadResults > 0 && server.connectionLimits().requestMemory().resultBytes().hasWaiters();
+        if (blocksWrites && unreadResponses.isStalled(LargeResponses.STALL_MILLIS)
+                || server.largeResponses().isMemoryLow() && unreadResponses.isStalled(times.responseMillis())) {
             abort();
             return;
         }

@@ -362,6 +362,18 @@ final class GrpcStream implements GrpcCall {
     }
 
     @Override
+    public void sendResult(MessageLite message, Runnable release) {
+        connection.execute(() -> {
+            int size = message.getSerializedSize();
+            if (ended || !connection.unreadResponses().addIgnoringLimit(MESSAGE_BYTES + size)) {
+                release.run();
+                return;
+            }
+            connection.releaseWhenWritten(writeData(size, encoder(message), MESSAGE_BYTES + size), size, release);
+        });
+    }
+
+    @Override
     public void end(GrpcStatus status) {
         connection.execute(() -> finish(status));
     }
@@ -403,7 +415,7 @@ final class GrpcStream implements GrpcCall {
     }
 
     /// @param countedBytes removed from the unread responses when the message is written or dropped
-    private void writeData(int size, Consumer<ByteBuf> payload, long countedBytes) {
+    private ChannelFuture writeData(int size, Consumer<ByteBuf> payload, long countedBytes) {
         server.metrics().grpcSent(size);
         if (!headSent) {
             headSent = true;
@@ -418,7 +430,7 @@ final class GrpcStream implements GrpcCall {
             connection.unreadResponses().remove(countedBytes);
             throw e;
         }
-        connection.encoder().writeData(ctx, stream.id(), buffer, 0, false, ctx.newPromise())
+        return connection.encoder().writeData(ctx, stream.id(), buffer, 0, false, ctx.newPromise())
                 .addListener(f -> connection.unreadResponses().remove(countedBytes));
     }
 

@@ -183,6 +183,7 @@ final class JsonGateway {
 
     private static final class UnaryCall extends JsonCall {
         private @Nullable MessageLite response;
+        private boolean reserved;
         private boolean ended;
 
         UnaryCall(JsonMethod method, ClientRequest request, Exchange exchange) {
@@ -192,6 +193,19 @@ final class JsonGateway {
         @Override
         public void send(MessageLite message) {
             response = message;
+        }
+
+        @Override
+        public void sendResult(MessageLite message, Runnable release) {
+            send(message);
+            execute(() -> {
+                if (ended) {
+                    release.run();
+                } else {
+                    reserved = true;
+                    exchange.releaseWhenWritten(release);
+                }
+            });
         }
 
         @Override
@@ -213,8 +227,8 @@ final class JsonGateway {
 
         private void write(MessageLite message) {
             int sizeBytes = message.getSerializedSize();
-            if (exchange.hasRoom(sizeBytes)) {
-                exchange.respond(JsonBodies.MEDIA_TYPE, sizeBytes, () -> json(message).getBytes(StandardCharsets.UTF_8));
+            if (reserved || exchange.hasRoom(sizeBytes)) {
+                exchange.jsonIgnoringLimit(sizeBytes, () -> json(message).getBytes(StandardCharsets.UTF_8));
             } else {
                 fail(exchange, GrpcStream.memoryLimitStatus(method.grpcPath()));
             }

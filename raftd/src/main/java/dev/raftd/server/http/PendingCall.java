@@ -1,5 +1,6 @@
 package dev.raftd.server.http;
 
+import com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,6 +14,8 @@ public final class PendingCall extends ForwardingCall {
             "etcdserver: too many requests");
 
     private volatile @Nullable Runnable release;
+    /// The memory for the result of a write, until the result is sent.
+    private volatile AsyncSemaphore.@Nullable Claim resultMemory;
     private boolean waiting;
     private boolean cancelled;
 
@@ -36,12 +39,47 @@ public final class PendingCall extends ForwardingCall {
 
     /// Runs a task on the event loop once the call has acquired permits, unless the call is cancelled before that.
     public void acquire(AsyncSemaphore semaphore, long permits, Runnable task) {
+        AsyncSemaphore.Claim claim = claim(semaphore, permits);
+        onRelease(claim::release);
+        await(claim, task);
+    }
+
+    /// Runs a write once there is memory for its result. The memory stays reserved until the client has received the result.
+    public void reserveResult(long bytes, Runnable write) {
+        if (!RequestMemory.isLargeResult(bytes)) {
+            write.run();
+            return;
+        }
+        AsyncSemaphore.Claim claim = claim(memory().resultBytes(), bytes);
+        resultMemory = claim;
+        onRelease(() -> {
+            if (resultMemory != null) {
+                claim.release();
+            }
+        });
+        await(claim, write);
+    }
+
+    @Override
+    public void send(MessageLite message) {
+        AsyncSemaphore.Claim claim = resultMemory;
+        if (claim == null) {
+            super.send(message);
+        } else {
+            resultMemory = null;
+            sendResult(message, claim::release);
+        }
+    }
+
+    private AsyncSemaphore.Claim claim(AsyncSemaphore semaphore, long permits) {
+        return semaphore.claim(permits, () -> end(TOO_MANY_REQUESTS));
+    }
+
+    private void await(AsyncSemaphore.Claim claim, Runnable task) {
         if (cancelled) {
             release();
             return;
         }
-        AsyncSemaphore.Claim claim = semaphore.claim(permits, () -> end(TOO_MANY_REQUESTS));
-        onRelease(claim::release);
         waiting = true;
         claim.acquire(() -> execute(() -> resume(task)));
     }

@@ -29,11 +29,11 @@ public final class RequestMemory {
 
     /// One permit for each byte that proposed writes are expected to return. A write acquires them before it is proposed, because it
     /// cannot be rejected later.
-    public AsyncSemaphore resultBytes() {
+    AsyncSemaphore resultBytes() {
         return resultBytes;
     }
 
-    public static boolean isLargeResult(long bytes) {
+    static boolean isLargeResult(long bytes) {
         return bytes > UNCOUNTED_RESULT_BYTES_MAX;
     }
 

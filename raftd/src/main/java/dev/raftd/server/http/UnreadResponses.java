@@ -48,6 +48,11 @@ final class UnreadResponses {
         return allConnections.makeRoom(roundUpToBlocks(shortfall)) && count(size);
     }
 
+    /// @return false if the connection was evicted
+    boolean addIgnoringLimit(long size) {
+        return count(size);
+    }
+
     /// Like [#add], for watch events.
     ///
     /// @param retry if there is no room, runs once when there may be room again; must not block

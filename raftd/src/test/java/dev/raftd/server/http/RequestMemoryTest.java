@@ -224,4 +224,27 @@ final class RequestMemoryTest extends ServerTest {
             assertThat(client.end(99)).extracting(Frame::grpcStatus).isEqualTo(8);
         }
     }
+
+    @Test
+    void theReservedResultOfAnAppliedWriteIsSentEvenIfResponsesFillTheMemory() throws IOException {
+        EtcdApi.TxnRequest.Builder txn = writeWithLargeResult();
+        server.context.largeResponses().add(BUFFERED_BYTES_MAX);
+        String body = "{\"success\":[{\"request_put\":{\"key\":\"eA==\"}},"
+                + "{\"request_range\":{\"key\":\"YQ==\",\"range_end\":\"Yg==\"}}]}";
+        assertThat(ask("POST /v3/kv/txn", body).status()).isEqualTo(200);
+        try (RawHttp2Client grpc = new RawHttp2Client(port)) {
+            assertThat(grpc.send(request(1, "KV/Txn", txn)).await(f -> f.type() == DATA || f.grpcStatus() > 0).type()).isEqualTo(DATA);
+        }
+    }
+
+    @Test
+    void anUnreadGrpcResultKeepsItsMemoryUntilItsClientIsDisconnected() throws IOException {
+        EtcdApi.TxnRequest.Builder txn = writeWithLargeResult();
+        // the result exceeds the flow control window
+        try (RawHttp2Client slow = new RawHttp2Client(port); RawHttp2Client next = new RawHttp2Client(port)) {
+            assertThat(slow.send(request(1, "KV/Txn", txn)).await(DATA)).isNotNull();
+            assertThat(next.send(request(1, "KV/Txn", txn)).await(DATA)).isNotNull();
+            assertThat(slow.send(frame(PING, 0, 0, new byte[8])).await(PING)).isNull();
+        }
+    }
 }
