@@ -22,8 +22,8 @@ public interface WatchReceiver {
     /// Whether the receiver accepts more changes now. If not, it must call [Watch#resume] when it does.
     boolean isReady();
 
-    /// A batch of past changes ends with the revision in which it reaches this size. If [#reserve] fails, a batch of the default size is
-    /// tried next.
+    /// A batch of the initial history ends with the revision in which it reaches this size. If [#reserve] fails, a batch of the default
+    /// size is tried next.
     default int historyBatchBytes() {
         return Watches.BATCH_BYTES;
     }

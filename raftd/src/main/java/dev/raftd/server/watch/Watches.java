@@ -318,6 +318,8 @@ public final class Watches implements StoreListener {
         /// The first revision to report or, while the watch is behind, the next one to read.
         private volatile long next;
         private boolean catchUpScheduled;
+        /// Only the initial history uses large batches. A live watch must stay below the 4 MiB that gRPC clients accept by default.
+        private boolean wasCurrent;
 
         Cursor(WatchRequest request, WatchReceiver receiver) {
             this.request = request;
@@ -402,6 +404,7 @@ public final class Watches implements StoreListener {
                 state = WatchState.CURRENT;
                 behind.remove(this);
                 current.add(request.keys(), this);
+                wasCurrent = true;
                 return;
             }
             try (StoreView view = store.get()) {
@@ -411,7 +414,7 @@ public final class Watches implements StoreListener {
                     receiver.compacted(view.compactedRevision());
                     return;
                 }
-                if (!read(view, receiver.historyBatchBytes())) {
+                if (!read(view, wasCurrent ? BATCH_BYTES : receiver.historyBatchBytes())) {
                     return;
                 }
             }

@@ -460,4 +460,16 @@ final class WatchStreamTest {
         apply(Write.of(new Operation.Delete(KeyRange.of(Bytes.utf8("a")), false)));
         assertThat(received()).singleElement().asString().startsWith("0 -a");
     }
+
+    @Test
+    void aLiveWatchCatchesUpInSmallResponses() {
+        create(watch("a"));
+        client.reads = false;
+        for (int i = 0; i < 100; i++) {
+            put("a", "x".repeat(100_000));
+        }
+        run();
+        assertLimitedUntilTheClientReads(100, 3 << 20);
+        assertThat(client.received).extracting(WatchResponse::getSerializedSize).allMatch(size -> size < 4 << 20);
+    }
 }
