@@ -2,6 +2,7 @@ package dev.raftd.server.http;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -12,8 +13,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Encodes large responses on a separate thread, so that the event loop keeps serving small requests. Limits the memory of large responses
 /// that are being encoded or are still unread, across all connections. Thread-safe.
@@ -47,30 +48,25 @@ final class LargeResponses implements AutoCloseable {
 
     /// Whether a response of this size is allowed. A large response is always allowed if it is the only one.
     boolean hasRoom(long sizeBytes) {
-        return sizeBytes < LARGE_BYTES || makeRoom(sizeBytes);
+        return sizeBytes < LARGE_BYTES || makeRoom(sizeBytes, null);
     }
 
     /// Closes stalled connections until a response of this size fits.
     ///
+    /// @param caller the connection that needs the memory; it is never closed
     /// @return whether it fits
-    boolean makeRoom(long sizeBytes) {
-        return fits(sizeBytes) || evictUntil(() -> fits(sizeBytes));
+    boolean makeRoom(long sizeBytes, @Nullable UnreadResponses caller) {
+        return evictDownTo(Math.max(0, bytesMax - sizeBytes), caller);
     }
 
-    private boolean fits(long sizeBytes) {
-        long before = bytes.get();
-        return before == 0 || before + sizeBytes <= bytesMax;
-    }
-
-    /// Closes the stalled connection that holds the most memory, and repeats that until the condition holds.
-    private boolean evictUntil(BooleanSupplier enough) {
-        while (!enough.getAsBoolean()) {
-            UnreadResponses largest = holders.stream().filter(holder -> holder.isStalled(STALL_MILLIS))
-                    .max(Comparator.comparingLong(UnreadResponses::sharedBytes)).orElse(null);
-            if (largest == null) {
+    /// Closes stalled connections, largest first, until at most `targetBytes` are in use. Closes none if they hold too little memory.
+    private boolean evictDownTo(long targetBytes, @Nullable UnreadResponses spared) {
+        while (bytes.get() > targetBytes) {
+            List<UnreadResponses> stalled = holders.stream().filter(holder -> holder != spared && holder.isStalled(STALL_MILLIS)).toList();
+            if (bytes.get() - stalled.stream().mapToLong(UnreadResponses::sharedBytes).sum() > targetBytes) {
                 return false;
             }
-            largest.evict();
+            stalled.stream().max(Comparator.comparingLong(UnreadResponses::sharedBytes)).ifPresent(UnreadResponses::evict);
         }
         return true;
     }
@@ -78,7 +74,7 @@ final class LargeResponses implements AutoCloseable {
     /// Closes stalled connections if watches wait for their memory. Must be called at regular intervals.
     void tick() {
         if (hasWaitingWatches()) {
-            evictUntil(() -> !isMemoryLow());
+            evictDownTo(bytesMax / 2, null);
         }
         if (repaid.getAndSet(false)) {
             for (int left = waiting.size(); left > 0; left--) {

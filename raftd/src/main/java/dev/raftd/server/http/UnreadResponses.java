@@ -45,7 +45,7 @@ final class UnreadResponses {
                 return count(size);
             }
         }
-        return allConnections.makeRoom(roundUpToBlocks(shortfall)) && count(size);
+        return allConnections.makeRoom(roundUpToBlocks(shortfall), this) && count(size);
     }
 
     /// @return false if the connection was evicted

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -171,6 +172,24 @@ final class UnreadResponsesTest extends ServerTest {
             all.tick();
             assertThat(resumed).isDone();
             assertThat(third.addOrWait(size, () -> {})).isTrue();
+        }
+    }
+
+    @Test
+    void aStalledConnectionIsClosedOnlyIfThatMakesRoomForAnother() {
+        try (LargeResponses all = new LargeResponses(BYTES_MAX)) {
+            CompletableFuture<Boolean> closed = new CompletableFuture<>();
+            UnreadResponses stalled = new UnreadResponses(all, () -> closed.complete(true));
+            stalled.add(1 << 20);
+            all.add(2 << 20);
+            while (!stalled.isStalled(LargeResponses.STALL_MILLIS)) {
+                LockSupport.parkNanos(10_000_000);
+            }
+            assertThat(all.hasRoom(3 << 20)).isFalse();
+            assertThat(stalled.add(3 << 19)).isFalse();
+            assertThat(closed).isNotDone();
+            assertThat(all.hasRoom(3 << 19)).isTrue();
+            assertThat(closed).isDone();
         }
     }
 }
