@@ -514,11 +514,7 @@ public final class Raftd {
     }
 
     private HttpConfig.Connections connections() {
-        HttpConfig.Connections wanted = config.clients().connections().withinHeap(Runtime.getRuntime().maxMemory());
-        if (!wanted.equals(config.clients().connections())) {
-            LOG.info("using --max-connections {} instead of {}, because each connection needs 256 KiB of heap", wanted.max(),
-                    config.clients().connections().max());
-        }
+        HttpConfig.Connections wanted = config.clients().connections();
         if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os)) {
             return wanted;
         }

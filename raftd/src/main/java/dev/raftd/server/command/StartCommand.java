@@ -94,10 +94,10 @@ final class StartCommand implements Callable<Integer> {
             "Interval at which to compare this member's store with the others, 0s to disable it (default: ${DEFAULT-VALUE})."})
     private Duration hashCheck = Duration.ZERO;
 
-    @Option(names = "--max-connections", paramLabel = "N", defaultValue = "8192", description = {
-            "Maximum number of client connections (default: ${DEFAULT-VALUE}).",
+    @Option(names = "--max-connections", paramLabel = "N", description = {
+            "Maximum number of client connections (default: one for each 256 KiB of heap, at most 8192).",
             "Connections beyond the limit can only request health, metrics, status, members and evidence for 'raftctl why'."})
-    private int maxConnections;
+    private int maxConnections = HttpConfig.Connections.DEFAULT.withinHeap(Runtime.getRuntime().maxMemory()).max();
 
     @Option(names = "--max-connections-per-address", paramLabel = "N", defaultValue = "4096", description = {
             "Maximum number of client connections from one IP address (default: ${DEFAULT-VALUE})."})

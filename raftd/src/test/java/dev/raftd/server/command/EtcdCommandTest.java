@@ -47,7 +47,7 @@ class EtcdCommandTest {
         assertThat(config.cluster().peers()).containsExactly(Map.entry(config.id(), new Address("localhost", 2380)));
         assertThat(config.storage().history().time()).isZero();
         assertThat(config.storage().history().quotaBytes()).isEqualTo(StartCommand.defaultQuotaBytes(Runtime.getRuntime().maxMemory()));
-        assertThat(config.clients().connections()).isEqualTo(new HttpConfig.Connections(8_192, 4_096));
+        assertThat(config.clients().connections()).isEqualTo(HttpConfig.Connections.DEFAULT.withinHeap(Runtime.getRuntime().maxMemory()));
     }
 
     /// A member must be able to hold two stores while it loads a snapshot.
