@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Makes membership changes wait for a leader and for the previous change, as in etcd. The member that received the client's call repeats
 /// it at every tick while the result is [#NOT_YET]. Thread-safe.
@@ -20,6 +22,7 @@ final class ChangeRetries {
     /// The change was certainly not applied, and may succeed later. Only members receive this status.
     static final GrpcStatus NOT_YET = new GrpcStatus(GrpcStatus.GrpcCode.UNAVAILABLE,
             "raftd: the membership change must wait for a leader or for another change");
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeRetries.class);
     private static final int WAITING_MAX = 100;
 
     private final int timeoutTicks;
@@ -110,6 +113,9 @@ final class ChangeRetries {
                 attempt.halfClosed();
             } catch (InvalidProtocolBufferException e) {
                 end(new GrpcStatus(GrpcStatus.GrpcCode.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage()));
+            } catch (RuntimeException e) {
+                LOG.error("the retry of a membership change failed", e);
+                end(GrpcStatus.INTERNAL_ERROR);
             }
         }
     }

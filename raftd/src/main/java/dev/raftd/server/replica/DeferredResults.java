@@ -1,5 +1,7 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.api.ErrorCode;
+import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
 import java.util.ArrayDeque;
@@ -32,14 +34,12 @@ final class DeferredResults {
     }
 
     private <T> void build(Supplier<T> result, Reply<T> reply) {
-        T value;
+        Result<T> answer = new Result.Failed<>(Failure.unknown(ErrorCode.INTERNAL, "the write was applied, but its result cannot be read"));
         try {
-            value = result.get();
-        } catch (RuntimeException e) {
-            startNext();
-            throw e;
+            answer = new Result.Ok<>(result.get());
+        } finally {
+            reply.answer(answer, this::startNext);
         }
-        reply.answer(new Result.Ok<>(value), this::startNext);
     }
 
     private void startNext() {

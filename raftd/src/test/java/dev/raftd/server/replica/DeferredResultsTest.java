@@ -1,8 +1,10 @@
 package dev.raftd.server.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.server.reply.Reply;
+import dev.raftd.server.reply.Result;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,5 +25,17 @@ final class DeferredResultsTest {
         }
         results.answer(built::incrementAndGet, result -> {});
         assertThat(built).hasValue(4);
+    }
+
+    @Test
+    void aResultThatCannotBeBuiltFailsItsWriteButNotTheNextOne() {
+        Queue<Result<Integer>> answers = new ArrayDeque<>();
+        DeferredResults results = new DeferredResults(Runnable::run);
+        assertThatThrownBy(() -> results.<Integer>answer(() -> {
+            throw new StackOverflowError();
+        }, answers::add)).isInstanceOf(StackOverflowError.class);
+        results.answer(() -> 1, answers::add);
+        assertThat(answers.poll()).isInstanceOf(Result.Failed.class);
+        assertThat(answers).containsExactly(new Result.Ok<>(1));
     }
 }
