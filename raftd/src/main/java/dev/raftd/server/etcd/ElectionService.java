@@ -133,7 +133,7 @@ final class ElectionService {
     }
 
     private void leader(EtcdApi.LeaderRequest request, GrpcCall call) {
-        requests.read(false, request.getSerializedSize(), CallReply.of(call, view -> {
+        requests.read(false, CallReply.of(call, view -> {
             try (view) {
                 List<KeyValue> first = view.range(OwnerQueue.owner(Messages.bytes(request.getName()))).kvs();
                 if (first.isEmpty()) {

@@ -59,7 +59,7 @@ final class KvService {
         CallReply.run(call, () -> {
             requireVoterIfLinearizable(requests, request);
             RangeQuery query = Messages.query(request);
-            requests.read(request.getSerializable(), request.getSerializedSize(), CallReply.of(call, view -> {
+            requests.read(request.getSerializable(), CallReply.of(call, view -> {
                 try (view) {
                     requireReadable(view, query);
                     call.respond(Messages.range(headers.at(view.revision()), view.range(query)));
@@ -128,7 +128,7 @@ final class KvService {
                 throw EtcdErrors.exception(EtcdErrors.of(fault));
             }
             if (write.isReadOnly()) {
-                requests.read(Messages.isSerializable(request), request.getSerializedSize(), CallReply.of(call, view -> {
+                requests.read(Messages.isSerializable(request), CallReply.of(call, view -> {
                     try (view) {
                         requireSize(view.sizeBytes(write, RESPONSE_BYTES_MAX));
                         call.respond(transaction(applied(view.read(write))));

@@ -369,7 +369,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         try {
             // the gateway's requests are counted as gRPC calls
             if (to.body() != Route.BodyKind.UNLABELLED_JSON) {
-                current.holdBody(received.length);
+                current.holdBody(head.uri().length() + received.length);
             }
             to.handler().handle(new ClientRequest(head.method(), head.uri(), head.headers(), received), current);
         } catch (BadRequestException e) {

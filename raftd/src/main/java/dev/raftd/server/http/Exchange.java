@@ -64,7 +64,7 @@ final class Exchange {
         return connection.requestMemory();
     }
 
-    /// Counts the request's body towards the limit of [RequestMemory] until the request is answered.
+    /// Counts the request's path and body towards the limit of [RequestMemory] until the request is answered.
     void holdBody(int bytes) throws BadRequestException {
         if (!RequestMemory.isCounted(bytes)) {
             return;

@@ -11,8 +11,9 @@ public final class RequestMemory {
     private static final int UNCOUNTED_BYTES_MAX = 1 << 10;
     /// Writes with smaller results never wait for memory.
     private static final int UNCOUNTED_RESULT_BYTES_MAX = 4 << 10;
-    /// With this heap, pending requests have the same limit as unread responses. The limit grows with the heap.
-    private static final long REFERENCE_HEAP_BYTES = 512 << 20;
+    /// With this heap, pending requests have the same limit as unread responses. The limit grows with the heap. It is only a
+    /// sixteenth of the heap, because a write also exists as an encoded log entry.
+    private static final long REFERENCE_HEAP_BYTES = 1 << 30;
 
     private final int pendingBytesMax;
     private final Semaphore pendingBytes;
@@ -20,7 +21,7 @@ public final class RequestMemory {
 
     /// @param bufferedBytesMax see [HttpConfig.RequestSizes]
     RequestMemory(int bufferedBytesMax, long heapBytes) {
-        pendingBytesMax = Math.clamp((long) ((double) heapBytes / REFERENCE_HEAP_BYTES * bufferedBytesMax), bufferedBytesMax / 2,
+        pendingBytesMax = Math.clamp((long) ((double) heapBytes / REFERENCE_HEAP_BYTES * bufferedBytesMax), bufferedBytesMax / 4,
                 Integer.MAX_VALUE);
         pendingBytes = new Semaphore(pendingBytesMax);
         // a result exists twice while it is encoded

@@ -448,7 +448,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         Reply<CommandResult> withFullResult = result -> answer(result, requestId, reply);
         long receivedNanos = journeys.now();
         byte[] data = CommandCodec.encode(new Proposal(new ProposalOrigin(self, config.incarnation(), 0), requestId, command));
-        Reply<CommandResult> admitted = limiter.admitWrite(data.length, timed(withFullResult));
+        Reply<CommandResult> admitted = limiter.admitWrite(timed(withFullResult));
         if (admitted != null) {
             offer(new Event.LoopAction(raft -> processor.write(data, admitted, receivedNanos), data.length), admitted);
         }
@@ -500,11 +500,6 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
 
     @Override
     public void read(boolean serializable, Reply<StoreView> reply) {
-        read(serializable, 0, reply);
-    }
-
-    @Override
-    public void read(boolean serializable, long requestBytes, Reply<StoreView> reply) {
         if (refused(reply)) {
             return;
         }
@@ -513,7 +508,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
             reply.ok(processor.view().reader().get());
             return;
         }
-        Reply<StoreView> admitted = limiter.admitRead(requestBytes, reply);
+        Reply<StoreView> admitted = limiter.admitRead(reply);
         if (admitted != null) {
             offer(new Event.LoopAction(raft -> processor.read(admitted)), admitted);
         }
@@ -531,7 +526,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         if (refused(reply)) {
             return;
         }
-        Reply<@Nullable LeaseTime> admitted = limiter.admitRead(0, reply);
+        Reply<@Nullable LeaseTime> admitted = limiter.admitRead(reply);
         if (admitted != null) {
             offer(new Event.LoopAction(raft -> processor.lease(id, renew, admitted)), admitted);
         }

@@ -35,11 +35,6 @@ public interface Requests {
     /// A linearizable view of the store or, if `serializable`, a view as of this member's applied index. The receiver must close it.
     void read(boolean serializable, Reply<StoreView> reply);
 
-    /// A read for a request that may be large. The request's size counts towards the limit of waiting requests.
-    default void read(boolean serializable, long requestBytes, Reply<StoreView> reply) {
-        read(serializable, reply);
-    }
-
     /// The remaining time of a lease; null if it does not exist. Only the leader knows it.
     ///
     /// @param renew whether to renew the lease

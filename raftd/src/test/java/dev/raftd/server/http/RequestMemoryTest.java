@@ -247,4 +247,11 @@ final class RequestMemoryTest extends ServerTest {
             assertThat(slow.send(frame(PING, 0, 0, new byte[8])).await(PING)).isNull();
         }
     }
+
+    @Test
+    void aLongKeyInThePathCounts() throws IOException {
+        RequestMemory memory = server.context.connectionLimits().requestMemory();
+        memory.hold(memory.pendingBytesMax());
+        assertThat(ask("DELETE /v1/kv/" + "k".repeat(2_000)).body()).contains("overloaded");
+    }
 }
