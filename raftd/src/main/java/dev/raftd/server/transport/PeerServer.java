@@ -11,10 +11,13 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -49,6 +52,8 @@ final class PeerServer {
     private final PeerServerContext context;
     private final EventLoopGroup loop;
     private final PeerAdmission admission;
+    /// The connections that the client port serves. They run on [#loop], which may end without closing them.
+    private final ChannelGroup forwardedChannels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
     private volatile ForwardedConnections forwarded = ForwardedConnections.NONE;
     private final List<Channel> listening = new ArrayList<>();
 
@@ -84,6 +89,7 @@ final class PeerServer {
     void close() {
         listening.forEach(Channel::close);
         admission.all().forEach(Channel::close);
+        forwardedChannels.close();
         loop.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
@@ -106,6 +112,7 @@ final class PeerServer {
                 ctx.pipeline().remove(connection);
                 ctx.pipeline().remove(encoder);
                 ctx.pipeline().remove(decoder);
+                forwardedChannels.add(channel);
                 forwarded.serve(channel);
                 ctx.fireChannelActive();
             }), decoder, encoder, connection);
