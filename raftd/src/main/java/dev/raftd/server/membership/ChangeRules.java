@@ -105,7 +105,7 @@ public final class ChangeRules {
         if (view.store().wasRemoved(id)) {
             return exists(MemberIds.member(id) + " was removed; choose an id that was never used");
         }
-        if (replacedId == 0 && view.store().members().size() >= MEMBERS_MAX) {
+        if (view.store().members().size() >= (replacedId == 0 ? MEMBERS_MAX : MEMBERS_MAX + 1)) {
             return Failure.notApplied(ErrorCode.INVALID_ARGUMENT,
                     "a cluster can have at most " + MEMBERS_MAX + " members; remove one first");
         }

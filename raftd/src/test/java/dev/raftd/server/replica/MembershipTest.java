@@ -615,5 +615,7 @@ class MembershipTest {
             ok(add(cluster.leader(), id, true));
         }
         assertThat(failure(ask(cluster.leader(), new MemberChange.Add(65, peerUrl(65), true), true)).detail()).contains("64 members");
+        ok(ask(cluster.leader(), new MemberChange.Replace(2, 65, peerUrl(65)), true));
+        assertThat(failure(ask(cluster.leader(), new MemberChange.Replace(3, 66, peerUrl(66)), true)).detail()).contains("64 members");
     }
 }
