@@ -138,7 +138,9 @@ final class RequestMemoryTest extends ServerTest {
         EtcdApi.TxnRequest.Builder txn = writeWithLargeResult();
         String body = "{\"then\":[{\"put\":\"x\",\"value\":\"y\"},{\"get\":\"a\",\"prefix\":true}]}";
         requests.delaysResponses = true;
-        try (RawHttp2Client grpc = new RawHttp2Client(port); RawClient http = new RawClient(port)) {
+        // flow control windows of 1 GiB, so that the first result is written at once
+        try (RawHttp2Client grpc = new RawHttp2Client(port, new byte[]{0, 4, 64, 0, 0, 0}); RawClient http = new RawClient(port)) {
+            grpc.send(frame(RawHttp2Client.WINDOW_UPDATE, 0, 0, new byte[]{64, 0, 0, 0}));
             grpc.send(request(1, "KV/Txn", txn));
             requests.delayed.take().run();
             Runnable firstWrite = requests.delayed.take();
