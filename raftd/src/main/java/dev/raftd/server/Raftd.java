@@ -514,16 +514,13 @@ public final class Raftd {
                 Math.max(0, config.addresses().listenClient().port()),
                 hosts,
                 new HttpConfig.HttpLimits(connections(), d.sizes().withBodyBytes(config.clients().etcd().limits().requestBytesMax()),
-                        d.times().withSlowRequest(config.clients().etcd().process().slowRequest()),
+                        d.times().withSlowRequest(config.clients().etcd().process().slowRequest())
+                                .withRequestTimeout(config.timing().requestTimeout()),
                         d.counts()));
     }
 
     private HttpConfig.Connections connections() {
-        HttpConfig.Connections wanted = config.clients().connections().withinHeap(Runtime.getRuntime().maxMemory());
-        if (!wanted.equals(config.clients().connections())) {
-            LOG.info("using --max-connections {} instead of {}, because each connection needs 256 KiB of heap", wanted.max(),
-                    config.clients().connections().max());
-        }
+        HttpConfig.Connections wanted = config.clients().connections();
         if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os)) {
             return wanted;
         }

@@ -7,7 +7,6 @@ import dev.raftd.server.http.GrpcException;
 import dev.raftd.server.http.GrpcMethod;
 import dev.raftd.server.http.GrpcStatus;
 import dev.raftd.server.http.PendingCall;
-import dev.raftd.server.http.RequestMemory;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.OperationResult;
 import dev.raftd.server.kv.RangeQuery;
@@ -60,7 +59,7 @@ final class KvService {
         CallReply.run(call, () -> {
             requireVoterIfLinearizable(requests, request);
             RangeQuery query = Messages.query(request);
-            requests.read(request.getSerializable(), request.getSerializedSize(), CallReply.of(call, view -> {
+            requests.read(request.getSerializable(), CallReply.of(call, view -> {
                 try (view) {
                     requireReadable(view, query);
                     call.respond(Messages.range(headers.at(view.revision()), view.range(query)));
@@ -129,7 +128,7 @@ final class KvService {
                 throw EtcdErrors.exception(EtcdErrors.of(fault));
             }
             if (write.isReadOnly()) {
-                requests.read(Messages.isSerializable(request), request.getSerializedSize(), CallReply.of(call, view -> {
+                requests.read(Messages.isSerializable(request), CallReply.of(call, view -> {
                     try (view) {
                         requireSize(view.sizeBytes(write, RESPONSE_BYTES_MAX));
                         call.respond(transaction(applied(view.read(write))));
@@ -168,11 +167,7 @@ final class KvService {
                 bytes = view.sizeBytes(transaction, RESPONSE_BYTES_MAX);
             }
             requireSize(bytes);
-            if (RequestMemory.isLargeResult(bytes)) {
-                call.acquire(call.memory().resultBytes(), bytes, () -> write(call, transaction, response));
-            } else {
-                write(call, transaction, response);
-            }
+            call.reserveResult(bytes, () -> write(call, transaction, response));
         }));
     }
 

@@ -203,7 +203,7 @@ final class GrpcStream implements GrpcCall {
                 if (message != null) {
                     messageStartNanos = 0;
                     server.metrics().grpcReceived(message.length);
-                    if (!last && message.length > UNCOUNTED_BYTES_MAX && handler instanceof GrpcMethod.UnaryHandler) {
+                    if (!last && message.length > UNCOUNTED_BYTES_MAX && takesOneRequest()) {
                         holdRequest(message.length);
                     }
                     handler.message(message);
@@ -229,6 +229,10 @@ final class GrpcStream implements GrpcCall {
                 ? new GrpcStatus(GrpcStatus.GrpcCode.INVALID_ARGUMENT,
                         "raftd: the request is nested too deeply; nest transactions at most 50 levels deep")
                 : new GrpcStatus(GrpcStatus.GrpcCode.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage());
+    }
+
+    private boolean takesOneRequest() {
+        return handler instanceof GrpcMethod.UnaryHandler || handler instanceof GrpcMethod.SingleRequestHandler;
     }
 
     private void holdRequest(int bytes) throws GrpcException {
@@ -358,6 +362,18 @@ final class GrpcStream implements GrpcCall {
     }
 
     @Override
+    public void sendResult(MessageLite message, Runnable release) {
+        connection.execute(() -> {
+            int size = message.getSerializedSize();
+            if (ended || !connection.unreadResponses().addIgnoringLimit(MESSAGE_BYTES + size)) {
+                release.run();
+                return;
+            }
+            connection.releaseWhenWritten(writeData(size, encoder(message), MESSAGE_BYTES + size), size, release);
+        });
+    }
+
+    @Override
     public void end(GrpcStatus status) {
         connection.execute(() -> finish(status));
     }
@@ -399,7 +415,7 @@ final class GrpcStream implements GrpcCall {
     }
 
     /// @param countedBytes removed from the unread responses when the message is written or dropped
-    private void writeData(int size, Consumer<ByteBuf> payload, long countedBytes) {
+    private ChannelFuture writeData(int size, Consumer<ByteBuf> payload, long countedBytes) {
         server.metrics().grpcSent(size);
         if (!headSent) {
             headSent = true;
@@ -414,7 +430,7 @@ final class GrpcStream implements GrpcCall {
             connection.unreadResponses().remove(countedBytes);
             throw e;
         }
-        connection.encoder().writeData(ctx, stream.id(), buffer, 0, false, ctx.newPromise())
+        return connection.encoder().writeData(ctx, stream.id(), buffer, 0, false, ctx.newPromise())
                 .addListener(f -> connection.unreadResponses().remove(countedBytes));
     }
 

@@ -135,14 +135,12 @@ final class RequestMemoryTest extends ServerTest {
 
     @Test
     void writesWithLargeResultsWaitBeforeTheyAreProposed() throws Exception {
-        ask("PUT /v1/kv/a", "{\"value\":\"" + "x".repeat(BUFFERED_BYTES_MAX / 3) + "\"}");
-        EtcdApi.TxnRequest.Builder txn = EtcdApi.TxnRequest.newBuilder()
-                .addSuccess(EtcdApi.RequestOp.newBuilder().setRequestPut(EtcdApi.PutRequest.newBuilder().setKey(KEY.concat(KEY))))
-                .addSuccess(EtcdApi.RequestOp.newBuilder()
-                        .setRequestRange(EtcdApi.RangeRequest.newBuilder().setKey(KEY).setRangeEnd(ByteString.copyFromUtf8("b"))));
+        EtcdApi.TxnRequest.Builder txn = writeWithLargeResult();
         String body = "{\"then\":[{\"put\":\"x\",\"value\":\"y\"},{\"get\":\"a\",\"prefix\":true}]}";
         requests.delaysResponses = true;
-        try (RawHttp2Client grpc = new RawHttp2Client(port); RawClient http = new RawClient(port)) {
+        // flow control windows of 1 GiB, so that the first result is written at once
+        try (RawHttp2Client grpc = new RawHttp2Client(port, new byte[]{0, 4, 64, 0, 0, 0}); RawClient http = new RawClient(port)) {
+            grpc.send(frame(RawHttp2Client.WINDOW_UPDATE, 0, 0, new byte[]{64, 0, 0, 0}));
             grpc.send(request(1, "KV/Txn", txn));
             requests.delayed.take().run();
             Runnable firstWrite = requests.delayed.take();
@@ -187,5 +185,75 @@ final class RequestMemoryTest extends ServerTest {
         assertThat(ask("POST /v3/kv/range", "{\"key\":\"aw==\",\"x\":" + elements + "}").body()).contains("more than 200000 JSON elements");
         assertThat(ask("PUT /v1/kv/a", "{\"value\":{\"base64\":" + elements + "}}").body()).contains("more than 200000 JSON elements");
         assertThat(ask("PUT /v1/kv/a", "{\"value\":\"" + elements + "\"}").status()).isEqualTo(200);
+    }
+
+    /// Stores a value, and returns a write whose result needs more than half of the memory for results.
+    private EtcdApi.TxnRequest.Builder writeWithLargeResult() throws IOException {
+        ask("PUT /v1/kv/a", "{\"value\":\"" + "x".repeat(BUFFERED_BYTES_MAX / 3) + "\"}");
+        return EtcdApi.TxnRequest.newBuilder()
+                .addSuccess(EtcdApi.RequestOp.newBuilder().setRequestPut(EtcdApi.PutRequest.newBuilder().setKey(KEY.concat(KEY))))
+                .addSuccess(EtcdApi.RequestOp.newBuilder()
+                        .setRequestRange(EtcdApi.RangeRequest.newBuilder().setKey(KEY).setRangeEnd(ByteString.copyFromUtf8("b"))));
+    }
+
+    @Test
+    @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void writesThatWaitForResultMemoryTimeOut() throws Exception {
+        serve(new HttpConfig.Times(LONG_TIMEOUTS.client(), 50, 50, 1));
+        EtcdApi.TxnRequest.Builder txn = writeWithLargeResult();
+        requests.delaysResponses = true;
+        try (RawHttp2Client grpc = new RawHttp2Client(port)) {
+            grpc.send(request(1, "KV/Txn", txn));
+            requests.delayed.take().run();
+            assertThat(requests.delayed.take()).as("the write that holds the memory").isNotNull();
+            requests.delaysResponses = false;
+            assertThat(grpc.send(request(3, "KV/Txn", txn)).end(3)).extracting(Frame::grpcStatus).isEqualTo(8);
+            assertThat(ask("POST /v1/txn", "{\"then\":[{\"put\":\"x\",\"value\":\"y\"},{\"get\":\"a\"}]}").body())
+                    .contains("overloaded", "not-applied");
+        }
+    }
+
+    @Test
+    @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void unfinishedMembershipCallsCount() throws IOException {
+        byte[] add = EtcdApi.MemberAddRequest.newBuilder().addPeerURLs("x".repeat(16_000)).build().toByteArray();
+        requests.leader = 1;
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            for (int stream = 1; stream < 100; stream += 2) {
+                client.send(join(frame(HEADERS, END_HEADERS, stream, call("/etcdserverpb.Cluster/MemberAdd")),
+                        frame(DATA, 0, stream, message(0, add.length, add))));
+            }
+            assertThat(client.end(99)).extracting(Frame::grpcStatus).isEqualTo(8);
+        }
+    }
+
+    @Test
+    void theReservedResultOfAnAppliedWriteIsSentEvenIfResponsesFillTheMemory() throws IOException {
+        EtcdApi.TxnRequest.Builder txn = writeWithLargeResult();
+        server.context.largeResponses().add(BUFFERED_BYTES_MAX);
+        String body = "{\"success\":[{\"request_put\":{\"key\":\"eA==\"}},"
+                + "{\"request_range\":{\"key\":\"YQ==\",\"range_end\":\"Yg==\"}}]}";
+        assertThat(ask("POST /v3/kv/txn", body).status()).isEqualTo(200);
+        try (RawHttp2Client grpc = new RawHttp2Client(port)) {
+            assertThat(grpc.send(request(1, "KV/Txn", txn)).await(f -> f.type() == DATA || f.grpcStatus() > 0).type()).isEqualTo(DATA);
+        }
+    }
+
+    @Test
+    void anUnreadGrpcResultKeepsItsMemoryUntilItsClientIsDisconnected() throws IOException {
+        EtcdApi.TxnRequest.Builder txn = writeWithLargeResult();
+        // the result exceeds the flow control window
+        try (RawHttp2Client slow = new RawHttp2Client(port); RawHttp2Client next = new RawHttp2Client(port)) {
+            assertThat(slow.send(request(1, "KV/Txn", txn)).await(DATA)).isNotNull();
+            assertThat(next.send(request(1, "KV/Txn", txn)).await(DATA)).isNotNull();
+            assertThat(slow.send(frame(PING, 0, 0, new byte[8])).await(PING)).isNull();
+        }
+    }
+
+    @Test
+    void aLongKeyInThePathCounts() throws IOException {
+        RequestMemory memory = server.context.connectionLimits().requestMemory();
+        memory.hold(memory.pendingBytesMax());
+        assertThat(ask("DELETE /v1/kv/" + "k".repeat(2_000)).body()).contains("overloaded");
     }
 }
