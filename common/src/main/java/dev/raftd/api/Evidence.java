@@ -175,7 +175,7 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param gaps             how often in the last ten seconds the peer's messages stopped for [#GAP_MILLIS_MIN] to [#GAP_MILLIS_MAX]
     /// @param snapshot         the snapshot being sent; null for none
     /// @param exit             why the peer's process ended; null if the peer reported no exit or has reconnected since
-    /// @param shortage         the peer's lack of CPU or memory; null if the peer reported none in the last 15 seconds
+    /// @param shortage         the peer's lack of CPU or memory; null if the peer reported none, or has been running without one since
     public record Link(long peer, String url, boolean connected, long sinceMillis, int breaks, String cause, String detail, int queued,
             int queuedMax, long droppedAgoMillis, long connectMillis, int lossPercent, int timeouts, int gaps,
             @Nullable SnapshotProgress snapshot, @Nullable Exit exit, @Nullable Shortage shortage) {

@@ -189,7 +189,7 @@ final class MemberTrouble {
         return lastShortage(id).filter(last -> last.agoMillis() <= Shortage.VALID_MILLIS).map(last -> {
             boolean isMemory = last.code().equals(CauseCode.MEMORY_SHORT.toString());
             return Cause.of(isMemory ? CauseCode.MEMORY_SHORT : CauseCode.CPU_STARVED, id,
-                    MemberIds.member(id) + (isMemory ? "'s heap is too small" : " gets too little CPU") + " and answers late",
+                    MemberIds.member(id) + (isMemory ? " is short of memory" : " gets too little CPU") + " and answers late",
                     MemberIds.member(id) + " reported " + Phrases.time(last.agoMillis()) + " ago: " + last.message(),
                     requestLine(id).orElse(silent.detail())).withDelay(lagMillis(id));
         }).or(() -> bursts(id));

@@ -11,13 +11,13 @@ import javax.management.NotificationEmitter;
 /// Warns while the heap is almost full. After an `OutOfMemoryError`, the JVM exits without running any Java code, so this is the last
 /// chance to tell the other members.
 final class HeapWarning {
-    /// With the default quota, the old generation stays well below this share of the heap.
-    private static final int FULL_PERCENT = 75;
+    /// Includes garbage. [CollectionTrigger] keeps the old generation below this share unless 70 % of the heap is live.
+    private static final int FULL_PERCENT = 80;
     private static final long REPEAT_SECONDS = 5;
 
     private HeapWarning() {}
 
-    /// @param warn receives a sentence, on a thread of its own
+    /// @param warn receives the warning on a dedicated thread
     static void start(Consumer<String> warn) {
         // only the old generation supports a threshold
         ManagementFactory.getMemoryPoolMXBeans().stream()

@@ -114,7 +114,7 @@ final class GrpcForwarder {
         client.connectionPool().evictAll();
     }
 
-    /// A call that is safe to repeat. It wraps the call for each attempt. Confined to the call's event loop, except for [#end].
+    /// A call that is safe to repeat. Each attempt responds through this wrapper. Confined to the call's event loop, except for [#end].
     private final class RetriedCall extends ForwardingCall implements GrpcHandler {
         private final String path;
         private final GrpcMethod.AtLeader method;

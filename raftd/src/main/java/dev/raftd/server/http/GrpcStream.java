@@ -367,9 +367,17 @@ final class GrpcStream implements GrpcCall {
             int size = message.getSerializedSize();
             if (ended || !connection.unreadResponses().addIgnoringLimit(MESSAGE_BYTES + size)) {
                 release.run();
+                finish(memoryLimitStatus(path));
                 return;
             }
-            connection.releaseWhenWritten(writeData(size, encoder(message), MESSAGE_BYTES + size), size, release);
+            ChannelFuture written;
+            try {
+                written = writeData(size, encoder(message), MESSAGE_BYTES + size);
+            } catch (RuntimeException | Error e) {
+                release.run();
+                throw e;
+            }
+            connection.releaseWhenWritten(written, size, release);
         });
     }
 

@@ -115,7 +115,7 @@ public record HttpConfig(long id, String listenHost, int listenPort, Set<String>
     /// @param journeyMillis for another member to return its part of a journey
     /// @param drainMillis   for in-flight requests to finish during shutdown
     /// @param slowMicros    threshold in microseconds for logging a slow request to etcd's KV service; 0 to log none
-    /// @param requestMillis for a write to get memory for its result
+    /// @param requestMillis how long a write may wait for result memory
     public record Times(ClientTimeouts client, int proxyMillis, int journeyMillis, int drainMillis, int slowMicros, int requestMillis) {
         public static final Times DEFAULT = new Times(new ClientTimeouts(5_000, 30_000, 30_000, 75_000), 10_000, 1_000, 5_000);
 

@@ -448,7 +448,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         Reply<CommandResult> withFullResult = result -> answer(result, requestId, reply);
         long receivedNanos = journeys.now();
         byte[] data = CommandCodec.encode(new Proposal(new ProposalOrigin(self, config.incarnation(), 0), requestId, command));
-        Reply<CommandResult> admitted = limiter.admitWrite(timed(withFullResult));
+        Reply<CommandResult> admitted = limiter.admitWrite(data.length, timed(withFullResult));
         if (admitted != null) {
             offer(new Event.LoopAction(raft -> processor.write(data, admitted, receivedNanos), data.length), admitted);
         }

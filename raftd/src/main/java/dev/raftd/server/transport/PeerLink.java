@@ -96,7 +96,7 @@ final class PeerLink {
     /// The state of this link, for diagnostics. Thread-safe.
     ///
     /// @param exit     how the peer's process ended; null if it sent no notice or has connected since
-    /// @param shortage the resource that the peer is short of; null if it sent no notice in the last 15 seconds
+    /// @param shortage the resource that the peer is short of; null if it sent no notice or the notice has expired
     Evidence.Link evidence(Evidence.@Nullable Exit exit, Evidence.@Nullable Shortage shortage) {
         LinkStatus now = status;
         boolean connected = now.cause.isEmpty();

@@ -5,8 +5,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the last [ProcessNotice] of each peer. A notice is dropped if the peer still sends messages long after it, and an exit notice also
-/// if the peer connects again. Thread-safe.
+/// Keeps the last [ProcessNotice] of each peer. A notice expires if the peer is still sending messages 15 seconds later. An exit notice is
+/// also dropped when the peer reconnects. Thread-safe.
 final class PeerNotices {
     private record ReceivedNotice(ProcessNotice notice, long atNanos) {}
 
@@ -14,7 +14,9 @@ final class PeerNotices {
 
     /// @param peer a member; notices from other senders are not kept, which bounds the number of notices
     void received(long peer, ProcessNotice notice) {
-        lastNotices.put(peer, new ReceivedNotice(notice, System.nanoTime()));
+        // a member may still report a shortage while it exits
+        lastNotices.merge(peer, new ReceivedNotice(notice, System.nanoTime()),
+                (older, newer) -> older.notice.status() != null && notice.status() == null ? older : newer);
     }
 
     void connected(long peer) {

@@ -554,4 +554,23 @@ class ReplicaTest {
         cluster.until("all answered", () -> all.stream().allMatch(asked -> asked.answer() != null));
         assertThat(all.subList(0, all.size() - 1)).allSatisfy(asked -> assertThat(asked.answer()).isInstanceOf(Result.Ok.class));
     }
+
+    @Test
+    void waitingWritesAreLimitedByTheirSize() {
+        ReplicaConfig.ReplicaLimits d = ReplicaConfig.ReplicaLimits.DEFAULT;
+        TestCluster small = TestCluster.of(3, 1, new ReplicaConfig.ReplicaLimits(d.requestTimeoutTicks(), d.waitingMax(), d.compaction(),
+                d.promoteLagMax(), d.readys(), new ReplicaConfig.FlowControl(256, 1 << 20, 32 << 20), d.stalledMillis()));
+        long member = small.follower();
+        small.isolate(member);
+        KeyWrite large = put("a", "x".repeat(1_000_000));
+        for (int round = 0; round < 2; round++) {
+            List<PendingReply<WriteResponse>> all = new ArrayList<>();
+            for (int i = 0; i < 20; i++) {
+                all.add(begin(reply -> small.replica(member).write(large, null, reply)));
+            }
+            assertThat(all.stream().filter(write -> write.answer() == null).count()).isEqualTo(16);
+            assertThat(failure(all.getLast().answer()).code()).isEqualTo(ErrorCode.OVERLOADED);
+            small.until("all have timed out", () -> all.stream().allMatch(write -> write.answer() != null));
+        }
+    }
 }

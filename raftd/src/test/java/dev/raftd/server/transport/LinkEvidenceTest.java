@@ -189,4 +189,12 @@ class LinkEvidenceTest {
         notices.heard(2, System.nanoTime() + TimeUnit.SECONDS.toNanos(16));
         assertThat(notices.exit(2)).isNull();
     }
+
+    @Test
+    void aShortageDoesNotReplaceAnExitNotice() {
+        PeerNotices notices = new PeerNotices();
+        notices.received(2, new ProcessNotice(0, "stopped", "it received a signal to stop"));
+        notices.received(2, new ProcessNotice(null, "memory_short", "its heap of 64 MiB is 87 % full"));
+        assertThat(notices.exit(2)).isNotNull();
+    }
 }
