@@ -170,8 +170,9 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
             return Optional.of(probing(p, line));
         }
         if (p.inflightsFull()) {
+            String limit = p.inflights() < leading.inflightsMax() ? "whose " + p.inflightBytes() + " bytes reach" : "which is";
             return Optional.of(Cause.of(CauseCode.WINDOW_FULL, p.id(),
-                    name + " has not acknowledged the last " + p.inflights() + " appends, which is the limit", line));
+                    name + " has not acknowledged the last " + p.inflights() + " appends, " + limit + " the limit", line));
         }
         if (link != null && link.queued() >= link.queuedMax()) {
             return Optional

@@ -99,8 +99,6 @@ public final class Raftd {
     private static final int READY_CHECK_MILLIS = 20;
     /// The reserve takes at most 1/RESERVE_DIVISOR of the file system.
     private static final int RESERVE_DIVISOR = 16;
-    /// Uncommitted entries may take 1/UNCOMMITTED_DIVISOR of the heap.
-    private static final int UNCOMMITTED_DIVISOR = 8;
     private static final long RECORDING_BYTES = 16 << 20;
     private static final int SAVE_SECONDS = 10;
     private static final Duration NOTICE_TIMEOUT = Duration.ofMillis(300);
@@ -476,9 +474,7 @@ public final class Raftd {
                 Math.toIntExact(config.timing().requestTimeout().toMillis() / config.timing().heartbeat().toMillis()));
         ReplicaConfig.ReplicaLimits limits = new ReplicaConfig.ReplicaLimits(timeoutTicks, d.waitingMax(),
                 new ReplicaConfig.Compaction(tuning.snapshotLogBytes(), tuning.retainEntries(), config.clients().etcd().snapshotEntries()),
-                d.promoteLagMax(), d.readys(), new ReplicaConfig.FlowControl(d.flow().inflightMessages(), d.flow().messageBytes(),
-                        Math.min(d.flow().uncommittedBytes(), Runtime.getRuntime().maxMemory() / UNCOMMITTED_DIVISOR)),
-                d.stalledMillis());
+                d.promoteLagMax(), d.readys(), d.flow().withinHeap(Runtime.getRuntime().maxMemory()), d.stalledMillis());
         StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(config.id(), config.name(), clusterId(), BuildVersion.NUMBER,
                 new StatusResponse.Urls(config.addresses().listenPeer().url(), config.addresses().advertiseClient().url()),
                 config.storage().dataDir().toString());

@@ -221,7 +221,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
                 .heartbeatTick(1)
                 .applied(applied).asyncStorageWrites(true).checkQuorum(true).preVote(true).stepDownOnRemoval(true)
                 .maxSizePerMsg(limits.flow().messageBytes()).maxUncommittedEntriesSize(limits.flow().uncommittedBytes())
-                .maxInflightMsgs(limits.flow().inflightMessages()).build();
+                .maxInflightMsgs(limits.flow().inflightMessages()).maxInflightBytes(limits.flow().inflightBytes()).build();
         RawNode node = new RawNode(core);
         if (isFirstStart && !bootstrap.isEmpty()) {
             node.bootstrap(bootstrap);

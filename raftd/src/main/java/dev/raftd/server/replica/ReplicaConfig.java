@@ -126,7 +126,19 @@ public record ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming ti
     /// @param inflightMessages maximum number of unacknowledged MsgApps per member
     /// @param messageBytes     maximum size of the entries in one MsgApp, and in one batch to apply
     /// @param uncommittedBytes maximum size of uncommitted entries, above which a leader rejects writes
-    public record FlowControl(int inflightMessages, long messageBytes, long uncommittedBytes) {
+    /// @param inflightBytes    size of unacknowledged entries per member at which a leader stops sending; 0 for no limit
+    public record FlowControl(int inflightMessages, long messageBytes, long uncommittedBytes, long inflightBytes) {
+        /// Limits only the number of unacknowledged MsgApps, not their size.
+        public FlowControl(int inflightMessages, long messageBytes, long uncommittedBytes) {
+            this(inflightMessages, messageBytes, uncommittedBytes, 0);
+        }
+
+        /// Lowers the limits to fit a heap. A leader reads a whole window from its log at once when a member catches up.
+        public FlowControl withinHeap(long heapBytes) {
+            return new FlowControl(inflightMessages, messageBytes, Math.min(uncommittedBytes, heapBytes / 8),
+                    Math.clamp(heapBytes / 32, 4 * messageBytes, 32 * messageBytes));
+        }
+
         public FlowControl {
             if (inflightMessages <= 0 || messageBytes <= 0 || uncommittedBytes <= 0) {
                 throw new IllegalArgumentException("limits must be greater than 0: " + inflightMessages + ", " + messageBytes + ", "

@@ -76,7 +76,7 @@ class RecordedReplicaTest {
         return events;
     }
 
-    private static long replay(TestCluster cluster, long id, long seed) throws RecordingException {
+    static long replay(TestCluster cluster, long id, long seed) throws RecordingException {
         if (cluster.nodes.get(id).replica == null) {
             return 0;
         }

@@ -6,6 +6,7 @@ import dev.raftd.api.WriteResponse;
 import dev.raftd.raftpb.EntryType;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
+import dev.raftd.recording.RecordingException;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.MemberChange;
 import dev.raftd.server.replica.TestCluster.PendingReply;
@@ -197,6 +198,25 @@ class WhyFaultsTest {
         write(cluster, cluster.leader(), 12);
         cluster.tick(1);
         return why(cluster, NEWEST);
+    }
+
+    @Test
+    void largeEntriesFillTheWindowByTheirSize() throws RecordingException {
+        ReplicaConfig.ReplicaLimits d = ReplicaConfig.ReplicaLimits.DEFAULT;
+        TestCluster cluster = new TestCluster(1);
+        cluster.limits = new ReplicaConfig.ReplicaLimits(d.requestTimeoutTicks(), d.waitingMax(), d.compaction(), d.promoteLagMax(),
+                d.readys(), new ReplicaConfig.FlowControl(256, 1_000, 1 << 20).withinHeap(128_000), d.stalledMillis());
+        cluster.flightRecording = new Replica.FlightRecording(1_600, 1 << 20, null);
+        cluster.bootstrap(3);
+        cluster.tick(3 * ELECTION_TICKS);
+        long to = cluster.follower();
+        cluster.drops = m -> m.type() == MessageType.MSG_APP_RESP && m.from() == to;
+        for (int i = 0; i < 12; i++) {
+            cluster.put(cluster.leader(), "k", "v".repeat(1_000));
+        }
+        cluster.tick(1);
+        assertThat(why(cluster, NEWEST).toString()).contains("window_full", "the last 4 appends, whose", "bytes reach the limit");
+        assertThat(RecordedReplicaTest.replay(cluster, cluster.leader(), 1)).isPositive();
     }
 
     private static Diagnosis snapshotPending() {
