@@ -22,8 +22,7 @@ public final class EtcdServices {
     private final Map<String, GrpcMethod> methods = new HashMap<>();
     private final CallGuard guard;
     private final ChangeRetries changeRetries;
-    private final KvService kvService;
-    private final MaintenanceService maintenanceService;
+    private final ChunkedCalls chunkedCalls = new ChunkedCalls(Runtime.getRuntime().maxMemory() / 16);
     private final WatchService watchService;
     private final HealthService healthService;
     private final Watches watches;
@@ -57,14 +56,12 @@ public final class EtcdServices {
     public EtcdServices(LocalMember member, Limits limits, Requests requests, Watches watches, Executor background) {
         this.watches = watches;
         Headers headers = new Headers(member.clusterId, member.id, member.term, member.revision);
-        kvService = new KvService(requests, headers, limits, background);
-        methods.putAll(kvService.methods());
+        methods.putAll(new KvService(requests, headers, limits, background, chunkedCalls).methods());
         // etcd's request timeout
         changeRetries = new ChangeRetries(ticks(5_000 + 2 * member.electionMillis));
         methods.putAll(new ClusterService(requests, headers, limits.learnersMax(), changeRetries,
                 new StrictReconfigCheck(member, limits.strictReconfig())).methods());
-        maintenanceService = new MaintenanceService(requests, headers, compactionHash, background);
-        methods.putAll(maintenanceService.methods());
+        methods.putAll(new MaintenanceService(requests, headers, compactionHash, background, chunkedCalls).methods());
         methods.putAll(new AuthService(headers).methods());
         healthService = new HealthService(requests);
         methods.putAll(healthService.methods());
@@ -86,8 +83,7 @@ public final class EtcdServices {
     public void tick() {
         guard.tick();
         changeRetries.tick();
-        kvService.tick();
-        maintenanceService.tick();
+        chunkedCalls.tick();
         watchService.tick();
         healthService.tick();
     }

@@ -19,8 +19,6 @@ import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.replica.Requests;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /// etcd's `KV` service: reads, puts, deletes, transactions, compaction.
@@ -33,14 +31,15 @@ final class KvService {
     private final Headers headers;
     private final EtcdServices.Limits limits;
     private final Executor background;
-    private final Set<ChunkedCall> rangeStreams = ConcurrentHashMap.newKeySet();
+    private final ChunkedCalls chunkedCalls;
     private final AsyncSemaphore streamPermits = new AsyncSemaphore(RangeStreamCall.STREAMS_MAX);
 
-    KvService(Requests requests, Headers headers, EtcdServices.Limits limits, Executor background) {
+    KvService(Requests requests, Headers headers, EtcdServices.Limits limits, Executor background, ChunkedCalls chunkedCalls) {
         this.requests = requests;
         this.headers = headers;
         this.limits = limits;
         this.background = background;
+        this.chunkedCalls = chunkedCalls;
     }
 
     Map<String, GrpcMethod> methods() {
@@ -48,7 +47,7 @@ final class KvService {
                 "/etcdserverpb.KV/Range", GrpcMethod.unary(EtcdApi.RangeRequest.parser(), this::range),
                 "/etcdserverpb.KV/RangeStream",
                 GrpcMethod.oneRequest(
-                        call -> new RangeStreamCall(new PendingCall(call), requests, headers, background, streamPermits, rangeStreams)),
+                        call -> new RangeStreamCall(new PendingCall(call), requests, headers, background, streamPermits, chunkedCalls)),
                 "/etcdserverpb.KV/Put", GrpcMethod.unary(EtcdApi.PutRequest.parser(), this::put),
                 "/etcdserverpb.KV/DeleteRange", GrpcMethod.unary(EtcdApi.DeleteRangeRequest.parser(), this::delete),
                 "/etcdserverpb.KV/Txn", GrpcMethod.unary(EtcdApi.TxnRequest.parser(), this::transaction),
@@ -90,11 +89,6 @@ final class KvService {
                             + " MiB, or require sorting or filtering more than two million keys; "
                             + "read the range in pages, or delete it without requesting the previous values");
         }
-    }
-
-    /// Must be called every [EtcdServices#TICK].
-    void tick() {
-        rangeStreams.forEach(ChunkedCall::tick);
     }
 
     private void put(EtcdApi.PutRequest request, GrpcCall call) {

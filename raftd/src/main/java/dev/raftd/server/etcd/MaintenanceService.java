@@ -23,8 +23,6 @@ import dev.raftd.server.reply.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.regex.Matcher;
@@ -42,18 +40,19 @@ final class MaintenanceService {
     private final Headers headers;
     private final Executor background;
     private final Semaphore snapshots = new Semaphore(SNAPSHOTS_MAX);
-    private final Set<ChunkedCall> snapshotCalls = ConcurrentHashMap.newKeySet();
+    private final ChunkedCalls chunkedCalls;
     /// Only one hash is computed at a time, because each computation builds a list of all versions of all keys. Further calls wait
     /// without a view.
     private final AsyncSemaphore hashing = new AsyncSemaphore(1);
     private final CompactionHash compactionHash;
 
     /// @param background runs tasks that read the whole store or wait for the disk
-    MaintenanceService(Requests requests, Headers headers, CompactionHash compactionHash, Executor background) {
+    MaintenanceService(Requests requests, Headers headers, CompactionHash compactionHash, Executor background, ChunkedCalls chunkedCalls) {
         this.requests = requests;
         this.headers = headers;
         this.compactionHash = compactionHash;
         this.background = background;
+        this.chunkedCalls = chunkedCalls;
     }
 
     Map<String, GrpcMethod> methods() {
@@ -68,14 +67,9 @@ final class MaintenanceService {
                 "/etcdserverpb.Maintenance/Hash", GrpcMethod.unary(EtcdApi.HashRequest.parser(), this::hash),
                 "/etcdserverpb.Maintenance/HashKV", GrpcMethod.unary(EtcdApi.HashKVRequest.parser(), this::hashKv),
                 "/etcdserverpb.Maintenance/Snapshot",
-                GrpcMethod.oneRequest(call -> new SnapshotCall(call, requests, background, snapshots, snapshotCalls)),
+                GrpcMethod.oneRequest(call -> new SnapshotCall(call, requests, background, snapshots, chunkedCalls)),
                 "/etcdserverpb.Maintenance/MoveLeader",
                 GrpcMethod.unary(EtcdApi.MoveLeaderRequest.parser(), this::moveLeader));
-    }
-
-    /// Must be called every [EtcdServices#TICK].
-    void tick() {
-        snapshotCalls.forEach(ChunkedCall::tick);
     }
 
     private void status(EtcdApi.StatusRequest request, GrpcCall call) {

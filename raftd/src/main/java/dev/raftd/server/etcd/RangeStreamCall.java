@@ -12,7 +12,6 @@ import dev.raftd.server.kv.StoreRefusal;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.replica.Requests;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 
 /// Sends a range of any size from one view. Only the last chunk has the header, `more` and `count`.
@@ -31,7 +30,7 @@ final class RangeStreamCall extends ChunkedCall {
     private final AsyncSemaphore permits;
 
     RangeStreamCall(PendingCall call, Requests requests, Headers headers, Executor background, AsyncSemaphore permits,
-            Set<ChunkedCall> openCalls) {
+            ChunkedCalls openCalls) {
         super(call, "range", background, openCalls);
         this.requests = requests;
         this.headers = headers;
@@ -66,7 +65,7 @@ final class RangeStreamCall extends ChunkedCall {
             return;
         }
         RangeCursor cursor = view.cursor(query);
-        start(() -> nextChunk(cursor), () -> {
+        start(view, () -> nextChunk(cursor), () -> {
             view.close();
             pending.release();
         });

@@ -10,7 +10,6 @@ import java.io.ByteArrayOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +24,7 @@ final class SnapshotCall extends ChunkedCall {
     /// One permit for each concurrent snapshot, because each needs a list of all versions.
     private final Semaphore permits;
 
-    SnapshotCall(GrpcCall call, Requests requests, Executor background, Semaphore permits, Set<ChunkedCall> openCalls) {
+    SnapshotCall(GrpcCall call, Requests requests, Executor background, Semaphore permits, ChunkedCalls openCalls) {
         super(call, "snapshot", background, openCalls);
         this.requests = requests;
         this.permits = permits;
@@ -38,7 +37,7 @@ final class SnapshotCall extends ChunkedCall {
                 view.close();
                 throw EtcdErrors.exception(EtcdErrors.TOO_MANY_REQUESTS);
             }
-            start(new SnapshotChunks(view)::next, () -> {
+            start(view, new SnapshotChunks(view)::next, () -> {
                 view.close();
                 permits.release();
             });

@@ -7,6 +7,8 @@ import dev.raftd.server.mvcc.Usage;
 import dev.raftd.server.mvcc.View;
 import dev.raftd.server.mvcc.Visitor;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
@@ -49,6 +51,16 @@ public final class StoreView implements AutoCloseable {
 
     public Usage usage() {
         return view.usage();
+    }
+
+    /// An upper estimate of the data that some views keep in memory in addition to the newest of them. Views may already be closed.
+    public static long retainedBytes(Collection<StoreView> views) {
+        List<StoreView> sorted = views.stream().sorted(Comparator.comparingLong(StoreView::appliedIndex)).toList();
+        long bytes = 0;
+        for (int i = 1; i < sorted.size(); i++) {
+            bytes += sorted.get(i - 1).view.bytesBeyond(sorted.get(i).view);
+        }
+        return bytes;
     }
 
     public Membership membership() {

@@ -23,12 +23,15 @@ public final class MemoryVersions implements Versions {
     }
 
     /// What a view reads.
-    record VersionsState(Position position, TreeNode keys, TreeNode rows, EventLog events, Usage usage) {}
+    ///
+    /// @param releasedBytes total size of the versions and rows that this instance has discarded so far
+    record VersionsState(Position position, TreeNode keys, TreeNode rows, EventLog events, Usage usage, long releasedBytes) {}
 
     private final KeyTree keys;
     private final KeyTree rows;
     private EventLog events;
     private Usage usage;
+    private long releasedBytes;
     private long revision;
     private int sub;
     private long compacted;
@@ -54,7 +57,7 @@ public final class MemoryVersions implements Versions {
         sub = Integer.MAX_VALUE; // the next version must have a new revision
         compacted = position.compacted();
         examinedRevision = compacted;
-        published = new VersionsState(position, keys.share(), rows.share(), events, usage);
+        published = new VersionsState(position, keys.share(), rows.share(), events, usage, releasedBytes);
     }
 
     @Override
@@ -108,7 +111,9 @@ public final class MemoryVersions implements Versions {
 
     @Override
     public void set(SystemTable table, Bytes id, @Nullable Bytes row) {
-        usage = usage.changeRow(set(rows, table, id, row));
+        int change = set(rows, table, id, row);
+        usage = usage.changeRow(change);
+        releasedBytes += Math.max(0, -change);
     }
 
     /// @return the change in the table's size; 0 if the table does not count towards the quota
@@ -128,7 +133,7 @@ public final class MemoryVersions implements Versions {
     public View writerView() {
         Position last = published.position;
         Position position = new Position(last.index(), last.term(), last.revision(), last.hash(), compacted);
-        return open(new VersionsState(position, keys.root(), rows.root(), events, usage));
+        return open(new VersionsState(position, keys.root(), rows.root(), events, usage, releasedBytes));
     }
 
     @Override
@@ -136,7 +141,7 @@ public final class MemoryVersions implements Versions {
         Invariant.check(position.compacted() == compacted, "published compacted revision %d instead of %d", position.compacted(),
                 compacted);
         Invariant.check(position.revision() >= revision, "published revision %d after a write at %d", position.revision(), revision);
-        published = new VersionsState(position, keys.share(), rows.share(), events, usage);
+        published = new VersionsState(position, keys.share(), rows.share(), events, usage, releasedBytes);
         return published();
     }
 
@@ -157,7 +162,9 @@ public final class MemoryVersions implements Versions {
     @Override
     public boolean compact(long to, int budget) {
         if (to > compacted) {
+            long bytesBefore = usage.bytes();
             usage = events.compact(usage, compacted, to);
+            releasedBytes += bytesBefore - usage.bytes();
             // the tombstones at the previous compacted revision had to be kept until now
             examinedEvents = Math.min(examinedEvents, events.search(compacted) - events.begin());
             compacted = to;

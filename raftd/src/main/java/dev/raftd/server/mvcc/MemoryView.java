@@ -26,6 +26,14 @@ final class MemoryView implements View {
         return state.usage();
     }
 
+    @Override
+    public long bytesBeyond(View newer) {
+        // a store that was loaded from a snapshot shares nothing with its predecessor
+        return newer instanceof MemoryView other && other.owner == owner
+                ? Math.min(usage().bytes(), Math.abs(other.state.releasedBytes() - state.releasedBytes()))
+                : usage().bytes();
+    }
+
     private void requireReadable(long revision) {
         Invariant.check(revision >= state.position().compacted(), "read at revision %d, which is below the compacted revision %d", revision,
                 state.position().compacted());

@@ -15,6 +15,9 @@ public interface View extends AutoCloseable {
 
     Usage usage();
 
+    /// An upper estimate of the data that this view keeps in memory in addition to a newer view. Either view may be closed.
+    long bytesBeyond(View newer);
+
     /// The version of a key that was current at a revision, or null if the key did not exist.
     @Nullable
     KeyVersion get(Bytes key, long revision);

@@ -482,6 +482,30 @@ final class EtcdServicesTest {
         assertThat(hash()).isEqualTo(restarted);
     }
 
+    @Test
+    void stalledStreamsEndWhenTheyKeepTooMuchCompactedDataTogether() throws InterruptedException {
+        String value = "v".repeat(1 << 20);
+        EtcdApi.RangeRequest.Builder range = EtcdApi.RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k0"));
+        List<TestCall> streams = new ArrayList<>();
+        for (long written = 0; written < Runtime.getRuntime().maxMemory() / 16 + (24 << 20); written += 8 << 20) {
+            long revision = 0;
+            for (int i = 0; i < 8; i++) {
+                revision = put("k" + i, value);
+            }
+            call("etcdserverpb.KV/Compact", EtcdApi.CompactionRequest.newBuilder().setRevision(revision), EtcdApi.CompactionResponse.class);
+            streams.add(open("etcdserverpb.KV/RangeStream").pause().request(range));
+            streams.getLast().pending();
+            services.tick();
+            streams.forEach(TestCall::pending);
+        }
+        assertThat(streams.getFirst().pending()).isOne();
+        assertThat(streams.getFirst().end().code()).isEqualTo(GrpcStatus.GrpcCode.RESOURCE_EXHAUSTED);
+        TestCall recent = streams.get(streams.size() - 2);
+        recent.resume();
+        recent.next(EtcdApi.RangeStreamResponse.class);
+        assertThat(recent.end()).isEqualTo(GrpcStatus.OK);
+    }
+
     private int hash() throws InterruptedException {
         return call("etcdserverpb.Maintenance/Hash", EtcdApi.HashRequest.newBuilder(), EtcdApi.HashResponse.class).getHash();
     }
