@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /// All watches of a member. Thread-safe: the work is done on one sequential executor.
 public final class Watches implements StoreListener {
@@ -33,6 +34,9 @@ public final class Watches implements StoreListener {
     private static final int BATCH_EVENTS = 100_000;
     /// If that revision raises the number above this limit, the watches read the batch one after another instead.
     private static final int BATCH_EVENTS_MAX = 500_000;
+    /// Limits on the views that wait for the executor. Above either limit, the oldest views are closed.
+    static final int WAITING_VIEWS_MAX = 256;
+    static final long WAITING_VIEWS_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
 
     private final Supplier<StoreView> store;
     private final Executor executor;
@@ -41,6 +45,8 @@ public final class Watches implements StoreListener {
     private final AtomicInteger count = new AtomicInteger();
     /// Views of the store from just before each pending compaction. Unreported changes can still be read from them.
     private final Queue<StoreView> beforeCompactions = new ConcurrentLinkedQueue<>();
+    /// The view that the executor took from the queue and is still reporting. Only the executor changes or closes it.
+    private volatile @Nullable StoreView reporting;
 
     private final ReportListener listener;
     private final Set<Cursor> behind = ConcurrentHashMap.newKeySet();
@@ -118,7 +124,7 @@ public final class Watches implements StoreListener {
 
     /// Number of store views that stay open between tasks, one for each compaction whose earlier changes have not been reported yet.
     public int retainedViews() {
-        return beforeCompactions.size();
+        return beforeCompactions.size() + (reporting == null ? 0 : 1);
     }
 
     @Override
@@ -159,6 +165,12 @@ public final class Watches implements StoreListener {
     @Override
     public void compacting(StoreView before) {
         beforeCompactions.add(before);
+        while (beforeCompactions.size() > WAITING_VIEWS_MAX || StoreView.retainedBytes(beforeCompactions) > WAITING_VIEWS_BYTES_MAX) {
+            StoreView oldest = beforeCompactions.poll();
+            if (oldest != null) {
+                oldest.close();
+            }
+        }
         schedule();
     }
 
@@ -195,12 +207,13 @@ public final class Watches implements StoreListener {
     private boolean reportSome() {
         // open the view first: if it contains a compaction, the state before that compaction is already in the queue
         try (StoreView view = store.get()) {
-            StoreView beforeCompaction = beforeCompactions.peek();
+            StoreView beforeCompaction = reporting == null ? beforeCompactions.poll() : reporting;
+            reporting = beforeCompaction;
             if (beforeCompaction == null) {
                 return report(view);
             }
             if (report(beforeCompaction)) {
-                beforeCompactions.remove();
+                reporting = null;
                 beforeCompaction.close();
             }
             return false;
@@ -212,7 +225,7 @@ public final class Watches implements StoreListener {
             return true;
         }
         if (revision + 1 < view.compactedRevision()) {
-            // a received snapshot lacks changes that were not reported yet
+            // unreported changes are missing, because a snapshot was received or a waiting view was closed
             current.all().forEach(Cursor::fallBehind);
         }
         if (current.isEmpty()) {

@@ -280,6 +280,31 @@ final class WatchesTest {
         assertThat(store.openViews()).isZero();
     }
 
+    @Test
+    void aSlowExecutorKeepsALimitedNumberOfViews() {
+        assertViewsAreLimited("v", Watches.WAITING_VIEWS_MAX);
+    }
+
+    @Test
+    void aSlowExecutorKeepsALimitedAmountOfCompactedData() {
+        int valueBytes = (int) (Watches.WAITING_VIEWS_BYTES_MAX / 16);
+        assertViewsAreLimited("v".repeat(valueBytes), 16);
+    }
+
+    private void assertViewsAreLimited(String value, int viewsMax) {
+        ChangeLog log = new ChangeLog();
+        watch(KeyRange.ALL, 0, log);
+        run();
+        for (int i = 0; i < viewsMax + 5; i++) {
+            put("a", value);
+            apply(new Command.Compact(revision()));
+        }
+        assertThat(store.openViews()).isEqualTo(viewsMax);
+        run();
+        assertThat(log.lines).containsExactly("started 1", "compacted " + revision());
+        assertThat(store.openViews()).isZero();
+    }
+
     /// Starts a watch, and then replaces the store as a received snapshot does: by one at revision 5 that is compacted at revision 4.
     private ChangeLog watchAcrossASnapshot(long from) {
         AtomicReference<KvStore> published = new AtomicReference<>(new KvStore());
