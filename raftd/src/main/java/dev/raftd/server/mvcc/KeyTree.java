@@ -1,6 +1,7 @@
 package dev.raftd.server.mvcc;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,8 @@ final class KeyTree {
     private static final int ENTRIES_MAX = 48;
     /// A node with fewer entries is merged with its neighbour if the entries of both fit into one node.
     private static final int ENTRIES_MIN = ENTRIES_MAX / 4;
+    /// The quota does not count the bounds of nodes. A bound longer than this is always a prefix of the next key, which is counted.
+    private static final int SHORT_BOUND_BYTES = 128;
 
     private TreeNode root;
     private long batch = 1;
@@ -101,10 +104,46 @@ final class KeyTree {
         } else {
             TreeNode child = writableChild(node, position);
             remove(child, key);
+            if (child.isEmpty()) {
+                removeEmptyChild(node, position);
+                return;
+            }
+            // the first child shares its bound with this node, so an ancestor shortens it
+            if (position > 0 && child.low.length > SHORT_BOUND_BYTES && startsWith(key, child.low)) {
+                shortenBound(node, position);
+            }
             if (child.size() < ENTRIES_MIN && node.size() > 1) {
                 merge(node, Math.max(position - 1, 0));
             }
         }
+    }
+
+    /// Gives the range of an empty child to its neighbour. An only child is removed later, together with its parent.
+    private void removeEmptyChild(TreeNode parent, int at) {
+        TreeNode empty = parent.child(at);
+        if (at > 0) {
+            parent.replace(at - 1, parent.child(at - 1).withHigh(empty.high, batch));
+            parent.remove(at);
+        } else if (parent.size() > 1) {
+            parent.replace(0, parent.child(1).withLow(empty.low, batch));
+            parent.remove(1);
+        }
+    }
+
+    /// Makes the bound between a child and the previous one a prefix of the child's first key again.
+    private void shortenBound(TreeNode parent, int at) {
+        TreeNode child = parent.child(at);
+        byte[] first = child.firstKey();
+        if (!startsWith(first, child.low)) {
+            byte[] bound = TreeNode.separator(child.low, first);
+            parent.replace(at - 1, parent.child(at - 1).withHigh(bound, batch));
+            parent.remove(at);
+            parent.insert(at, bound, child.withLow(bound, batch));
+        }
+    }
+
+    private static boolean startsWith(byte[] key, byte[] prefix) {
+        return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
 
     private void merge(TreeNode parent, int at) {

@@ -182,6 +182,34 @@ final class TreeNode {
         return new TreeNode(newBatch, isLeaf, low, next.high, all);
     }
 
+    /// A copy of this subtree with another lower bound.
+    TreeNode withLow(byte[] newLow, long newBatch) {
+        Object[] copy = entries.clone();
+        if (!isLeaf) {
+            copy[0] = child(0).withLow(newLow, newBatch);
+        }
+        return new TreeNode(newBatch, isLeaf, newLow, high, copy);
+    }
+
+    /// A copy of this subtree with another upper bound.
+    TreeNode withHigh(byte @Nullable [] newHigh, long newBatch) {
+        Object[] copy = entries.clone();
+        if (!isLeaf) {
+            copy[copy.length - 1] = child(copy.length - 1).withHigh(newHigh, newBatch);
+        }
+        return new TreeNode(newBatch, isLeaf, low, newHigh, copy);
+    }
+
+    /// Whether this subtree has no keys. An empty node never has siblings.
+    boolean isEmpty() {
+        return isLeaf ? entries.length == 0 : entries.length == 1 && child(0).isEmpty();
+    }
+
+    /// The lowest key in this subtree, which must not be empty.
+    byte[] firstKey() {
+        return isLeaf ? key(0) : child(0).firstKey();
+    }
+
     // Reading. A null bound excludes nothing in this subtree.
 
     /// Visits the slots of a range in key order.
