@@ -1,7 +1,5 @@
 package dev.raftd.raft;
 
-import java.util.Locale;
-
 /// Go's `%q` format for bytes.
 final class GoQuote {
     private static final int INVALID = -1;
@@ -14,7 +12,7 @@ final class GoQuote {
         while (at < bytes.length) {
             int codePoint = decode(bytes, at);
             if (codePoint == INVALID) {
-                text.append(hex("\\x%02x", bytes[at] & 0xff));
+                escape(text, 'x', 2, bytes[at] & 0xff);
                 at++;
             } else {
                 append(text, codePoint);
@@ -43,14 +41,19 @@ final class GoQuote {
         if (printable(c)) {
             text.appendCodePoint(c);
         } else if (c < ' ' || c == 0x7f) {
-            text.append(hex("\\x%02x", c));
+            escape(text, 'x', 2, c);
+        } else if (c <= 0xffff) {
+            escape(text, 'u', 4, c);
         } else {
-            text.append(c > 0xffff ? hex("\\U%08x", c) : hex("\\u%04x", c));
+            escape(text, 'U', 8, c);
         }
     }
 
-    private static String hex(String format, int value) {
-        return String.format(Locale.ROOT, format, value);
+    private static void escape(StringBuilder text, char letter, int digits, int value) {
+        text.append('\\').append(letter);
+        for (int shift = 4 * (digits - 1); shift >= 0; shift -= 4) {
+            text.append(Character.forDigit(value >> shift & 0xf, 16));
+        }
     }
 
     /// Letters, marks, numbers, punctuation and symbols. The ASCII space is the only printable space.

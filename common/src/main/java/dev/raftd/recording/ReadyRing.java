@@ -17,6 +17,8 @@ import java.util.function.Consumer;
 public final class ReadyRing {
     private record RecentReady(long seq, long timeMillis, Ready ready, long sizeBytes) {}
 
+    /// The text of a Ready is truncated to the lines that fit into this length.
+    public static final int TEXT_CHARS_MAX = 16 << 10;
     private static final long PER_ITEM_BYTES = 100;
 
     private final long node;
@@ -79,8 +81,23 @@ public final class ReadyRing {
     }
 
     private ReadyTrace trace(RecentReady k) {
-        String text = Describe.ready(k.ready, formatter);
+        String text = text(k.ready);
         return new ReadyTrace(node, k.seq, Instant.ofEpochMilli(k.timeMillis).toString(), text.endsWith("\n") ? text : text + "\n");
+    }
+
+    private String text(Ready ready) {
+        int[] formattedChars = {0};
+        String text = Describe.ready(ready, data -> {
+            // this may run on the raft loop, so skip the entries that are cut off below
+            String formatted = formattedChars[0] > TEXT_CHARS_MAX ? "" : formatter.format(data);
+            formattedChars[0] += formatted.length();
+            return formatted;
+        });
+        if (text.length() <= TEXT_CHARS_MAX) {
+            return text;
+        }
+        int end = text.lastIndexOf('\n', TEXT_CHARS_MAX - 1) + 1;
+        return text.substring(0, end) + "... (" + text.substring(end).lines().count() + " more lines)";
     }
 
     private static long sizeBytes(Ready ready) {

@@ -11,7 +11,9 @@ import dev.raftd.raftpb.HardState;
 import dev.raftd.raftpb.Snapshot;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class ReadyRingTest {
@@ -63,5 +65,19 @@ class ReadyRingTest {
         ReadyRing ring = new ReadyRing(7, 3, 1 << 20, EntryFormatter.QUOTED);
         ring.add(new Ready(null, HardState.EMPTY, List.of(), List.of(), Snapshot.EMPTY, List.of(), List.of(), false), 0);
         assertThat(ring.last(1).getFirst().text()).isEqualTo("<empty Ready>\n");
+    }
+
+    @Test
+    void theEndOfALargeReadyIsNotFormatted() {
+        AtomicInteger formatted = new AtomicInteger();
+        ReadyRing ring = new ReadyRing(7, 3, 1 << 20, _ -> {
+            formatted.incrementAndGet();
+            return "x".repeat(1000);
+        });
+        List<Entry> entries = Collections.nCopies(1000, new Entry(1, 1, EntryType.NORMAL, new byte[1]));
+        ring.add(new Ready(null, HardState.EMPTY, List.of(), entries, Snapshot.EMPTY, List.of(), List.of(), true), 0);
+        String text = ring.last(1).getFirst().text();
+        assertThat(formatted.get()).isLessThan(20);
+        assertThat(text).hasSizeLessThan(17_000).endsWith("x\n... (984 more lines)\n");
     }
 }

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,9 +21,12 @@ final class ReadyStream implements ClientConnection.Streaming {
     private static final Logger LOG = LoggerFactory.getLogger(ReadyStream.class);
     private static final ObjectWriter TRACES = JsonBodies.writer(ReadyTrace.class);
     private static final byte[] BLANK_LINE = {'\n'};
+    /// Limits the total length of the queued texts.
+    private static final int QUEUED_CHARS_MAX = 1 << 20;
 
     private final ClientConnection.StreamOutput out;
     private final BlockingQueue<ReadyTrace> queue;
+    private final AtomicInteger queuedChars = new AtomicInteger();
     private final HttpMetrics metrics;
     private final long idleNanos;
     private final Runnable onEnded;
@@ -52,7 +56,9 @@ final class ReadyStream implements ClientConnection.Streaming {
     }
 
     private void offer(ReadyTrace trace) {
-        if (!queue.offer(trace)) {
+        int chars = trace.text().length();
+        if (queuedChars.addAndGet(chars) > QUEUED_CHARS_MAX || !queue.offer(trace)) {
+            queuedChars.addAndGet(-chars);
             metrics.readyDropped();
         }
         signal.queued();
@@ -62,7 +68,9 @@ final class ReadyStream implements ClientConnection.Streaming {
     public void writable() {
         boolean wrote = false;
         while (out.isWritable() && !queue.isEmpty()) {
-            out.write(line(queue.remove()));
+            ReadyTrace trace = queue.remove();
+            queuedChars.addAndGet(-trace.text().length());
+            out.write(line(trace));
             wrote = true;
         }
         if (wrote) {

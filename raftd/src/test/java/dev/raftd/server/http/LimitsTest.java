@@ -232,6 +232,25 @@ class LimitsTest extends ServerTest {
     }
 
     @Test
+    void theQueueOfReadysIsLimitedInBytes() throws Exception {
+        try (RawClient client = new RawClient(port)) {
+            client.send(RawClient.request("GET /v1/ready/stream", "")).response();
+            requests.calls.poll(RawClient.WAIT_MILLIS, TimeUnit.MILLISECONDS);
+            Consumer<ReadyTrace> follower = requests.followers.getFirst();
+            String large = "x".repeat(600_000);
+            whilePortIsBlocked(() -> {
+                follower.accept(new ReadyTrace(1, 1, "t", large));
+                follower.accept(new ReadyTrace(1, 2, "t", large));
+                follower.accept(new ReadyTrace(1, 3, "t", "Ready"));
+            });
+            assertThat(client.chunk().substring(0, 20)).contains("\"seq\":1");
+            assertThat(client.chunk().substring(0, 20)).contains("\"seq\":3");
+            follower.accept(new ReadyTrace(1, 4, "t", large));
+            assertThat(client.chunk().substring(0, 20)).contains("\"seq\":4");
+        }
+    }
+
+    @Test
     void anIdleStreamOfReadysReceivesBlankLines() throws Exception {
         serve(responseMillis(SHORT));
         try (RawClient client = new RawClient(port)) {
