@@ -82,7 +82,7 @@ final class LogFilesCommand {
 
     private static String line(LogInspection.EntryInfo e) {
         Entry entry = e.entry();
-        String description = Describe.entry(entry, CommandText::of);
+        String description = Describe.entry(entry, CommandText::complete);
         int textStart = description.indexOf(' ', description.indexOf(' ') + 1);
         return String.format(Locale.ROOT, "%d/%d %s %d %s@%d %s", entry.term(), entry.index(), entry.type(), entry.data().length,
                 Path.of(e.file()).getFileName(), e.offset(), textStart < 0 ? "" : description.substring(textStart + 1));

@@ -8,6 +8,7 @@ import dev.raftd.api.LogResponse;
 import dev.raftd.api.Paths;
 import dev.raftd.api.ReadyResponse;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.recording.ReadyRing;
 import dev.raftd.server.replica.Requests;
 import dev.raftd.server.reply.Reply;
 import java.util.concurrent.Semaphore;
@@ -18,7 +19,9 @@ final class InspectEndpoint {
     /// Limits the CPU time spent on reading and formatting entries.
     private static final int LOG_READS_MAX = 4;
     /// Approximate sizes as JSON.
-    private static final long READY_BYTES = 512;
+    private static final long CHAR_BYTES = 2;
+    /// Readys are formatted after their memory is reserved, so this assumes the longest text.
+    private static final long READY_BYTES = CHAR_BYTES * ReadyRing.TEXT_CHARS_MAX;
     private static final long LOG_ENTRY_BYTES = 256;
     private static final long INCIDENT_BYTES = 256;
 
@@ -78,11 +81,15 @@ final class InspectEndpoint {
             exchange.problem(ErrorCode.OVERLOADED, LOG_READS_MAX + " requests are already reading this member's log, which is the limit");
             return;
         }
-        Reply<LogResponse> reply = exchange.reply(page -> exchange.json(logPageWriter, page, page.entries().size() * LOG_ENTRY_BYTES));
+        Reply<LogResponse> reply = exchange.reply(page -> exchange.json(logPageWriter, page, sizeBytes(page)));
         requests.inspection().log(from, to, limit, answer -> {
             logReads.release();
             reply.answer(answer);
         });
+    }
+
+    private static long sizeBytes(LogResponse page) {
+        return page.entries().stream().mapToLong(entry -> LOG_ENTRY_BYTES + CHAR_BYTES * entry.text().length()).sum();
     }
 
     void readys(ClientRequest request, Exchange exchange) throws BadRequestException {

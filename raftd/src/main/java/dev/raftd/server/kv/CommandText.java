@@ -5,29 +5,45 @@ import dev.raftd.raft.EntryFormatter;
 import dev.raftd.server.kv.CommandCodec.DecodedEntry;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Formats commands for display: `put "k" "v"`, or `if mod "k" = 3 then put "k" "v" else get "k"`.
 public final class CommandText {
     private static final int BYTES_MAX = 256;
+    /// The text of a transaction ends with the compare or operation that reaches this length.
+    private static final int CHARS_MAX = 2 << 10;
 
     private CommandText() {}
 
-    /// Formats a normal entry's data. Long values are truncated; invalid commands are quoted.
+    /// Formats a normal entry's data. Long values and long transactions are truncated; invalid commands are quoted.
     public static String of(byte[] data) {
+        return of(data, CHARS_MAX);
+    }
+
+    /// Formats a normal entry's data with every compare and operation. The text can take megabytes.
+    public static String complete(byte[] data) {
+        return of(data, Integer.MAX_VALUE);
+    }
+
+    private static String of(byte[] data, int charsMax) {
         if (data.length == 0) {
             return "";
         }
         return switch (CommandCodec.decode(data)) {
-            case DecodedEntry.DecodedCommand d -> of(d.proposal().command());
+            case DecodedEntry.DecodedCommand d -> of(d.proposal().command(), charsMax);
             case DecodedEntry.UnknownFormat _,DecodedEntry.Malformed _ -> quoted(data);
         };
     }
 
     public static String of(Command command) {
+        return of(command, CHARS_MAX);
+    }
+
+    static String of(Command command, int charsMax) {
         return switch (command) {
-            case Write c -> of(c);
+            case Write c -> new WriteText(charsMax).format(c);
             case Command.GrantLease c -> "grant lease " + hex(c.id()) + " " + c.ttlSeconds() + "s";
             case Command.RevokeLease c -> "revoke lease " + hex(c.id());
             case Command.ExpireLease c -> "expire lease " + hex(c.id());
@@ -49,26 +65,72 @@ public final class CommandText {
         }).filter(text -> !text.isEmpty()).collect(Collectors.joining("; "));
     }
 
-    private static String of(Write write) {
-        String then = operations(write.operations());
-        if (write.compares().isEmpty()) {
-            return then;
+    /// Builds the text of one transaction. After the limit, it only counts the remaining compares and operations.
+    private static final class WriteText {
+        private final StringBuilder text = new StringBuilder();
+        private final int charsMax;
+        private int omitted;
+
+        WriteText(int charsMax) {
+            this.charsMax = charsMax;
         }
-        String condition = write.compares().stream().map(CommandText::of).collect(Collectors.joining(" and "));
-        return "if " + condition + " then " + then + (write.otherwise().isEmpty() ? "" : " else " + operations(write.otherwise()));
-    }
 
-    private static String operations(List<Operation> operations) {
-        return operations.isEmpty() ? "nothing" : operations.stream().map(CommandText::of).collect(Collectors.joining("; "));
-    }
+        String format(Write write) {
+            write(write);
+            return omitted == 0 ? text.toString() : text + "... (" + omitted + " more compares and operations)";
+        }
 
-    private static String of(Operation operation) {
-        return switch (operation) {
-            case Operation.Put put -> of(put);
-            case Operation.Delete delete -> "del " + of(delete.keys());
-            case RangeQuery query -> "get " + of(query.keys()) + (query.revision() == 0 ? "" : " revision=" + query.revision());
-            case Write write -> "(" + of(write) + ")";
-        };
+        private void write(Write write) {
+            List<Compare> compares = write.compares();
+            if (compares.isEmpty()) {
+                operations(write.operations());
+                return;
+            }
+            for (int i = 0; i < compares.size(); i++) {
+                Compare compare = compares.get(i);
+                syntax(i == 0 ? "if " : " and ");
+                item(() -> of(compare));
+            }
+            syntax(" then ");
+            operations(write.operations());
+            if (!write.otherwise().isEmpty()) {
+                syntax(" else ");
+                operations(write.otherwise());
+            }
+        }
+
+        private void operations(List<Operation> operations) {
+            if (operations.isEmpty()) {
+                item(() -> "nothing");
+            }
+            for (int i = 0; i < operations.size(); i++) {
+                syntax(i == 0 ? "" : "; ");
+                switch (operations.get(i)) {
+                    case Operation.Put put -> item(() -> of(put));
+                    case Operation.Delete delete -> item(() -> "del " + of(delete.keys()));
+                    case RangeQuery get -> item(() -> "get " + of(get.keys()) + (get.revision() == 0 ? "" : " revision=" + get.revision()));
+                    case Write nested -> {
+                        syntax("(");
+                        write(nested);
+                        syntax(")");
+                    }
+                }
+            }
+        }
+
+        private void item(Supplier<String> item) {
+            if (text.length() < charsMax) {
+                text.append(item.get());
+            } else {
+                omitted++;
+            }
+        }
+
+        private void syntax(String syntax) {
+            if (omitted == 0) {
+                text.append(syntax);
+            }
+        }
     }
 
     private static String of(Operation.Put put) {

@@ -98,6 +98,7 @@ public final class FakeRequests implements Requests, Inspection {
     volatile boolean membersFail = true;
     public volatile MembersResponse members = MEMBERS;
     volatile JourneyPart journey = JOURNEY;
+    volatile String entryText = "put a";
     volatile @Nullable RuntimeException bug;
     public volatile @Nullable Failure notServingReason;
     volatile boolean quiet;
@@ -288,7 +289,7 @@ public final class FakeRequests implements Requests, Inspection {
 
     @Override
     public void log(long from, long to, int limit, Reply<LogResponse> reply) {
-        LogEntry entry = new LogEntry(1, 1, "EntryNormal", 3, "put a", "stable", true, true);
+        LogEntry entry = new LogEntry(1, 1, "EntryNormal", 3, entryText, "stable", true, true);
         answer("log " + from + " " + to + " " + limit, reply, new LogResponse(1, LOG, List.of(entry)));
     }
 

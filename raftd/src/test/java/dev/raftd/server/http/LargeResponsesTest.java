@@ -35,6 +35,9 @@ class LargeResponsesTest extends ServerTest {
             assertThat(answer.header("Retry-After")).isEqualTo("1");
             assertThat(answer.body()).contains("\"code\":\"overloaded\"");
             assertThat(ask("GET /health").status()).as("small responses are still sent").isEqualTo(200);
+            requests.entryText = "x".repeat(5 << 20);
+            assertThat(List.of(ask("GET /v1/log").status(), ask("GET /v1/ready?last=200").status())).as("long texts are counted")
+                    .containsExactly(503, 503);
             for (int i = 0; i < 20; i++) {
                 assertThat(slow.response().status()).as("the slow client receives its responses").isIn(200, 503);
             }

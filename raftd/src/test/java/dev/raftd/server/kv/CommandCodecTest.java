@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.api.Bytes;
 import dev.raftd.server.kv.CommandCodec.DecodedEntry;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -106,6 +107,16 @@ class CommandCodecTest {
                 + "then put \"k\" (same value) lease=fffffffffffffffb; del \"x\".. else (put \"k\" \"\" lease=same)");
         assertThat(CommandText.of(new byte[0])).isEmpty();
         assertThat(CommandText.of("foo".getBytes(java.nio.charset.StandardCharsets.UTF_8))).isEqualTo("\"foo\"");
+    }
+
+    @Test
+    void theTextOfALargeTransactionIsTruncated() {
+        Write deletes = new Write(List.of(), Collections.nCopies(128, new Operation.Delete(KeyRange.of(Bytes.of(new byte[256])), false)),
+                List.of());
+        Write nested = new Write(List.of(), Collections.nCopies(21, deletes), List.of());
+        assertThat(text(nested).length()).isLessThan(2200);
+        assertThat(text(nested)).startsWith("(del ").endsWith("; ... (2686 more compares and operations)");
+        assertThat(CommandText.of(nested, Integer.MAX_VALUE).split("del ")).hasSize(1 + 2688);
     }
 
     private static String text(Command command) {
