@@ -170,14 +170,11 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param droppedAgoMillis time since a message was dropped because the queue was full or the link was down
     /// @param connectMillis    time to open a TCP connection to the peer: the second longest of the last five, at most
     ///                         [#CONNECT_MILLIS_MAX]; -1 if unknown
-    /// @param lossPercent      share of recent connection attempts that lost a packet
-    /// @param timeouts         how many of the last five connection attempts timed out
-    /// @param gaps             how often in the last ten seconds the peer's messages stopped for [#GAP_MILLIS_MIN] to [#GAP_MILLIS_MAX]
     /// @param snapshot         the snapshot being sent; null for none
     /// @param exit             why the peer's process ended; null if the peer reported no exit or has reconnected since
     /// @param shortage         the peer's lack of CPU or memory; null if the peer reported none, or has been running without one since
     public record Link(long peer, String url, boolean connected, long sinceMillis, int breaks, String cause, String detail, int queued,
-            int queuedMax, long droppedAgoMillis, long connectMillis, int lossPercent, int timeouts, int gaps,
+            int queuedMax, long droppedAgoMillis, long connectMillis, PacketLoss loss,
             @Nullable SnapshotProgress snapshot, @Nullable Exit exit, @Nullable Shortage shortage) {
         /// Timeout of a connection attempt.
         public static final long CONNECT_MILLIS_MAX = 2_000;
@@ -185,6 +182,15 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
         public static final long GAP_MILLIS_MIN = 200;
         /// A longer silence is an outage.
         public static final long GAP_MILLIS_MAX = 3_000;
+    }
+
+    /// Signs that a connection loses packets.
+    ///
+    /// @param percent  share of recent connection attempts that lost a packet
+    /// @param timeouts how many of the last five connection attempts timed out
+    /// @param gaps     how often in the last ten seconds the peer's messages stopped for [Link#GAP_MILLIS_MIN] to [Link#GAP_MILLIS_MAX]
+    public record PacketLoss(int percent, int timeouts, int gaps) {
+        public static final PacketLoss NONE = new PacketLoss(0, 0, 0);
     }
 
     /// The reason that a process reported when it exited.

@@ -184,7 +184,7 @@ final class LinkTrouble {
 
     /// The two sides may notice a partition a few seconds apart. A single timeout is the first sign.
     private static boolean hasFailures(@Nullable Link link) {
-        return isFailing(link) || link != null && link.timeouts() > 0;
+        return isFailing(link) || link != null && link.loss().timeouts() > 0;
     }
 
     private static boolean isReliable(@Nullable Link link) {
@@ -193,7 +193,8 @@ final class LinkTrouble {
 
     /// Whether new connections succeed at once.
     static boolean isFast(Evidence observer, Link link) {
-        return link.connectMillis() >= 0 && link.connectMillis() < observer.tickMillis() && link.lossPercent() == 0 && link.timeouts() == 0;
+        return link.connectMillis() >= 0 && link.connectMillis() < observer.tickMillis() && link.loss().percent() == 0
+                && link.loss().timeouts() == 0;
     }
 
     /// Packet loss that is so heavy that a member is silent for seconds and does not answer raftctl. Unlike after a failure of its machine,
@@ -214,16 +215,16 @@ final class LinkTrouble {
         boolean hasReconnected = link.connected() && link.sinceMillis() < silenceMillis
                 && ClusterState.isRecent(observer, link.sinceMillis());
         return switch (request) {
-            case UNREACHABLE -> link.lossPercent() > 0 || hasReconnected || trickles(link, silenceMillis);
-            case NO_ANSWER -> link.lossPercent() > 0 || link.timeouts() > 0;
+            case UNREACHABLE -> link.loss().percent() > 0 || hasReconnected || trickles(link, silenceMillis);
+            case NO_ANSWER -> link.loss().percent() > 0 || link.loss().timeouts() > 0;
             case REFUSED, NO_URL, OTHER -> false;
         };
     }
 
     /// Whether messages resumed after earlier gaps, or arrived while a connection attempt was failing. A failed machine falls silent once.
     private static boolean trickles(Link link, long silenceMillis) {
-        boolean resumes = link.gaps() > 1 && silenceMillis < Link.GAP_MILLIS_MAX;
-        return link.connected() && (resumes || link.timeouts() > 0 && silenceMillis < Link.CONNECT_MILLIS_MAX);
+        boolean resumes = link.loss().gaps() > 1 && silenceMillis < Link.GAP_MILLIS_MAX;
+        return link.connected() && (resumes || link.loss().timeouts() > 0 && silenceMillis < Link.CONNECT_MILLIS_MAX);
     }
 
     private static String partitionSentence(Evidence one, Evidence other) {
@@ -282,7 +283,7 @@ final class LinkTrouble {
                     line(one, other)));
         }
         String how = losesPackets(one, link)
-                ? " lose about " + link.lossPercent() + " % of their packets"
+                ? " lose about " + link.loss().percent() + " % of their packets"
                 : " take " + Phrases.time(link.connectMillis()) + ", longer than a heartbeat interval of " + Phrases.time(one.tickMillis());
         Evidence peer = state.member(other);
         List<String> lines = peer == null ? List.of(line(one, other)) : List.of(line(one, other), line(peer, one.id()));
@@ -311,7 +312,7 @@ final class LinkTrouble {
     }
 
     private static boolean losesPackets(Evidence observer, Link link) {
-        return link.lossPercent() > 0 && !wasPaused(observer);
+        return link.loss().percent() > 0 && !wasPaused(observer);
     }
 
     /// If the observer was paused, its delayed connection attempts only look like a network problem.

@@ -219,10 +219,10 @@ final class MemberTrouble {
         }
         String name = MemberIds.member(id);
         return state.members().stream().filter(e -> expectsHeartbeats(e, id))
-                .flatMap(e -> ClusterState.link(e, id).filter(link -> link.gaps() >= GAPS_MIN).stream()
+                .flatMap(e -> ClusterState.link(e, id).filter(link -> link.loss().gaps() >= GAPS_MIN).stream()
                         .map(link -> Cause.of(CauseCode.CPU_STARVED, id,
                                 name + " probably gets too little CPU: it answers late and sends its messages in bursts",
-                                MemberIds.member(e.id()) + ": messages from " + name + " stopped " + link.gaps()
+                                MemberIds.member(e.id()) + ": messages from " + name + " stopped " + link.loss().gaps()
                                         + " times in the last 10 s, although the network is fast",
                                 requestLine(id).orElse(name + " did not answer")).withDelay(lagMillis(id))))
                 .findFirst();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Evidence.EntryPlace;
 import dev.raftd.api.Evidence.Link;
+import dev.raftd.api.Evidence.PacketLoss;
 import dev.raftd.api.Evidence.SnapshotProgress;
 import dev.raftd.api.Evidence;
 import dev.raftd.why.ClusterEvidence.SilentMember;
@@ -31,7 +32,8 @@ class EntryQuestionTest extends ThreeMembers {
     @Test
     void aSnapshotIsReportedWithItsProgress() {
         one.match(3, 0).match(2, EvidenceBuilder.LAST).state = "StateSnapshot";
-        one.link(new Link(3, "http://peer3", true, 9_000, 0, "", "", 0, 100, -1, 1, 0, 0, 0, new SnapshotProgress(90, 250, 1_000, 700),
+        one.link(new Link(3, "http://peer3", true, 9_000, 0, "", "", 0, 100, -1, 1, PacketLoss.NONE,
+                new SnapshotProgress(90, 250, 1_000, 700),
                 null,
                 null));
         three.applied = 0;
@@ -42,7 +44,7 @@ class EntryQuestionTest extends ThreeMembers {
 
     @Test
     void aFullQueueToAMemberIsReported() {
-        one.match(3, 0).link(new Link(3, "http://peer3", true, 9_000, 0, "", "", 100, 100, 10, 1, 0, 0, 0, null, null, null));
+        one.match(3, 0).link(new Link(3, "http://peer3", true, 9_000, 0, "", "", 100, 100, 10, 1, PacketLoss.NONE, null, null, null));
         three.applied = 0;
         three.last = 0;
         assertThat(newest().first().code()).isEqualTo(CauseCode.SEND_QUEUE_FULL);

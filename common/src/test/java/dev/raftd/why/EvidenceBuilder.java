@@ -100,7 +100,7 @@ final class EvidenceBuilder {
     EvidenceBuilder link(long to, String cause, String detail) {
         links.put(to,
                 new Link(to, "http://peer" + to, cause.isEmpty(), linkSinceMillis, breaks, cause, detail, 0, 100, -1, connectMillis,
-                        lossPercent, timeouts, gaps, null, exit, shortage));
+                        new Evidence.PacketLoss(lossPercent, timeouts, gaps), null, exit, shortage));
         return this;
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.raftd.api.Evidence.Link;
+import dev.raftd.api.Evidence.PacketLoss;
 import dev.raftd.api.Evidence.Writer;
 import dev.raftd.api.Evidence;
 import dev.raftd.why.Why.WhyQuestion;
@@ -37,8 +38,8 @@ class InstabilityTest extends ThreeMembers {
         assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.LINK_UNSTABLE);
         assertThat(newest().first().member()).isEqualTo(3);
         assertThat(newest().first().sentence()).isEqualTo("the connection from member 1 to member 3 broke 8 times in the last minute");
-        one.link(new Link(3, "http://peer3", true, 20_000, 8, "", "", 0, 100, -1, 1, 0, 0, 0, null, null, null));
-        three.link(new Link(1, "http://peer1", true, 20_000, 8, "", "", 0, 100, -1, 1, 0, 0, 0, null, null, null));
+        one.link(new Link(3, "http://peer3", true, 20_000, 8, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null));
+        three.link(new Link(1, "http://peer1", true, 20_000, 8, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null));
         assertThat(newest().healthy()).as("repaired").isTrue();
     }
 

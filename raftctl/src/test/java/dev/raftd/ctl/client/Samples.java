@@ -7,6 +7,7 @@ import dev.raftd.api.Evidence.LastHeard;
 import dev.raftd.api.Evidence.LeaderEvidence;
 import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence.Loop;
+import dev.raftd.api.Evidence.PacketLoss;
 import dev.raftd.api.Evidence.UncommittedData;
 import dev.raftd.api.Evidence.WaitingReads;
 import dev.raftd.api.Evidence.WaitingRequests;
@@ -68,7 +69,7 @@ public final class Samples {
         boolean leads = status.raft().lead() == status.self().id();
         List<LastHeard> heard = Stream.of(members).filter(m -> m.id() != status.self().id()).map(m -> new LastHeard(m.id(), 0)).toList();
         List<Link> links = heard.stream()
-                .map(h -> new Link(h.peer(), "http://peer", true, 9_000, 0, "", "", 0, 100, -1, 1, 0, 0, 0, null, null, null))
+                .map(h -> new Link(h.peer(), "http://peer", true, 9_000, 0, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null))
                 .toList();
         return new Evidence(status.self().id(), status.self().clusterId(), 100, 10, null, status.raft().role(), status.raft().term(),
                 status.raft().lead(), 0, 0, List.of(members),

@@ -104,7 +104,7 @@ final class PeerLink {
                 (int) breaks.at(System.nanoTime()), now.cause,
                 now.detail, queue.size(),
                 context.limits().queue().messagesMax(), hasDropped ? millisSince(droppedNanos) : -1, timer.millis(),
-                timer.lossPercent(), timer.timeouts(), timer.gaps(), snapshots.progress(),
+                new Evidence.PacketLoss(timer.lossPercent(), timer.timeouts(), timer.gaps()), snapshots.progress(),
                 exit, shortage);
     }
 

@@ -6,6 +6,7 @@ import dev.raftd.api.Evidence.Cpu;
 import dev.raftd.api.Evidence.Exit;
 import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence.Loop;
+import dev.raftd.api.Evidence.PacketLoss;
 import dev.raftd.api.StatusResponse.MemberIdentity;
 import dev.raftd.api.StatusResponse.Urls;
 import dev.raftd.raft.StateType;
@@ -27,7 +28,8 @@ class IncidentWatchTest {
     private long nowMillis;
 
     private static Link link(String cause, long connectMillis, Exit exit) {
-        return new Link(2, "http://peer2", cause.isEmpty(), 9_000, 0, cause, "", 0, 100, -1, connectMillis, 0, 0, 0, null, exit, null);
+        return new Link(2, "http://peer2", cause.isEmpty(), 9_000, 0, cause, "", 0, 100, -1, connectMillis, PacketLoss.NONE, null, exit,
+                null);
     }
 
     /// Takes the next second's sample, and returns the incidents that it added.

@@ -3,6 +3,7 @@ package dev.raftd.server.inspect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Evidence.Link;
+import dev.raftd.api.Evidence.PacketLoss;
 import dev.raftd.api.IncidentsResponse.LinkSample;
 import dev.raftd.api.IncidentsResponse.LoadSample;
 import java.util.List;
@@ -14,7 +15,7 @@ class SampleLogTest {
     @Test
     void aSampleIsKeptForEachTenSecondsOfTheLastHour() {
         SampleLog log = new SampleLog(new LogProgress());
-        List<Link> links = List.of(new Link(2, "http://peer2", true, 9_000, 0, "", "", 0, 100, -1, 7, 0, 0, 0, null, null, null));
+        List<Link> links = List.of(new Link(2, "http://peer2", true, 9_000, 0, "", "", 0, 100, -1, 7, PacketLoss.NONE, null, null, null));
         for (int second = 0; second < 2 * HOUR_SECONDS; second++) {
             log.sample(links, null, 12, second * 1_000L);
         }

@@ -1,6 +1,7 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.api.Alarm;
+import dev.raftd.api.Evidence.PacketLoss;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.api.WriteResponse;
@@ -67,8 +68,8 @@ class FiringAlertsTest {
         }
 
         static Evidence.Link link(boolean connected, long connectMillis) {
-            return new Evidence.Link(9, "http://peer9", connected, 1, 0, connected ? "" : "silent", "", 0, 1, -1, connectMillis, 0,
-                    0, 0, null,
+            return new Evidence.Link(9, "http://peer9", connected, 1, 0, connected ? "" : "silent", "", 0, 1, -1, connectMillis,
+                    PacketLoss.NONE, null,
                     null,
                     null);
         }

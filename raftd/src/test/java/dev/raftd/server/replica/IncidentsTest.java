@@ -3,6 +3,7 @@ package dev.raftd.server.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Evidence.Link;
+import dev.raftd.api.Evidence.PacketLoss;
 import dev.raftd.api.IncidentsResponse.Incident;
 import dev.raftd.api.StatusResponse.LastCommit;
 import dev.raftd.api.TransferResponse;
@@ -34,8 +35,8 @@ class IncidentsTest {
     }
 
     private static Link link(long peer, boolean connected) {
-        return new Link(peer, TestCluster.peerUrl(peer), connected, 2_000, 0, connected ? "" : "connection_refused", "", 0, 100, -1, 1, 0,
-                0, 0,
+        return new Link(peer, TestCluster.peerUrl(peer), connected, 2_000, 0, connected ? "" : "connection_refused", "", 0, 100, -1, 1,
+                PacketLoss.NONE,
                 null, null,
                 null);
     }
