@@ -16,7 +16,6 @@ import static dev.raftd.it.campaign.OperatorFaults.data;
 import static dev.raftd.it.campaign.OperatorFaults.degrade;
 import static dev.raftd.it.campaign.OperatorFaults.disk;
 import static dev.raftd.it.campaign.OperatorFaults.limited;
-import static dev.raftd.it.campaign.OperatorFaults.quick;
 import static dev.raftd.it.campaign.OperatorFaults.slow;
 import static dev.raftd.it.campaign.SiteFaults.NONE;
 import static dev.raftd.it.campaign.SiteFaults.SLOW_DISK;
@@ -263,7 +262,7 @@ final class OnCallFaults {
                 }).repairedBy(AdvisedStep.START),
                 slow("a batch job with a higher priority takes a follower's only processor", Victim.FOLLOWER, Set.of(CauseCode.CPU_STARVED),
                         OnCallFaults::batchJob),
-                quick("the store outgrows the heap of a follower whose --quota was raised", Victim.FOLLOWER,
+                slow("the store outgrows the heap of a follower whose --quota was raised", Victim.FOLLOWER,
                         Set.of(CauseCode.MEMORY_SHORT, CauseCode.EXITED), OnCallFaults::heapOutgrown),
                 slow("a liveness probe keeps killing whichever member leads", Victim.CLUSTER,
                         Set.of(CauseCode.LEADER_UNSTABLE, CauseCode.CRASH_LOOP), scene -> repeated(_ -> {
