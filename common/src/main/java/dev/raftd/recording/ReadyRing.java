@@ -15,10 +15,13 @@ import java.util.function.Consumer;
 
 /// Keeps a node's most recent Readys. One thread adds; any thread may read.
 public final class ReadyRing {
-    private record RecentReady(long seq, long timeMillis, Ready ready, long sizeBytes) {}
+    private record RecentReady(long seq, long timeMillis, Ready ready, long sizeBytes, long entries) {}
 
     /// The text of a Ready is truncated to the lines that fit into this length.
     public static final int TEXT_CHARS_MAX = 16 << 10;
+    /// Limit on the references to entries in all kept Readys. Under load, more entries would survive a young garbage collection and fill
+    /// the old generation with garbage.
+    static final int ENTRIES_MAX = 4_096;
     private static final long PER_ITEM_BYTES = 100;
 
     private final long node;
@@ -28,6 +31,7 @@ public final class ReadyRing {
     private final ArrayDeque<RecentReady> kept = new ArrayDeque<>();
     private final List<Consumer<ReadyTrace>> subscribers = new CopyOnWriteArrayList<>();
     private long keptBytes;
+    private long keptEntries;
     private volatile long seq;
 
     /// @param sizeBytesMax approximate limit on the memory held by the Readys; the newest Ready is always kept
@@ -42,13 +46,16 @@ public final class ReadyRing {
     ///
     /// @param timeMillis wall-clock time, in milliseconds since the epoch
     public void add(Ready ready, long timeMillis) {
-        RecentReady added = new RecentReady(seq + 1, timeMillis, ready, sizeBytes(ready));
+        RecentReady added = new RecentReady(seq + 1, timeMillis, ready, sizeBytes(ready), entries(ready));
         synchronized (kept) {
             seq = added.seq;
             kept.addLast(added);
             keptBytes += added.sizeBytes;
-            while (kept.size() > countMax || keptBytes > sizeBytesMax && kept.size() > 1) {
-                keptBytes -= kept.removeFirst().sizeBytes;
+            keptEntries += added.entries;
+            while (kept.size() > countMax || (keptBytes > sizeBytesMax || keptEntries > ENTRIES_MAX) && kept.size() > 1) {
+                RecentReady oldest = kept.removeFirst();
+                keptBytes -= oldest.sizeBytes;
+                keptEntries -= oldest.entries;
             }
         }
         if (!subscribers.isEmpty()) {
@@ -98,6 +105,14 @@ public final class ReadyRing {
         }
         int end = text.lastIndexOf('\n', TEXT_CHARS_MAX - 1) + 1;
         return text.substring(0, end) + "... (" + text.substring(end).lines().count() + " more lines)";
+    }
+
+    private static long entries(Ready ready) {
+        long sum = ready.entries().size() + ready.committedEntries().size();
+        for (Message m : ready.messages()) {
+            sum += m.entries().size();
+        }
+        return sum;
     }
 
     private static long sizeBytes(Ready ready) {

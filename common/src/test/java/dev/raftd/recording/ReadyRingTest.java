@@ -46,6 +46,16 @@ class ReadyRingTest {
     }
 
     @Test
+    void theNumberOfEntriesIsLimitedToo() {
+        ReadyRing ring = new ReadyRing(7, 100, 1 << 30, EntryFormatter.QUOTED);
+        List<Entry> entries = Collections.nCopies(ReadyRing.ENTRIES_MAX / 2, new Entry(1, 1, EntryType.NORMAL, new byte[1]));
+        for (int i = 1; i <= 5; i++) {
+            ring.add(new Ready(null, HardState.EMPTY, List.of(), entries, Snapshot.EMPTY, List.of(), List.of(), true), 0);
+        }
+        assertThat(ring.last(100)).extracting(ReadyTrace::seq).containsExactly(4L, 5L);
+    }
+
+    @Test
     void followersReceiveNewReadysUntilTheyAreClosed() throws Exception {
         ReadyRing ring = new ReadyRing(7, 3, 1 << 20, EntryFormatter.QUOTED);
         List<ReadyTrace> seen = new ArrayList<>();
