@@ -29,7 +29,7 @@ public final class KvStore {
     /// Maximum size of the key-values that are copied into results between two calls of [#publish]. Every member builds these results and
     /// keeps them until it has applied the whole batch of entries. Results beyond the limit are read later, too.
     private static final int RESULT_BYTES_MAX = 8 << 20;
-    /// Number of old versions that a running compaction examines for each new version.
+    /// Number of old versions that a running compaction drops for each new version.
     private static final int COMPACTION_FACTOR = 4;
     /// When compaction is paced, a large version counts as several versions of this size.
     private static final int BYTES_PER_CHANGE = 256;
@@ -401,7 +401,7 @@ public final class KvStore {
 
     /// Continues a running compaction.
     ///
-    /// @param budget maximum number of old versions to examine
+    /// @param budget number of old versions to drop
     /// @return whether the compaction is complete
     public boolean continueCompaction(int budget) {
         return versions.compact(compacted, budget);

@@ -58,21 +58,12 @@ final class EventLog {
         return new EventLog(all, begin, end + 1);
     }
 
-    int begin() {
-        return begin;
-    }
-
-    byte[] get(int position) {
+    private byte[] get(int position) {
         return chunks[position / CHUNK_SIZE].versions[position % CHUNK_SIZE];
     }
 
-    /// Whether a compaction that reaches this event has something to drop.
-    boolean releasesData(int position) {
-        return chunks[position / CHUNK_SIZE].released[position % CHUNK_SIZE] != 0;
-    }
-
     /// The position of the first event at or after a revision.
-    int search(long revision) {
+    private int search(long revision) {
         int from = begin;
         int to = end;
         while (from < to) {

@@ -1,5 +1,6 @@
 package dev.raftd.server.mvcc;
 
+import dev.raftd.Invariant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -60,7 +61,7 @@ final class KeyTree {
     }
 
     private void put(TreeNode node, byte[] key, Object slot, int liveDelta, long revision) {
-        node.recordChange(liveDelta, revision);
+        node.recordChange(slot, liveDelta, revision);
         int at = node.search(key);
         if (!node.isLeaf) {
             int position = at >= 0 ? at : -2 - at;
@@ -86,6 +87,62 @@ final class KeyTree {
         TreeNode[] halves = parent.child(at).split();
         parent.replace(at, halves[0]);
         parent.insert(at + 1, halves[1].low, halves[1]);
+    }
+
+    /// Drops the versions that a compaction at `revision` does not keep, in key order, and stops after about `budget` versions. Descends
+    /// only into nodes that have such versions.
+    ///
+    /// @return whether the compaction is complete
+    boolean compact(long revision, int budget) {
+        CompactionSlice slice = new CompactionSlice(revision, budget);
+        while (slice.versionsLeft > 0 && root.isDue(revision)) {
+            root = root.writable(batch);
+            slice.compact(root);
+            slice.emptyKeys.forEach(this::remove);
+            slice.emptyKeys.clear();
+        }
+        return !root.isDue(revision);
+    }
+
+    private final class CompactionSlice {
+        private final long revision;
+        /// Keys without any version to keep. They are removed afterwards, because that can merge nodes.
+        private final List<byte[]> emptyKeys = new ArrayList<>();
+        private long versionsLeft;
+
+        CompactionSlice(long revision, int budget) {
+            this.revision = revision;
+            versionsLeft = budget;
+        }
+
+        void compact(TreeNode node) {
+            long dueRevision = VersionHistory.NEVER;
+            for (int i = 0; i < node.size(); i++) {
+                if (versionsLeft > 0 && node.dueRevision(i) <= revision) {
+                    if (!node.isLeaf) {
+                        compact(writableChild(node, i));
+                    } else if (!compactSlot(node, i)) {
+                        continue;
+                    }
+                }
+                dueRevision = Math.min(dueRevision, node.dueRevision(i));
+            }
+            node.recordCompaction(dueRevision);
+        }
+
+        /// @return whether the key remains
+        private boolean compactSlot(TreeNode leaf, int at) {
+            Object kept = VersionHistory.compact(leaf.entry(at), revision);
+            int dropped = VersionHistory.size(leaf.entry(at)) - VersionHistory.size(kept);
+            Invariant.check(dropped > 0, "a compaction at revision %d dropped nothing from a key that was due", revision);
+            versionsLeft -= dropped;
+            if (kept == null) {
+                emptyKeys.add(leaf.key(at));
+            } else {
+                leaf.replace(at, kept);
+            }
+            return kept != null;
+        }
     }
 
     /// Removes a key. It must be in the tree, and its newest version must be a tombstone.

@@ -35,10 +35,6 @@ public final class MemoryVersions implements Versions {
     private long revision;
     private int sub;
     private long compacted;
-    /// Compaction progress: the number of events examined so far, counted from the start of `events`.
-    private int examinedEvents;
-    /// The compaction is complete up to this revision.
-    private long examinedRevision;
     private volatile VersionsState published;
 
     @SuppressWarnings("unused") // through OPEN_VIEWS
@@ -56,7 +52,6 @@ public final class MemoryVersions implements Versions {
         revision = position.revision();
         sub = Integer.MAX_VALUE; // the next version must have a new revision
         compacted = position.compacted();
-        examinedRevision = compacted;
         published = new VersionsState(position, keys.share(), rows.share(), events, usage, releasedBytes);
     }
 
@@ -165,39 +160,10 @@ public final class MemoryVersions implements Versions {
             long bytesBefore = usage.bytes();
             usage = events.compact(usage, compacted, to);
             releasedBytes += bytesBefore - usage.bytes();
-            // the tombstones at the previous compacted revision had to be kept until now
-            examinedEvents = Math.min(examinedEvents, events.search(compacted) - events.begin());
+            events = events.from(to);
             compacted = to;
         }
-        if (examinedRevision == compacted) {
-            return true;
-        }
-        int end = events.search(compacted + 1) - events.begin();
-        for (int left = budget; left > 0 && examinedEvents < end; left--) {
-            compact(events.begin() + examinedEvents++);
-        }
-        if (examinedEvents < end) {
-            return false;
-        }
-        events = events.from(compacted);
-        examinedEvents = 0;
-        examinedRevision = compacted;
-        return true;
-    }
-
-    /// Drops the versions that an event and its successors made unreadable.
-    private void compact(int position) {
-        if (!events.releasesData(position)) {
-            return;
-        }
-        byte[] key = KeyVersion.key(events.get(position));
-        Object slot = KeyTree.get(keys.root(), key);
-        Object kept = slot == null ? null : VersionHistory.compact(slot, compacted);
-        if (kept == null && slot != null) {
-            keys.remove(key);
-        } else if (kept != null && kept != slot) {
-            keys.put(key, kept, 0, 0);
-        }
+        return keys.compact(compacted, budget);
     }
 
     @Override

@@ -27,6 +27,8 @@ final class TreeNode {
     private int live;
     /// No key in this subtree changed after this revision.
     private long maxModRevision;
+    /// A compaction below this revision drops nothing from this subtree.
+    private long dueRevision = VersionHistory.NEVER;
 
     TreeNode(long batch, boolean isLeaf, byte[] low, byte @Nullable [] high, Object[] entries) {
         this.batch = batch;
@@ -41,6 +43,7 @@ final class TreeNode {
             live += isLeaf ? VersionHistory.live(entries[i]) : child(i).live;
             maxModRevision = Math.max(maxModRevision,
                     isLeaf ? KeyVersion.modRevision(VersionHistory.newest(entries[i])) : child(i).maxModRevision);
+            dueRevision = Math.min(dueRevision, dueRevision(i));
         }
     }
 
@@ -54,6 +57,7 @@ final class TreeNode {
         entries = from.entries.clone();
         live = from.live;
         maxModRevision = from.maxModRevision;
+        dueRevision = from.dueRevision;
     }
 
     /// This node if the batch may change it, or else a copy.
@@ -73,7 +77,17 @@ final class TreeNode {
         return (TreeNode) entries[at];
     }
 
-    private byte[] key(int at) {
+    /// Whether a compaction at this revision may have something to drop from this subtree.
+    boolean isDue(long revision) {
+        return dueRevision <= revision;
+    }
+
+    /// A compaction below the returned revision drops nothing from an entry.
+    long dueRevision(int at) {
+        return isLeaf ? VersionHistory.dueRevision(entries[at]) : child(at).dueRevision;
+    }
+
+    byte[] key(int at) {
         return isLeaf ? KeyVersion.key(VersionHistory.newest(entries[at])) : child(at).low;
     }
 
@@ -155,9 +169,15 @@ final class TreeNode {
     }
 
     /// Records that a key in this subtree changed at a revision, and whether it was created or deleted.
-    void recordChange(int liveDelta, long revision) {
+    void recordChange(Object slot, int liveDelta, long revision) {
         live += liveDelta;
         maxModRevision = Math.max(maxModRevision, revision);
+        dueRevision = Math.min(dueRevision, VersionHistory.dueRevision(slot));
+    }
+
+    /// Records that a compaction below `revision` has nothing more to drop from this subtree.
+    void recordCompaction(long revision) {
+        dueRevision = revision;
     }
 
     /// Moves the upper half of the entries to a new node.

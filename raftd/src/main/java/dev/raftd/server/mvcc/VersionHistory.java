@@ -9,13 +9,25 @@ import org.jspecify.annotations.Nullable;
 /// A list shares its array with the shorter lists that it was made from, so adding a version copies nothing. Most keys have a single
 /// version; their slot in the tree holds that version's array instead of a list. The static methods accept both kinds of slot.
 final class VersionHistory {
+    /// The [#dueRevision] of a slot from which no compaction drops anything.
+    static final long NEVER = Long.MAX_VALUE;
+
     /// The first `size` elements never change.
     private final byte[][] versions;
     private final int size;
+    /// Stored here, so that a compaction does not have to read the versions of keys that it leaves unchanged.
+    private final long dueRevision;
 
-    private VersionHistory(byte[][] versions, int size) {
+    private VersionHistory(byte[][] versions, int size, long dueRevision) {
         this.versions = versions;
         this.size = size;
+        this.dueRevision = dueRevision;
+    }
+
+    private static VersionHistory of(byte[]... versions) {
+        long afterOldest = KeyVersion.modRevision(versions[0]) + 1;
+        long dueRevision = KeyVersion.isTombstone(versions[0]) ? afterOldest : Math.max(afterOldest, KeyVersion.modRevision(versions[1]));
+        return new VersionHistory(versions, versions.length, dueRevision);
     }
 
     /// The slot after a version was added to it. Each slot may be extended only once.
@@ -26,14 +38,14 @@ final class VersionHistory {
         if (slot instanceof VersionHistory history) {
             return history.plus(version);
         }
-        return new VersionHistory(new byte[][]{(byte[]) slot, version}, 2);
+        return of((byte[]) slot, version);
     }
 
     private VersionHistory plus(byte[] version) {
         byte[][] array = size < versions.length ? versions : Arrays.copyOf(versions, 2 * size);
         Invariant.check(array[size] == null, "the version history was extended twice at position %d", size);
         array[size] = version;
-        return new VersionHistory(array, size + 1);
+        return new VersionHistory(array, size + 1, dueRevision);
     }
 
     static byte[] newest(Object slot) {
@@ -79,6 +91,19 @@ final class VersionHistory {
         return from;
     }
 
+    /// The number of versions in a slot.
+    static int size(@Nullable Object slot) {
+        return slot instanceof VersionHistory history ? history.size : slot == null ? 0 : 1;
+    }
+
+    /// The lowest revision at which a compaction drops a version from the slot, or [#NEVER].
+    static long dueRevision(Object slot) {
+        if (slot instanceof VersionHistory history) {
+            return history.dueRevision;
+        }
+        return KeyVersion.isTombstone((byte[]) slot) ? KeyVersion.modRevision((byte[]) slot) + 1 : NEVER;
+    }
+
     /// The slot after a compaction: unchanged if nothing is dropped, null if everything is dropped.
     static @Nullable Object compact(Object slot, long revision) {
         if (slot instanceof VersionHistory history) {
@@ -93,7 +118,7 @@ final class VersionHistory {
     }
 
     private VersionHistory from(int first) {
-        return new VersionHistory(Arrays.copyOfRange(versions, first, size), size - first);
+        return of(Arrays.copyOfRange(versions, first, size));
     }
 
     /// The number of versions that a compaction drops. The newest version below `revision` is kept, unless it is a tombstone or was

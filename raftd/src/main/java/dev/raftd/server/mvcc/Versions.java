@@ -28,7 +28,7 @@ public interface Versions {
     /// The last published state, as a separate view. May be called on any thread.
     View published();
 
-    /// Compacts incrementally at a revision: each call examines up to `budget` old versions. The first call for a revision immediately
+    /// Compacts incrementally at a revision: each call drops about `budget` old versions. The first call for a revision immediately
     /// raises the oldest readable revision; its budget may be 0.
     ///
     /// @return whether the compaction is complete

@@ -28,6 +28,8 @@
 /// - *The engine reports no durable index.* [MemoryVersions] writes no files of its own. Its contents are durable only in snapshot files,
 ///   so the log is released up to the older of the two snapshots. An engine with its own files would have to report the last durable index,
 ///   and the log could be released only up to that index.
+/// - *A compaction follows the tree, not the events.* Each node records the lowest revision at which a compaction has work in it. Following
+///   the events would search for a key and copy its leaf once per old version; in key order, each leaf is copied once per compaction.
 @NullMarked
 package dev.raftd.server.mvcc;
 

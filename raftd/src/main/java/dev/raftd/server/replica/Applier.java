@@ -117,7 +117,7 @@ final class Applier implements StoreObserver {
 
     /// Continues a running compaction.
     ///
-    /// @param budget maximum number of old versions to examine
+    /// @param budget number of old versions to drop
     void continueCompaction(int budget) {
         store.continueCompaction(budget);
     }

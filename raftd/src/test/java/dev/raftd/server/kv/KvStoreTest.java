@@ -582,13 +582,12 @@ class KvStoreTest {
         assertThat(writer.store.continueCompaction(0)).as("complete after one transaction").isTrue();
     }
 
-    /// Large values that were compacted stay in the heap until the compaction has passed all the small versions before them.
+    /// Large values that were compacted stay in the heap until the compaction has passed the small versions of all lower keys.
     @Test
     void aCompactionKeepsUpWithLargeValues() {
         StoreDriver writer = new StoreDriver();
-        Write small = Write.put(Bytes.utf8("small"), Bytes.EMPTY);
-        IntStream.range(0, 2_000).forEach(_ -> writer.apply(small));
-        long revision = writer.applied(small).revision();
+        IntStream.range(0, 2_000).forEach(i -> writer.apply(Write.put(Bytes.utf8("small" + i / 2), Bytes.EMPTY)));
+        long revision = writer.applied(Write.put(Bytes.utf8("last"), Bytes.EMPTY)).revision();
         writer.store.compactAfterWrites();
         writer.apply(new Command.Compact(revision));
         writer.apply(Write.put(Bytes.utf8("large"), Bytes.of(new byte[200_000])));

@@ -68,7 +68,7 @@ final class MemoryVersionsTest {
         versions.add(KeyVersion.tombstone(KEY, 4, 0));
         versions.add(KeyVersion.tombstone(other, 4, 1));
         versions.add(KeyVersion.put(other, KEY, new VersionMetadata(5, 0, 5, 1, 0, 5)));
-        assertThat(versions.compact(4, 3)).isFalse();
+        assertThat(versions.compact(4, 1)).isFalse();
         assertThat(versions.compact(5, 100)).isTrue();
         try (View view = versions.publish(at(5, 5))) {
             assertThat(KeyTree.get(((MemoryView) view).state.keys(), KEY.array())).isNull();

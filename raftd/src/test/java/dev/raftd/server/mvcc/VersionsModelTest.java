@@ -40,6 +40,7 @@ final class VersionsModelTest {
         }
         publish();
         compareAll(views.getLast());
+        finishCompaction();
         while (!views.isEmpty()) {
             views.remove().view().close();
         }
@@ -72,6 +73,7 @@ final class VersionsModelTest {
             publish();
             compareAll(views.getLast());
             compareAll(views.getFirst());
+            finishCompaction();
             reload();
         }
     }
@@ -204,6 +206,16 @@ final class VersionsModelTest {
         List<Bytes> expectedRows = new ArrayList<>();
         expected.rows().forEach((id, row) -> expectedRows.addAll(List.of(id, row)));
         same("rows", rows, expectedRows);
+    }
+
+    /// Views hide compacted versions, so this looks into the tree to see that they are gone.
+    private void finishCompaction() {
+        same("compaction complete", versions.compact(compacted, Integer.MAX_VALUE), true);
+        List<KeyVersion> stored = new ArrayList<>();
+        try (View view = versions.writerView()) {
+            ((MemoryView) view).state.keys().visit(null, null, slot -> VersionHistory.visit(slot, 0, stored::add));
+        }
+        same("stored versions", stored, views.getLast().expected().versions());
     }
 
     /// Replaces the store by one restored from its snapshot.
