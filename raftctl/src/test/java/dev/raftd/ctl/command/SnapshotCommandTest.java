@@ -73,7 +73,7 @@ class SnapshotCommandTest {
         Recovery.Recovered fresh = Recovery.open(data, new LogConfig(4096, 0, 0));
         try (SnapshotWriter writer = fresh.snapshots().begin(new SnapshotMetadata(ConfState.of(List.of(1L, 2L, 3L)), keys, 3))) {
             store.publish();
-            SnapshotEncoder.encode(store.view(), chunk -> writer.write(chunk, 0, chunk.length));
+            SnapshotEncoder.encode(store.view(), writer);
             writer.commit();
         }
         return disk.subdirectory("snap").contents().values().iterator().next();

@@ -14,7 +14,6 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
 
 /// Encodes a view as a stream of chunks of about 64 KiB.
 ///
@@ -42,33 +41,22 @@ public final class SnapshotEncoder {
         void write(CodedOutputStream out) throws IOException;
     }
 
-    private final Consumer<byte[]> chunks;
-    private final CodedOutputStream stream = CodedOutputStream.newInstance(new ChunkSink(), CHUNK_BYTES);
+    private final CodedOutputStream stream;
     private final ByteArrayOutputStream scratch = new ByteArrayOutputStream();
     private final CodedOutputStream body = CodedOutputStream.newInstance(scratch);
     /// Versions that are not written yet. The last one is held back until the next version shows whether it is its key's newest.
     private final List<KeyVersion> pending = new ArrayList<>();
     private long records;
 
-    private final class ChunkSink extends OutputStream {
-        @Override
-        public void write(int b) {
-            chunks.accept(new byte[]{(byte) b});
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) {
-            chunks.accept(Arrays.copyOfRange(bytes, offset, offset + length));
-        }
-    }
-
-    private SnapshotEncoder(Consumer<byte[]> chunks) {
-        this.chunks = chunks;
+    private SnapshotEncoder(OutputStream target) {
+        stream = CodedOutputStream.newInstance(target, CHUNK_BYTES);
     }
 
     /// Encodes a whole store.
-    public static void encode(StoreView store, Consumer<byte[]> chunks) {
-        new SnapshotEncoder(chunks).encode(store.view());
+    ///
+    /// @param target must report failures as unchecked exceptions
+    public static void encode(StoreView store, OutputStream target) {
+        new SnapshotEncoder(target).encode(store.view());
     }
 
     private void encode(View view) {
@@ -125,7 +113,7 @@ public final class SnapshotEncoder {
         try {
             fields.write(stream);
         } catch (IOException e) {
-            throw new AssertionError("writing to memory cannot fail", e);
+            throw new AssertionError("the target of a snapshot threw a checked exception", e);
         }
     }
 

@@ -55,7 +55,7 @@ final class NewCluster {
         Recovery.Recovered fresh = Recovery.open(data, SIZES);
         try (var log = fresh.log(); SnapshotWriter writer = fresh.snapshots().begin(seed.metadata())) {
             try (StoreView store = seed.store().view()) {
-                SnapshotEncoder.encode(store, chunk -> writer.write(chunk, 0, chunk.length));
+                SnapshotEncoder.encode(store, writer);
             }
             writer.commit();
             log.installSnapshot(seed.metadata());

@@ -52,7 +52,7 @@ public final class SnapshotFiles implements Transport.Snapshots {
     /// Writes a store. When it returns, the file is durable and verified.
     void write(StoreView store, SnapshotMetadata metadata) {
         try (SnapshotWriter writer = files.begin(metadata)) {
-            SnapshotEncoder.encode(store, chunk -> writer.write(chunk, 0, chunk.length));
+            SnapshotEncoder.encode(store, writer);
             writer.commit();
         }
     }

@@ -55,7 +55,7 @@ final class StoreDriver {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         store.publish();
         try (StoreView view = store.view()) {
-            SnapshotEncoder.encode(view, all::writeBytes);
+            SnapshotEncoder.encode(view, all);
         }
         return all.toByteArray();
     }

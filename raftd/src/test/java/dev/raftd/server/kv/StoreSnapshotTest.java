@@ -9,6 +9,7 @@ import dev.raftd.raftpb.ConfChange;
 import dev.raftd.raftpb.ConfChangeType;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -90,7 +91,12 @@ class StoreSnapshotTest {
         List<Integer> sizes = new ArrayList<>();
         KvStore store = filled(2000);
         store.publish();
-        SnapshotEncoder.encode(store.view(), chunk -> sizes.add(chunk.length));
+        SnapshotEncoder.encode(store.view(), new ByteArrayOutputStream() {
+            @Override
+            public void write(byte[] chunk, int offset, int length) {
+                sizes.add(length);
+            }
+        });
         assertThat(sizes).hasSizeGreaterThan(10).allMatch(size -> size > 0 && size < 70 << 10);
     }
 

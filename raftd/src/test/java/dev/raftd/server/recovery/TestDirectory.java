@@ -109,7 +109,7 @@ final class TestDirectory {
             if (snapshot.index() > 0) {
                 try (SnapshotWriter writer = fresh.snapshots().begin(snapshot)) {
                     store.publish();
-                    SnapshotEncoder.encode(store.view(), chunk -> writer.write(chunk, 0, chunk.length));
+                    SnapshotEncoder.encode(store.view(), writer);
                     writer.commit();
                 }
                 fresh.log().installSnapshot(snapshot);
