@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Runs background disk tasks every second: measures the free space and continues the scrub. Unreadable or damaged data is fatal.
 ///
-/// [#ticked] runs on the raft loop, [#status] on any thread.
+/// [#ticked] and [#shrinkCache] run on the raft loop, [#status] on any thread.
 final class DiskMaintenance {
     private static final long PERIOD_MILLIS = 1_000;
     /// Limits how much the scrub catches up after the disk was slow.
@@ -47,6 +47,11 @@ final class DiskMaintenance {
             millisSinceLastRun = 0;
             background.execute(() -> run(millis));
         }
+    }
+
+    /// See [SegmentedLog#shrinkCache].
+    void shrinkCache(long index) {
+        log.shrinkCache(index);
     }
 
     private void run(long millis) {

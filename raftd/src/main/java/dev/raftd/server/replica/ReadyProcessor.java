@@ -77,7 +77,7 @@ final class ReadyProcessor implements ReadyHandler {
     /// If its store has diverged, a member waits this many election timeouts before campaigning, so that another can win. If only this
     /// member has all committed entries, it wins and leads until another member has caught up.
     private static final int AVOID_LEADING_TIMEOUTS = 8;
-    /// Maximum number of old versions that a compaction examines per tick, which takes about 2 ms.
+    /// Maximum number of old versions that a compaction drops per tick, which takes about 2 ms.
     private static final int COMPACTED_PER_TICK = 1_000;
     private static final String STORE_FULL = "store_full";
 
@@ -641,7 +641,21 @@ final class ReadyProcessor implements ReadyHandler {
         }
         storage.compactor.maybeSnapshot(view, applier.term(), false);
         compactIfDue();
+        storage.maintenance.shrinkCache(lastUnneededIndex());
         parts.instruments.loop().applying(0);
+    }
+
+    /// The entries up to this index are applied and, if this member leads, stored by all followers that respond.
+    private long lastUnneededIndex() {
+        long[] index = {view.store().appliedIndex()};
+        if (view.leads()) {
+            raft.withProgress((id, progress) -> {
+                if (parts.inbox.isActive(id, tick)) {
+                    index[0] = Math.min(index[0], progress.match());
+                }
+            });
+        }
+        return index[0];
     }
 
     private void publish(boolean membersMayDiffer) {

@@ -93,6 +93,13 @@ final class EntryCache {
         }
     }
 
+    /// Removes the entries up to `index`, oldest first, while the cache is larger than `bytesMin`.
+    void shrink(long index, long bytesMin) {
+        while (first <= index && bytes > bytesMin) {
+            removeFirst();
+        }
+    }
+
     /// Empties the cache; the next entry has index `nextIndex`.
     void reset(long nextIndex) {
         Arrays.fill(ring, null);

@@ -15,11 +15,14 @@ import org.slf4j.LoggerFactory;
 
 /// A member's log, stored in segment files.
 ///
-/// Threads: only the log writer calls `append … compact` and `close`. The methods of [Storage] and [#stats] are thread-safe.
+/// Threads: only the log writer calls `append … compact` and `close`. The methods of [Storage], [#shrinkCache] and [#stats] are
+/// thread-safe.
 ///
 ///     append(hs, entries) append(…) installSnapshot(m) …   only buffered
 ///     sync()                                               one write, one fdatasync; then everything is readable and may be acknowledged
 public final class SegmentedLog implements Storage, AutoCloseable {
+    /// [#shrinkCache] keeps this many bytes of the newest entries, which are the ones that people inspect.
+    public static final long CACHE_BYTES_MIN = 128 << 10;
     private static final Logger LOG = LoggerFactory.getLogger(SegmentedLog.class);
     private static final byte[] NO_DATA = {};
 
@@ -155,6 +158,12 @@ public final class SegmentedLog implements Storage, AutoCloseable {
         write("cannot release segments", () -> files.release(released, stable::markReleased));
         LOG.info("released {} {}, the log starts at index {}", released.size(), released.size() == 1 ? "segment" : "segments",
                 firstIndex());
+    }
+
+    /// Removes the entries up to `index` from the cache; they can still be read from their files. Call it as soon as entries are no longer
+    /// needed, so that they do not reach the garbage collector's old generation.
+    public void shrinkCache(long index) {
+        stable.shrinkCache(index);
     }
 
     /// True if starting the next segment would first have to create a file, which takes as long as writing `segmentBytes`.

@@ -43,6 +43,11 @@ final class StableLog {
         cache.drop(terms.last());
     }
 
+    /// See [SegmentedLog#shrinkCache].
+    synchronized void shrinkCache(long index) {
+        cache.shrink(index, SegmentedLog.CACHE_BYTES_MIN);
+    }
+
     /// Adds the next segment.
     synchronized void roll(Segment next) {
         segments.add(next);

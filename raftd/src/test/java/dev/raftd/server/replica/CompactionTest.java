@@ -14,10 +14,12 @@ import static dev.raftd.server.replica.TestCluster.peerUrl;
 import static dev.raftd.server.replica.TestCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.server.storage.SegmentedLog;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class CompactionTest {
@@ -152,5 +154,22 @@ class CompactionTest {
         cluster.converge();
         cluster.until("an answer", () -> write.answer() != null);
         assertThat(cluster.fatal).isEmpty();
+    }
+
+    @Test
+    void entriesLeaveTheCacheWhenEveryRespondingMemberHasThem() {
+        TestCluster members = TestCluster.of(3, 4, ReplicaConfig.ReplicaLimits.DEFAULT);
+        long leader = members.leader();
+        long slow = leader % 3 + 1;
+        SegmentedLog log = members.nodes.get(leader).recovered.log();
+        members.kill(slow);
+        IntStream.range(0, 4).forEach(i -> members.put(leader, "k" + i, "x".repeat(100_000)));
+        assertThat(log.stats().cachedBytes()).as("while a member may still respond").isGreaterThan(400_000);
+        members.tick(20);
+        members.put(leader, "k", "v");
+        assertThat(log.stats().cachedBytes()).isLessThanOrEqualTo(SegmentedLog.CACHE_BYTES_MIN);
+        members.start(slow);
+        members.tick(5);
+        assertThat(members.get(slow, "k0")).hasSize(100_000);
     }
 }
