@@ -1,7 +1,8 @@
 package dev.raftd.ctl.client;
 
+import dev.raftd.ctl.client.GrpcCalls.CallOutcome;
 import io.netty.bootstrap.Bootstrap;
-import io.netty.buffer.Unpooled;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -19,16 +20,14 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
-import io.netty.util.collection.IntObjectHashMap;
-import io.netty.util.collection.IntObjectMap;
 import java.net.URI;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
-/// One HTTP/2 connection for unary gRPC calls. Discards response bodies. Thread-safe.
+/// One HTTP/2 connection for unary gRPC calls. Discards response bodies. Confined to its event loop.
 ///
 /// It uses Netty, because OkHttp needs several times as much CPU time per call as the cluster under test.
 final class GrpcChannel {
@@ -41,17 +40,22 @@ final class GrpcChannel {
     private static final AsciiString[] GRPC_HEADERS = {AsciiString.cached("content-type"), AsciiString.cached("application/grpc"),
             AsciiString.cached("te"), AsciiString.cached("trailers")};
 
-    private record OpenCall(CompletableFuture<@Nullable String> status, Future<?> deadline) {}
+    private record OpenCall(CompletableFuture<CallOutcome> outcome, long deadlineNanos) {}
 
     private final AsciiString authority;
     private final Http2ConnectionHandler http2;
     private final ChannelFuture connected;
-    /// Open calls by stream id. Confined to the event loop, like `isFlushScheduled`.
-    private final IntObjectMap<OpenCall> calls = new IntObjectHashMap<>();
+    private final long timeoutNanos;
+    /// Open calls by stream id. All calls have the same timeout, so the first one expires first.
+    private final SequencedMap<Integer, OpenCall> calls = new LinkedHashMap<>();
+    /// Number of calls that wait for the connection to open.
+    private int waitingCount;
     private boolean isFlushScheduled;
+    private boolean isExpiryScheduled;
 
     /// Starts connecting in the background.
-    GrpcChannel(Endpoint endpoint, EventLoopGroup loop) {
+    GrpcChannel(Endpoint endpoint, EventLoopGroup loop, Duration timeout) {
+        timeoutNanos = timeout.toNanos();
         URI uri = URI.create(endpoint.url());
         authority = AsciiString.of(uri.getAuthority());
         // URI finds neither the host nor the port if the host contains an underscore
@@ -76,33 +80,37 @@ final class GrpcChannel {
         return connected.channel().isOpen();
     }
 
-    /// Returns false if the connection could not be opened.
-    boolean awaitConnection() {
-        return connected.awaitUninterruptibly().isSuccess();
+    int callCount() {
+        return waitingCount + calls.size();
     }
 
-    /// Returns the gRPC status, or null if none arrived in time.
-    @Nullable
-    String call(String path, byte[] body, Duration timeout) {
-        CompletableFuture<@Nullable String> status = new CompletableFuture<>();
-        connected.channel().eventLoop().execute(() -> start(path, body, timeout, status));
-        return status.join();
+    void call(AsciiString path, ByteBuf body, CompletableFuture<CallOutcome> outcome) {
+        if (connected.isDone()) {
+            start(path, body, outcome);
+            return;
+        }
+        waitingCount++;
+        connected.addListener(_ -> {
+            waitingCount--;
+            start(path, body, outcome);
+        });
     }
 
-    private void start(String path, byte[] body, Duration timeout, CompletableFuture<@Nullable String> status) {
-        ChannelHandlerContext ctx = connected.channel().pipeline().context(http2);
+    private void start(AsciiString path, ByteBuf body, CompletableFuture<CallOutcome> outcome) {
+        ChannelHandlerContext ctx = connected.isSuccess() ? connected.channel().pipeline().context(http2) : null;
         if (ctx == null) {
-            status.complete(null);
+            outcome.complete(CallOutcome.UNREACHABLE);
             return;
         }
         int id = http2.connection().local().incrementAndGetNextStreamId();
-        calls.put(id, new OpenCall(status, ctx.executor().schedule(() -> cancel(ctx, id), timeout.toNanos(), TimeUnit.NANOSECONDS)));
-        Http2Headers headers = ReadOnlyHttp2Headers.clientHeaders(false, POST, AsciiString.of(path), HTTP, authority, GRPC_HEADERS);
+        calls.put(id, new OpenCall(outcome, System.nanoTime() + timeoutNanos));
+        Http2Headers headers = ReadOnlyHttp2Headers.clientHeaders(false, POST, path, HTTP, authority, GRPC_HEADERS);
         http2.encoder().writeHeaders(ctx, id, headers, 0, false, ctx.newPromise());
-        if (http2.encoder().writeData(ctx, id, Unpooled.wrappedBuffer(body), 0, true, ctx.newPromise()).cause() != null) {
-            end(id, null);
+        if (http2.encoder().writeData(ctx, id, body, 0, true, ctx.newPromise()).cause() != null) {
+            end(id, CallOutcome.UNKNOWN);
         }
         scheduleFlush(ctx);
+        scheduleExpiry(ctx);
     }
 
     /// Defers the flush, so that one flush also sends the calls that are already queued on the event loop.
@@ -116,18 +124,43 @@ final class GrpcChannel {
         }
     }
 
-    private void cancel(ChannelHandlerContext ctx, int id) {
-        end(id, null);
-        http2.resetStream(ctx, id, Http2Error.CANCEL.code(), ctx.newPromise());
-        scheduleFlush(ctx);
+    /// One timer serves all calls. It is set for the oldest call, which has usually ended when the timer fires.
+    private void scheduleExpiry(ChannelHandlerContext ctx) {
+        if (!isExpiryScheduled && !calls.isEmpty()) {
+            isExpiryScheduled = true;
+            ctx.executor().schedule(() -> expire(ctx), nanosToFirstDeadline(), TimeUnit.NANOSECONDS);
+        }
     }
 
-    private void end(int id, @Nullable CharSequence status) {
+    private long nanosToFirstDeadline() {
+        return calls.firstEntry().getValue().deadlineNanos - System.nanoTime();
+    }
+
+    private void expire(ChannelHandlerContext ctx) {
+        while (!calls.isEmpty() && nanosToFirstDeadline() <= 0) {
+            int id = calls.firstEntry().getKey();
+            end(id, CallOutcome.UNKNOWN);
+            http2.resetStream(ctx, id, Http2Error.CANCEL.code(), ctx.newPromise());
+            scheduleFlush(ctx);
+        }
+        isExpiryScheduled = false;
+        scheduleExpiry(ctx);
+    }
+
+    private void end(int id, CallOutcome outcome) {
         OpenCall call = calls.remove(id);
         if (call != null) {
-            call.deadline.cancel(false);
-            call.status.complete(status == null ? null : status.toString());
+            call.outcome.complete(outcome);
         }
+    }
+
+    /// etcd reports a write with an unknown outcome as UNAVAILABLE (14), DEADLINE_EXCEEDED (4), CANCELLED (1) or UNKNOWN (2).
+    private static CallOutcome outcome(CharSequence status) {
+        return switch (status.toString()) {
+            case "0" -> CallOutcome.ANSWERED;
+            case "1", "2", "4", "14" -> CallOutcome.UNKNOWN;
+            default -> CallOutcome.REFUSED;
+        };
     }
 
     private final class ResponseListener extends Http2EventAdapter {
@@ -136,13 +169,13 @@ final class GrpcChannel {
                 int padding, boolean last) {
             CharSequence status = headers.get(STATUS);
             if (status != null) {
-                end(id, status);
+                end(id, outcome(status));
             }
         }
 
         @Override
         public void onStreamClosed(Http2Stream stream) {
-            end(stream.id(), null);
+            end(stream.id(), CallOutcome.UNKNOWN);
         }
     }
 

@@ -10,19 +10,20 @@ import dev.raftd.ctl.client.GrpcCalls;
 import dev.raftd.ctl.client.MemberConnections;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
-/// Sends the requests of one simulated client.
+/// Sends the requests of one simulated client without blocking the caller.
 sealed interface LoadClient extends AutoCloseable {
-    CallOutcome put(Endpoint endpoint, Bytes key, Bytes value);
+    CompletableFuture<CallOutcome> put(Endpoint endpoint, Bytes key, Bytes value);
 
-    CallOutcome get(Endpoint endpoint, Bytes key, boolean serializable);
+    CompletableFuture<CallOutcome> get(Endpoint endpoint, Bytes key, boolean serializable);
 
-    CallOutcome delete(Endpoint endpoint, Bytes key);
+    CompletableFuture<CallOutcome> delete(Endpoint endpoint, Bytes key);
 
     @Override
     void close();
 
-    /// Uses raftd's HTTP API over a dedicated connection.
+    /// Uses raftd's HTTP API over a dedicated connection. OkHttp blocks, so each request runs on a virtual thread.
     final class Http implements LoadClient {
         private final MemberConnections connections = new MemberConnections();
         private final Duration timeout;
@@ -34,21 +35,25 @@ sealed interface LoadClient extends AutoCloseable {
         }
 
         @Override
-        public CallOutcome put(Endpoint endpoint, Bytes key, Bytes value) {
+        public CompletableFuture<CallOutcome> put(Endpoint endpoint, Bytes key, Bytes value) {
             return send(endpoint, requests.putRequest(key, value, Void.class));
         }
 
         @Override
-        public CallOutcome get(Endpoint endpoint, Bytes key, boolean serializable) {
+        public CompletableFuture<CallOutcome> get(Endpoint endpoint, Bytes key, boolean serializable) {
             return send(endpoint, requests.getRequest(key, serializable, Void.class));
         }
 
         @Override
-        public CallOutcome delete(Endpoint endpoint, Bytes key) {
+        public CompletableFuture<CallOutcome> delete(Endpoint endpoint, Bytes key) {
             return send(endpoint, requests.deleteRequest(key, Void.class));
         }
 
-        private CallOutcome send(Endpoint endpoint, ApiRequest<Void> request) {
+        private CompletableFuture<CallOutcome> send(Endpoint endpoint, ApiRequest<Void> request) {
+            return CompletableFuture.supplyAsync(() -> attempt(endpoint, request), Thread::startVirtualThread);
+        }
+
+        private CallOutcome attempt(Endpoint endpoint, ApiRequest<Void> request) {
             boolean write = request.safety() != ApiRequest.Safety.READ;
             return switch (connections.attempt(endpoint, request, timeout)) {
                 case Attempt.Answered<Void> _ -> CallOutcome.ANSWERED;
@@ -65,24 +70,24 @@ sealed interface LoadClient extends AutoCloseable {
         }
     }
 
-    /// Uses etcd's gRPC API. Many clients share the connection, like goroutines or threads in a single program.
-    record Grpc(GrpcCalls calls, Duration timeout) implements LoadClient {
+    /// Uses etcd's gRPC API. Many clients share a connection, like goroutines or threads in a single program.
+    record Grpc(GrpcCalls calls) implements LoadClient {
         @Override
-        public CallOutcome put(Endpoint endpoint, Bytes key, Bytes value) {
-            return calls.put(endpoint, key, value, timeout);
+        public CompletableFuture<CallOutcome> put(Endpoint endpoint, Bytes key, Bytes value) {
+            return calls.put(endpoint, key, value);
         }
 
         @Override
-        public CallOutcome get(Endpoint endpoint, Bytes key, boolean serializable) {
-            return calls.get(endpoint, key, serializable, timeout);
+        public CompletableFuture<CallOutcome> get(Endpoint endpoint, Bytes key, boolean serializable) {
+            return calls.get(endpoint, key, serializable);
         }
 
         @Override
-        public CallOutcome delete(Endpoint endpoint, Bytes key) {
-            return calls.delete(endpoint, key, timeout);
+        public CompletableFuture<CallOutcome> delete(Endpoint endpoint, Bytes key) {
+            return calls.delete(endpoint, key);
         }
 
-        /// The connection belongs to the load generator.
+        /// The connections belong to the load generator.
         @Override
         public void close() {}
     }

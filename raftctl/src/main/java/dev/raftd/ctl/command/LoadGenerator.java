@@ -5,48 +5,45 @@ import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.GrpcCalls.CallOutcome;
 import dev.raftd.ctl.client.GrpcCalls;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Queue;
 import java.util.SplittableRandom;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import java.util.function.IntConsumer;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/// Runs clients on virtual threads. Each client waits for a response before it sends its next request.
+/// Simulates clients that each wait for a response before they send their next request. A client has no thread: the thread that receives
+/// a response sends the next request. This leaves the CPU to a cluster on the same machine.
 ///
 /// Operations that start during the warm-up are not counted. Operations that start before the end are counted with their full latency,
 /// even if they finish later.
 ///
 /// With a rate, each request has a scheduled start. Its latency is measured from then, even if it was sent late because all clients were
-/// busy. Otherwise, a cluster stall would delay the very requests that should measure it ("coordinated omission").
+/// busy. Otherwise, a cluster stall would delay the very requests that should measure it ("coordinated omission"). Scheduled starts
+/// are whole milliseconds, so that one wake-up and one write serve several requests at a high rate.
 final class LoadGenerator implements AutoCloseable {
     static final String KEY_PREFIX = "bench/";
     private static final long SEED = 42;
     private static final int KEY_DIGITS = 8;
     /// Pause after a failed request. A refused connection takes only microseconds, so clients without a pause would take CPU time from the
     /// member that is restarting.
-    private static final long FAILURE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    private static final int CALLS_PER_CONNECTION = 64;
-    private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /// How often a client checks for [#stop] while waiting to send its next request.
+    private static final Executor AFTER_FAILURE_PAUSE = CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
+    private static final long SECOND_MILLIS = 1_000;
+    /// How often a run checks for [#stop] while no request is due.
     private static final long STOP_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final LoadPlan plan;
     /// Whether each key was written, by key number. Needs no lock: clients only set elements to true, and [#cleanUp] runs after them.
     private final boolean[] written;
-    /// The shared gRPC connections; empty if the plan uses HTTP.
-    private final List<GrpcCalls> connections;
-    /// Number of requests scheduled so far. Only used with a rate.
-    private final AtomicLong scheduled = new AtomicLong();
+    /// The shared gRPC connections; null if the plan uses HTTP.
+    private final @Nullable GrpcCalls grpc;
+    private final List<SimulatedClient> clients;
     private volatile boolean stopped;
 
     enum LoadKind {
@@ -70,22 +67,48 @@ final class LoadGenerator implements AutoCloseable {
     /// @param rate total requests per second, 0 for no limit
     record LoadPlan(LoadRequests requests, LoadTarget target, int clients, int rate, Duration warmup, Duration duration) {}
 
+    private final class SimulatedClient {
+        final LoadClient requests = grpc != null
+                ? new LoadClient.Grpc(grpc)
+                : new LoadClient.Http(plan.target.endpoints, plan.target.timeout);
+        final SplittableRandom random;
+        final Bytes value;
+        /// Selects the endpoint, and grows with each failure.
+        int endpoint;
+        boolean hasMeasured;
+
+        SimulatedClient(int id) {
+            random = new SplittableRandom(SEED + id);
+            value = value(random);
+            endpoint = id;
+        }
+
+        CompletableFuture<CallOutcome> send() {
+            Endpoint target = plan.target.endpoints.get(endpoint % plan.target.endpoints.size());
+            int key = random.nextInt(plan.requests.keys);
+            return switch (plan.requests.kind) {
+                case PUT -> {
+                    written[key] = true;
+                    yield requests.put(target, key(key), value);
+                }
+                case GET -> requests.get(target, key(key), plan.requests.serializable);
+            };
+        }
+    }
+
     LoadGenerator(LoadPlan plan) {
         this.plan = plan;
         written = new boolean[plan.requests.keys];
-        int connectionCount = plan.target.grpc ? Math.ceilDiv(plan.clients, CALLS_PER_CONNECTION) : 0;
-        connections = Stream.generate(GrpcCalls::new).limit(connectionCount).toList();
-    }
-
-    private LoadClient open(int clientId) {
-        return plan.target.grpc
-                ? new LoadClient.Grpc(connections.get(clientId / CALLS_PER_CONNECTION), plan.target.timeout)
-                : new LoadClient.Http(plan.target.endpoints, plan.target.timeout);
+        grpc = plan.target.grpc ? new GrpcCalls(plan.target.timeout) : null;
+        clients = IntStream.range(0, plan.clients).mapToObj(SimulatedClient::new).toList();
     }
 
     @Override
     public void close() {
-        connections.forEach(GrpcCalls::close);
+        clients.forEach(client -> client.requests.close());
+        if (grpc != null) {
+            grpc.close();
+        }
     }
 
     /// Makes the clients stop after their current request.
@@ -95,135 +118,124 @@ final class LoadGenerator implements AutoCloseable {
 
     /// Writes the keys that the clients will read. Stops at the first failure, because the reads will then fail and report it.
     void prepare() {
-        Bytes value = value(new SplittableRandom(SEED));
-        try (LoadClient client = open(0)) {
-            for (int i = 0; i < plan.requests.keys && !stopped; i++) {
-                Bytes key = key(i);
-                written[i] = true;
-                if (!onAnyEndpoint(endpoint -> client.put(endpoint, key, value))) {
-                    return;
-                }
+        SimulatedClient client = clients.getFirst();
+        for (int i = 0; i < plan.requests.keys && !stopped; i++) {
+            Bytes key = key(i);
+            written[i] = true;
+            if (!onAnyEndpoint(endpoint -> client.requests.put(endpoint, key, client.value))) {
+                return;
             }
         }
     }
 
-    private boolean onAnyEndpoint(Function<Endpoint, CallOutcome> request) {
-        return plan.target.endpoints.stream().anyMatch(endpoint -> request.apply(endpoint) == CallOutcome.ANSWERED);
-    }
-
-    /// @param startNanos start of the warm-up
-    /// @param fromNanos  start of the measurement
-    /// @param toNanos    end of the measurement
-    private record LoadPeriod(long startNanos, long fromNanos, long toNanos) {
-        static LoadPeriod of(LoadPlan plan) {
-            long startNanos = System.nanoTime();
-            long fromNanos = startNanos + plan.warmup.toNanos();
-            return new LoadPeriod(startNanos, fromNanos, fromNanos + plan.duration.toNanos());
-        }
+    private boolean onAnyEndpoint(Function<Endpoint, CompletableFuture<CallOutcome>> request) {
+        return plan.target.endpoints.stream().anyMatch(endpoint -> request.apply(endpoint).join() == CallOutcome.ANSWERED);
     }
 
     LoadReport run() {
-        LoadPeriod period = LoadPeriod.of(plan);
-        LoadReport.LoadCounters counts = new LoadReport.LoadCounters();
-        runClients(clientId -> runClient(clientId, period, counts));
-        return LoadReport.of(plan, counts, System.nanoTime() - period.fromNanos);
+        return new LoadRun().await();
     }
 
     /// Deletes the written keys. A client stops at its first failed request.
     ///
     /// @return the number of keys that may still exist
     int cleanUp() {
-        AtomicInteger left = new AtomicInteger();
-        for (boolean wasWritten : written) {
-            left.addAndGet(wasWritten ? 1 : 0);
-        }
-        runClients(clientId -> deleteKeys(clientId, left));
-        return left.get();
+        List<CompletableFuture<Integer>> left = IntStream.range(0, plan.clients)
+                .mapToObj(id -> CompletableFuture.supplyAsync(() -> deleteKeys(id), Thread::startVirtualThread)).toList();
+        return left.stream().mapToInt(CompletableFuture::join).sum();
     }
 
-    private void deleteKeys(int clientId, AtomicInteger left) {
-        try (LoadClient client = open(clientId)) {
-            for (int i = clientId; i < plan.requests.keys; i += plan.clients) {
-                Bytes key = key(i);
-                if (written[i]) {
-                    if (!onAnyEndpoint(endpoint -> client.delete(endpoint, key))) {
-                        return;
-                    }
-                    left.decrementAndGet();
-                }
+    private int deleteKeys(int clientId) {
+        int left = 0;
+        for (int i = clientId; i < plan.requests.keys; i += plan.clients) {
+            Bytes key = key(i);
+            if (written[i] && (left > 0 || !onAnyEndpoint(endpoint -> clients.get(clientId).requests.delete(endpoint, key)))) {
+                left++;
             }
         }
+        return left;
     }
 
-    /// Runs the clients in parallel and waits for them.
-    private void runClients(IntConsumer work) {
-        try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<?>> clients = new ArrayList<>();
-            for (int i = 0; i < plan.clients; i++) {
-                int clientId = i;
-                clients.add(executor.submit(() -> work.accept(clientId)));
+    /// The warm-up and the measurement. Thread-safe. A client belongs either to `idle` or to its current request.
+    private final class LoadRun {
+        private final LoadReport.LoadCounters counts = new LoadReport.LoadCounters();
+        private final Queue<SimulatedClient> idle = new ArrayDeque<>(clients);
+        private final CountDownLatch running = new CountDownLatch(plan.clients);
+        private final long startNanos = System.nanoTime();
+        private final long measureFromNanos = startNanos + plan.warmup.toNanos();
+        private final long endNanos = measureFromNanos + plan.duration.toNanos();
+        private long sentCount;
+        private volatile @Nullable Throwable failure;
+
+        /// The calling thread is the timer. A timer on the event loop would be up to a millisecond late, which would count as latency.
+        LoadReport await() {
+            Executor sender = grpc != null ? grpc::batch : Runnable::run;
+            try {
+                do {
+                    long wakeNanos = nextWakeNanos();
+                    sender.execute(this::sendDueRequests);
+                    running.await(wakeNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+                } while (running.getCount() > 0 && failure == null);
+            } catch (InterruptedException e) {
+                stop();
+                Thread.currentThread().interrupt();
             }
-            for (Future<?> client : clients) {
-                client.get();
+            if (failure != null) {
+                throw new IllegalStateException("a client failed unexpectedly", failure);
             }
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("a client failed unexpectedly", e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            return LoadReport.of(plan, counts, System.nanoTime() - measureFromNanos);
         }
-    }
 
-    /// The time at which the next request should start: now, or as scheduled.
-    private long nextStart(LoadPeriod period) {
-        return plan.rate == 0 ? System.nanoTime() : period.startNanos + scheduled.getAndIncrement() * SECOND_NANOS / plan.rate;
-    }
-
-    /// A client continues until it has measured at least one request, so that a short run on a busy machine has a result.
-    private boolean isOver(long startNanos, LoadPeriod period, boolean hasMeasured) {
-        return plan.rate > 0 && startNanos >= period.toNanos || hasMeasured && System.nanoTime() >= period.toNanos;
-    }
-
-    /// Sleeps until the given time, or until [#stop] is called.
-    private void sleepUntil(long startNanos) {
-        for (long left = startNanos - System.nanoTime(); left > 0 && !stopped; left = startNanos - System.nanoTime()) {
-            LockSupport.parkNanos(Math.min(left, STOP_CHECK_NANOS));
+        private long nextWakeNanos() {
+            long now = System.nanoTime();
+            long dueCount = Math.ceilDiv((TimeUnit.NANOSECONDS.toMillis(now - startNanos) + 1) * plan.rate, SECOND_MILLIS);
+            return now + (plan.rate == 0 ? STOP_CHECK_NANOS : Math.min(STOP_CHECK_NANOS, scheduledNanos(dueCount) - now));
         }
-    }
 
-    private void runClient(int clientId, LoadPeriod period, LoadReport.LoadCounters counts) {
-        SplittableRandom random = new SplittableRandom(SEED + clientId);
-        Bytes value = value(random);
-        int endpoint = clientId;
-        try (LoadClient client = open(clientId)) {
-            boolean hasMeasured = false;
-            for (long start = nextStart(period); !isOver(start, period, hasMeasured); start = nextStart(period)) {
-                sleepUntil(start);
-                if (stopped) {
+        private long scheduledNanos(long request) {
+            return startNanos + TimeUnit.MILLISECONDS.toNanos(request * SECOND_MILLIS / plan.rate);
+        }
+
+        /// A client continues until it has measured at least one request, so that a short run on a busy machine has a result.
+        private synchronized void sendDueRequests() {
+            while (!idle.isEmpty()) {
+                long now = System.nanoTime();
+                long dueNanos = plan.rate == 0 ? now : scheduledNanos(sentCount);
+                if (stopped || plan.rate > 0 && dueNanos >= endNanos || idle.element().hasMeasured && now >= endNanos) {
+                    idle.remove();
+                    running.countDown();
+                } else if (dueNanos <= now) {
+                    sentCount++;
+                    send(idle.remove(), dueNanos, now >= measureFromNanos);
+                } else {
                     return;
                 }
-                boolean isMeasured = System.nanoTime() >= period.fromNanos;
-                int key = random.nextInt(plan.requests.keys);
-                CallOutcome result = send(client, plan.target.endpoints.get(endpoint % plan.target.endpoints.size()), key, value);
-                if (isMeasured) {
-                    counts.add(result, System.nanoTime() - start);
-                    hasMeasured = true;
-                }
-                if (result != CallOutcome.ANSWERED) {
-                    endpoint++;
-                    LockSupport.parkNanos(FAILURE_PAUSE_NANOS);
-                }
             }
         }
-    }
 
-    private CallOutcome send(LoadClient client, Endpoint endpoint, int key, Bytes value) {
-        return switch (plan.requests.kind) {
-            case PUT -> {
-                written[key] = true;
-                yield client.put(endpoint, key(key), value);
-            }
-            case GET -> client.get(endpoint, key(key), plan.requests.serializable);
-        };
+        private void send(SimulatedClient client, long dueNanos, boolean isMeasured) {
+            client.hasMeasured |= isMeasured;
+            client.send().thenAccept(outcome -> {
+                if (isMeasured) {
+                    counts.add(outcome, System.nanoTime() - dueNanos);
+                }
+                if (outcome == CallOutcome.ANSWERED) {
+                    resume(client);
+                } else {
+                    client.endpoint++;
+                    AFTER_FAILURE_PAUSE.execute(() -> resume(client));
+                }
+            }).exceptionally(cause -> {
+                failure = cause;
+                stop();
+                return null;
+            });
+        }
+
+        private synchronized void resume(SimulatedClient client) {
+            idle.add(client);
+            sendDueRequests();
+        }
     }
 
     private static Bytes key(int number) {

@@ -6,7 +6,9 @@ import dev.raftd.api.Bytes;
 import dev.raftd.ctl.client.GrpcCalls.CallOutcome;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import mockwebserver3.MockResponse;
 import mockwebserver3.MockWebServer;
 import mockwebserver3.RecordedRequest;
@@ -24,7 +26,7 @@ class GrpcCallsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final MockWebServer server = new MockWebServer();
-    private final GrpcCalls calls = new GrpcCalls();
+    private final GrpcCalls calls = new GrpcCalls(TIMEOUT);
 
     @BeforeEach
     void start() throws IOException {
@@ -50,7 +52,7 @@ class GrpcCallsTest {
     @Test
     void encodesPutLikeEtcd() throws InterruptedException {
         answer("0");
-        assertThat(calls.put(endpoint(), Bytes.utf8("k"), Bytes.utf8("vw"), TIMEOUT)).isEqualTo(CallOutcome.ANSWERED);
+        assertThat(calls.put(endpoint(), Bytes.utf8("k"), Bytes.utf8("vw")).join()).isEqualTo(CallOutcome.ANSWERED);
         RecordedRequest request = server.takeRequest();
         assertThat(request.getTarget()).isEqualTo("/etcdserverpb.KV/Put");
         assertThat(request.getBody()).isEqualTo(ByteString.decodeHex("0000000007" + "0a016b" + "12027677"));
@@ -60,24 +62,53 @@ class GrpcCallsTest {
     @CsvSource({"0,ANSWERED", "3,REFUSED", "8,REFUSED", "14,UNKNOWN", "4,UNKNOWN"})
     void reportsWhetherAFailedCallMayHaveBeenApplied(String status, CallOutcome expected) {
         answer(status);
-        assertThat(calls.delete(endpoint(), Bytes.utf8("k"), TIMEOUT)).isEqualTo(expected);
+        assertThat(calls.delete(endpoint(), Bytes.utf8("k")).join()).isEqualTo(expected);
     }
 
     @Test
     void readsTheStatusOfATrailersOnlyResponse() {
         server.enqueue(new MockResponse.Builder().addHeader("grpc-status", "11").build());
-        assertThat(calls.get(endpoint(), Bytes.utf8("k"), true, TIMEOUT)).isEqualTo(CallOutcome.REFUSED);
+        assertThat(calls.get(endpoint(), Bytes.utf8("k"), true).join()).isEqualTo(CallOutcome.REFUSED);
     }
 
     @Test
     void closedPortIsUnreachable() {
         Endpoint endpoint = endpoint();
         server.close();
-        assertThat(calls.get(endpoint, Bytes.utf8("k"), false, TIMEOUT)).isEqualTo(CallOutcome.UNREACHABLE);
+        assertThat(calls.get(endpoint, Bytes.utf8("k"), false).join()).isEqualTo(CallOutcome.UNREACHABLE);
     }
 
     @Test
     void aCallWithoutAResponseHasAnUnknownOutcome() {
-        assertThat(calls.delete(endpoint(), Bytes.utf8("k"), Duration.ofMillis(100))).isEqualTo(CallOutcome.UNKNOWN);
+        try (GrpcCalls impatient = new GrpcCalls(Duration.ofMillis(100))) {
+            assertThat(impatient.delete(endpoint(), Bytes.utf8("k")).join()).isEqualTo(CallOutcome.UNKNOWN);
+        }
+    }
+
+    /// The second call starts while the timer is set for the first.
+    @Test
+    void eachCallGetsItsFullTimeout() {
+        Duration timeout = Duration.ofMillis(300);
+        answer("0");
+        try (GrpcCalls impatient = new GrpcCalls(timeout)) {
+            impatient.delete(endpoint(), Bytes.utf8("k")).join();
+            long startNanos = System.nanoTime();
+            assertThat(impatient.delete(endpoint(), Bytes.utf8("k"))).succeedsWithin(TIMEOUT).isEqualTo(CallOutcome.UNKNOWN);
+            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(timeout);
+        }
+    }
+
+    @Test
+    void opensASecondConnectionOnlyWhenTheFirstIsFull() throws InterruptedException {
+        List<Integer> connections = new ArrayList<>();
+        List<CompletableFuture<CallOutcome>> outcomes = new ArrayList<>();
+        for (int i = 0; i < 65; i++) {
+            outcomes.add(calls.delete(endpoint(), Bytes.utf8("k")));
+            connections.add(server.takeRequest().getConnectionIndex());
+        }
+        outcomes.forEach(_ -> answer("0"));
+        assertThat(outcomes).map(CompletableFuture::join).containsOnly(CallOutcome.ANSWERED);
+        assertThat(connections.subList(0, 64)).containsOnly(0);
+        assertThat(connections.getLast()).isEqualTo(1);
     }
 }
