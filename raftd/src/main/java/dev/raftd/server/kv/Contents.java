@@ -15,14 +15,13 @@ final class Contents {
     private final Versions versions;
     private long hash;
 
-    /// Computes the initial hash from the engine's existing contents.
-    Contents(Versions versions) {
+    /// Computes the initial hash from the engine's existing rows.
+    ///
+    /// @param keysHash the sum of the hashes of the engine's existing keys
+    Contents(Versions versions, long keysHash) {
         this.versions = versions;
+        hash = keysHash;
         try (View view = versions.writerView()) {
-            view.range(Bytes.EMPTY, Bytes.EMPTY, View.NEWEST, version -> {
-                hash += version.hash();
-                return true;
-            });
             for (SystemTable table : SystemTable.values()) {
                 if (table != SystemTable.PROPOSALS && table != SystemTable.CONTENT) {
                     view.rows(table, Bytes.EMPTY, row -> {

@@ -57,13 +57,15 @@ public final class KvStore {
 
     /// An empty store, before entry 1.
     public KvStore() {
-        this(new MemoryVersions(), Position.EMPTY);
+        this(new MemoryVersions(), Position.EMPTY, 0);
     }
 
     /// Creates a store from an engine's existing contents.
-    KvStore(Versions versions, Position position) {
+    ///
+    /// @param keysHash the sum of the hashes of its keys
+    KvStore(Versions versions, Position position, long keysHash) {
         this.versions = versions;
-        contents = new Contents(versions);
+        contents = new Contents(versions, keysHash);
         appliedIndex = position.index();
         appliedTerm = position.term();
         revision = position.revision();
@@ -79,8 +81,8 @@ public final class KvStore {
     }
 
     /// Adds leases to a loaded store, and attaches the keys that refer to them.
-    static KvStore imported(Versions versions, Position position, List<Lease> leases) {
-        KvStore store = new KvStore(versions, position);
+    static KvStore imported(Versions versions, Position position, long keysHash, List<Lease> leases) {
+        KvStore store = new KvStore(versions, position, keysHash);
         leases.forEach(lease -> LeaseTable.grant(store.contents, lease));
         store.leaseCount += leases.size();
         List<KeyVersion> leased = new ArrayList<>();

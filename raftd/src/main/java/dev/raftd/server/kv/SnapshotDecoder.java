@@ -2,7 +2,6 @@ package dev.raftd.server.kv;
 
 import com.google.protobuf.CodedInputStream;
 import dev.raftd.api.Bytes;
-import dev.raftd.api.KeyValue;
 import dev.raftd.raftpb.CodecException;
 import dev.raftd.server.mvcc.KeyVersion;
 import dev.raftd.server.mvcc.Position;
@@ -18,6 +17,7 @@ import java.util.Locale;
 public final class SnapshotDecoder {
     private static final SystemTable[] TABLES = SystemTable.values();
 
+    /// The start of a record that continues in the next piece.
     private byte[] pending = new byte[0];
     private int pendingSize;
     private long records;
@@ -28,19 +28,39 @@ public final class SnapshotDecoder {
 
     /// Adds the next bytes of the stream.
     public void add(byte[] bytes) throws CodecException {
-        append(bytes);
+        int offset = completePending(bytes);
+        append(bytes, decodeRecords(bytes, offset, bytes.length), bytes.length);
+    }
+
+    /// Copies bytes until the pending record is complete, and decodes it. Returns the offset at which decoding continues.
+    private int completePending(byte[] bytes) throws CodecException {
         int offset = 0;
+        while (pendingSize > 0 && offset < bytes.length) {
+            int end = offset + Math.min(pendingSize, bytes.length - offset);
+            append(bytes, offset, end);
+            offset = end;
+            int decoded = decodeRecords(pending, 0, pendingSize);
+            if (decoded > 0) {
+                offset -= pendingSize - decoded;
+                pendingSize = 0;
+            }
+        }
+        return offset;
+    }
+
+    /// Decodes the complete records in `bytes[from, to)`. Returns the offset after the last of them.
+    private int decodeRecords(byte[] bytes, int from, int to) throws CodecException {
+        int offset = from;
         try {
-            for (int size = recordSize(offset); size >= 0; size = recordSize(offset)) {
-                int prefix = lengthPrefixSize(offset);
-                record(CodedInputStream.newInstance(pending, offset + prefix, size));
-                offset += prefix + size;
+            for (int size = recordSize(bytes, offset, to); size >= 0; size = recordSize(bytes, offset, to)) {
+                offset += lengthPrefixSize(bytes, offset);
+                record(bytes, offset, size);
+                offset += size;
             }
         } catch (IOException | IllegalArgumentException e) {
             throw new CodecException("snapshot record " + records + ": " + e.getMessage(), e);
         }
-        System.arraycopy(pending, offset, pending, 0, pendingSize - offset);
-        pendingSize -= offset;
+        return offset;
     }
 
     /// The finished store, after all bytes were added.
@@ -49,7 +69,7 @@ public final class SnapshotDecoder {
         Versions versions = loader.finish();
         KvStore store;
         try {
-            store = new KvStore(versions, position);
+            store = new KvStore(versions, position, loader.keysHash());
         } catch (RuntimeException e) {
             throw new CodecException("cannot decode a row: " + e.getMessage(), e);
         }
@@ -60,46 +80,48 @@ public final class SnapshotDecoder {
         return store;
     }
 
-    private void append(byte[] bytes) {
-        if (pendingSize + bytes.length > pending.length) {
-            pending = Arrays.copyOf(pending, Math.max(2 * pending.length, pendingSize + bytes.length));
+    private void append(byte[] bytes, int from, int to) {
+        int size = pendingSize + to - from;
+        if (size > pending.length) {
+            pending = Arrays.copyOf(pending, Math.max(2 * pending.length, size));
         }
-        System.arraycopy(bytes, 0, pending, pendingSize, bytes.length);
-        pendingSize += bytes.length;
+        System.arraycopy(bytes, from, pending, pendingSize, to - from);
+        pendingSize = size;
     }
 
     /// Size of the length prefix of the record at the offset.
-    private int lengthPrefixSize(int offset) {
+    private static int lengthPrefixSize(byte[] bytes, int offset) {
         int at = offset;
-        while (pending[at] < 0) {
+        while (bytes[at] < 0) {
             at++;
         }
         return at + 1 - offset;
     }
 
     /// The size of the record at the offset, -1 if it is incomplete.
-    private int recordSize(int offset) throws IOException, CodecException {
+    private static int recordSize(byte[] bytes, int offset, int end) throws CodecException {
         long size = 0;
-        for (int at = offset; at < pendingSize; at++) {
+        for (int at = offset; at < end; at++) {
             int shift = 7 * (at - offset);
             require(shift <= 28, "a record's length has more than five bytes");
-            size |= (pending[at] & 0x7fL) << shift;
-            if (pending[at] >= 0) {
+            size |= (bytes[at] & 0x7fL) << shift;
+            if (bytes[at] >= 0) {
                 require(size <= Integer.MAX_VALUE, "a record of %d bytes is too large", size);
-                return size <= pendingSize - at - 1 ? (int) size : -1;
+                return size <= end - at - 1 ? (int) size : -1;
             }
         }
         return -1;
     }
 
-    private void record(CodedInputStream in) throws IOException, CodecException {
+    private void record(byte[] bytes, int offset, int size) throws IOException, CodecException {
+        CodedInputStream in = CodedInputStream.newInstance(bytes, offset, size);
         int kind = in.readRawByte();
         require(!ended, "a record after the end");
         require((records == 0) == (kind == SnapshotEncoder.HEAD), "the first record, and only the first, must be the header");
         switch (kind) {
             case SnapshotEncoder.HEAD -> head(in);
             case SnapshotEncoder.ROW -> row(in);
-            case SnapshotEncoder.KEY, SnapshotEncoder.OLD -> version(in);
+            case SnapshotEncoder.KEY, SnapshotEncoder.OLD -> version(in, bytes, offset);
             case SnapshotEncoder.END -> end(in);
             default -> throw new CodecException("unknown kind of snapshot record " + kind);
         }
@@ -125,19 +147,30 @@ public final class SnapshotDecoder {
         loader.set(TABLES[table], Bytes.of(in.readByteArray()), Bytes.of(in.readByteArray()));
     }
 
-    private void version(CodedInputStream in) throws IOException, CodecException {
-        Bytes key = Bytes.of(in.readByteArray());
-        Bytes value = Bytes.of(in.readByteArray());
+    /// Copies the key and the value only once, into the array that the store keeps.
+    ///
+    /// @param offset the position in `bytes` at which `in` starts
+    private void version(CodedInputStream in, byte[] bytes, int offset) throws IOException, CodecException {
+        int keySize = in.readRawVarint32();
+        int keyOffset = offset + in.getTotalBytesRead();
+        in.skipRawBytes(keySize);
+        int valueSize = in.readRawVarint32();
+        int valueOffset = offset + in.getTotalBytesRead();
+        in.skipRawBytes(valueSize);
         long modRevision = in.readUInt64();
         int sub = in.readUInt32();
         long createRevision = in.readUInt64();
         long version = in.readUInt64();
         long lease = in.readUInt64();
         require(version >= 0, "a key has the negative version %d", version);
-        long hash = StateHash.of(new KeyValue(key, value, createRevision, modRevision, version, lease));
-        loader.add(version == 0
-                ? KeyVersion.tombstone(key, modRevision, sub)
-                : KeyVersion.put(key, value, new VersionMetadata(modRevision, sub, createRevision, version, lease, hash)));
+        if (version == 0) {
+            loader.add(KeyVersion.tombstone(Bytes.of(Arrays.copyOfRange(bytes, keyOffset, keyOffset + keySize)), modRevision, sub));
+            return;
+        }
+        long hash = StateHash.of(StateHash.keyAndValue(bytes, keyOffset, keySize, valueOffset, valueSize), createRevision, modRevision,
+                version, lease);
+        VersionMetadata metadata = new VersionMetadata(modRevision, sub, createRevision, version, lease, hash);
+        loader.add(KeyVersion.put(bytes, keyOffset, keySize, valueOffset, valueSize, metadata));
     }
 
     private void end(CodedInputStream in) throws IOException, CodecException {

@@ -50,8 +50,17 @@ final class StateHash {
     }
 
     static long of(KeyValue kv) {
-        long h = step(bytes(bytes(KEY, kv.key()), kv.value()), kv.createRevision());
-        return avalanche(step(step(step(h, kv.modRevision()), kv.version()), kv.lease()));
+        return of(bytes(bytes(KEY, kv.key()), kv.value()), kv.createRevision(), kv.modRevision(), kv.version(), kv.lease());
+    }
+
+    /// The same hash as [#of(KeyValue)], from the result of [#keyAndValue].
+    static long of(long keyAndValue, long createRevision, long modRevision, long version, long lease) {
+        return avalanche(step(step(step(step(keyAndValue, createRevision), modRevision), version), lease));
+    }
+
+    /// Hashes a key and a value that are parts of one array.
+    static long keyAndValue(byte[] array, int keyOffset, int keySize, int valueOffset, int valueSize) {
+        return bytes(bytes(KEY, array, keyOffset, keyOffset + keySize), array, valueOffset, valueOffset + valueSize);
     }
 
     static long of(SystemTable table, Bytes id, Bytes row) {
@@ -81,15 +90,18 @@ final class StateHash {
     }
 
     private static long bytes(long before, Bytes data) {
-        byte[] array = data.array();
-        long h = step(before, array.length);
-        int at = 0;
-        if (array.length >= 4 * Long.BYTES) {
+        return bytes(before, data.array(), 0, data.size());
+    }
+
+    private static long bytes(long before, byte[] array, int from, int to) {
+        long h = step(before, to - from);
+        int at = from;
+        if (to - from >= 4 * Long.BYTES) {
             // process four words in parallel, because each step depends on the previous one
             long h2 = 2 * STEP;
             long h3 = 3 * STEP;
             long h4 = 4 * STEP;
-            for (; at + 4 * Long.BYTES <= array.length; at += 4 * Long.BYTES) {
+            for (; at + 4 * Long.BYTES <= to; at += 4 * Long.BYTES) {
                 h = step(h, (long) LONGS.get(array, at));
                 h2 = step(h2, (long) LONGS.get(array, at + Long.BYTES));
                 h3 = step(h3, (long) LONGS.get(array, at + 2 * Long.BYTES));
@@ -97,16 +109,16 @@ final class StateHash {
             }
             h = step(step(step(h, h2), h3), h4);
         }
-        for (; at + Long.BYTES <= array.length; at += Long.BYTES) {
+        for (; at + Long.BYTES <= to; at += Long.BYTES) {
             h = step(h, (long) LONGS.get(array, at));
         }
-        return at == array.length ? h : step(h, rest(array, at));
+        return at == to ? h : step(h, rest(array, at, to));
     }
 
     /// The last bytes, fewer than eight, as a word.
-    private static long rest(byte[] array, int from) {
+    private static long rest(byte[] array, int from, int to) {
         long word = 0;
-        for (int at = array.length - 1; at >= from; at--) {
+        for (int at = to - 1; at >= from; at--) {
             word = word << Byte.SIZE | array[at] & 0xffL;
         }
         return word;

@@ -6,6 +6,7 @@ import dev.raftd.server.mvcc.KeyVersion;
 import dev.raftd.server.mvcc.Position;
 import dev.raftd.server.mvcc.SnapshotLoader;
 import dev.raftd.server.mvcc.VersionMetadata;
+import dev.raftd.server.mvcc.Versions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -46,7 +47,8 @@ public final class StoreImport {
                 loader.add(versions.get(i));
             }
         }
-        return KvStore.imported(loader.finish(), position, leases);
+        Versions loaded = loader.finish();
+        return KvStore.imported(loaded, position, loader.keysHash(), leases);
     }
 
     /// Whether the version is readable after the compaction. Compaction keeps a key's last version at or below the compacted revision,

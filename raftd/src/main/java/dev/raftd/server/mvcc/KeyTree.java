@@ -163,16 +163,18 @@ final class KeyTree {
         private final List<Object> slots = new ArrayList<>(ENTRIES);
         private final List<TreeNode> leaves = new ArrayList<>();
         private byte[] low = new byte[0];
-        private byte[] last = low;
 
-        void add(byte[] key, Object slot) {
+        void add(Object slot) {
             if (slots.size() == ENTRIES) {
-                byte[] high = TreeNode.separator(last, key);
+                byte[] high = TreeNode.separator(key(slots.getLast()), key(slot));
                 leaf(high);
                 low = high;
             }
             slots.add(slot);
-            last = key;
+        }
+
+        private static byte[] key(Object slot) {
+            return KeyVersion.key(VersionHistory.newest(slot));
         }
 
         private void leaf(byte @Nullable [] high) {

@@ -38,22 +38,37 @@ public final class KeyVersion {
         return new KeyVersion(encode(key, value, metadata));
     }
 
+    /// A put of a key and a value that are parts of one array.
+    public static KeyVersion put(byte[] source, int keyOffset, int keySize, int valueOffset, int valueSize, VersionMetadata metadata) {
+        Invariant.check(metadata.version() > 0, "a put with version %d", metadata.version());
+        byte[] array = allocate(keySize, valueSize, metadata);
+        System.arraycopy(source, keyOffset, array, HEADER_BYTES, keySize);
+        System.arraycopy(source, valueOffset, array, HEADER_BYTES + keySize, valueSize);
+        return new KeyVersion(array);
+    }
+
     /// A delete of a key.
     public static KeyVersion tombstone(Bytes key, long revision, int sub) {
         return new KeyVersion(encode(key, Bytes.EMPTY, new VersionMetadata(revision, sub, 0, 0, 0, 0)));
     }
 
     static byte[] encode(Bytes key, Bytes value, VersionMetadata metadata) {
-        byte[] array = new byte[HEADER_BYTES + key.size() + value.size()];
+        byte[] array = allocate(key.size(), value.size(), metadata);
+        System.arraycopy(key.array(), 0, array, HEADER_BYTES, key.size());
+        System.arraycopy(value.array(), 0, array, HEADER_BYTES + key.size(), value.size());
+        return array;
+    }
+
+    /// An array with the header, and with room for the key and the value.
+    private static byte[] allocate(int keySize, int valueSize, VersionMetadata metadata) {
+        byte[] array = new byte[HEADER_BYTES + keySize + valueSize];
         LONGS.set(array, 0, metadata.hash());
         LONGS.set(array, MOD, metadata.modRevision());
         LONGS.set(array, CREATE, metadata.createRevision());
         LONGS.set(array, VERSION, metadata.version());
         LONGS.set(array, LEASE, metadata.lease());
         INTS.set(array, SUB, metadata.sub());
-        INTS.set(array, KEY_SIZE, key.size());
-        System.arraycopy(key.array(), 0, array, HEADER_BYTES, key.size());
-        System.arraycopy(value.array(), 0, array, HEADER_BYTES + key.size(), value.size());
+        INTS.set(array, KEY_SIZE, keySize);
         return array;
     }
 
@@ -66,7 +81,7 @@ public final class KeyVersion {
     }
 
     public long hash() {
-        return (long) LONGS.get(array, 0);
+        return hash(array);
     }
 
     public long modRevision() {
@@ -90,6 +105,14 @@ public final class KeyVersion {
     }
 
     // accessors that work directly on the encoded array
+
+    static long hash(byte[] array) {
+        return (long) LONGS.get(array, 0);
+    }
+
+    static int compareKeys(byte[] a, byte[] b) {
+        return Arrays.compareUnsigned(a, HEADER_BYTES, valueOffset(a), b, HEADER_BYTES, valueOffset(b));
+    }
 
     static long modRevision(byte[] array) {
         return (long) LONGS.get(array, MOD);

@@ -13,13 +13,15 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotLoader {
     private static final int DIGIT_BITS = 11;
     private static final int EVENTS_MIN = 1024;
+    /// Sorts before every valid key.
+    private static final byte[] EMPTY_KEY = KeyVersion.tombstone(Bytes.EMPTY, 0, 0).array();
 
     private final Position position;
     private final KeyTree rows = new KeyTree();
     private final KeyTree.TreeBuilder keys = new KeyTree.TreeBuilder();
     private Usage usage = Usage.EMPTY;
-    /// The current key and its versions so far.
-    private byte[] key = {};
+    private long keysHash;
+    /// The versions of the current key so far.
     private @Nullable Object slot;
     /// Versions at or above the compacted revision, in key order.
     private final List<byte[]> events = new ArrayList<>();
@@ -40,9 +42,7 @@ public final class SnapshotLoader {
     }
 
     public void add(KeyVersion version) {
-        if (slot == null || !version.hasKey(key)) {
-            startKey(version.key().array());
-        }
+        startKeyIfNew(version);
         byte[] before = slot == null ? null : VersionHistory.newest(slot);
         requireNext(version, before);
         int size = before == null || KeyVersion.isTombstone(before) ? 0 : KeyVersion.size(before);
@@ -57,19 +57,22 @@ public final class SnapshotLoader {
         slot = VersionHistory.plus(slot, version.array());
     }
 
-    private void startKey(byte[] nextKey) {
-        finishKey();
-        if (Arrays.compareUnsigned(key, nextKey) >= 0) {
-            throw new IllegalArgumentException("key " + Bytes.of(nextKey) + " after " + Bytes.of(key));
+    private void startKeyIfNew(KeyVersion version) {
+        byte[] last = slot == null ? EMPTY_KEY : VersionHistory.newest(slot);
+        int order = KeyVersion.compareKeys(last, version.array());
+        if (order < 0) {
+            finishKey();
+            slot = null;
+        } else if (order > 0 || slot == null) {
+            throw new IllegalArgumentException("key " + version.key() + " after " + Bytes.of(KeyVersion.key(last)));
         }
-        key = nextKey;
-        slot = null;
     }
 
     private void finishKey() {
         if (slot != null) {
             countCompacted();
-            keys.add(key, slot);
+            keysHash += KeyVersion.hash(VersionHistory.newest(slot));
+            keys.add(slot);
         }
     }
 
@@ -114,6 +117,11 @@ public final class SnapshotLoader {
     public MemoryVersions finish() {
         finishKey();
         return new MemoryVersions(position, keys.build(), rows, eventLog(), usage);
+    }
+
+    /// The sum of the hashes of all existing keys; complete after [#finish]. Summing them later would read every key from memory again.
+    public long keysHash() {
+        return keysHash;
     }
 
     private EventLog eventLog() {

@@ -37,7 +37,7 @@ final class TreeNode {
         prefixLength = high == null ? 0 : Arrays.mismatch(low, high);
         heads = new int[entries.length];
         for (int i = 0; i < entries.length; i++) {
-            heads[i] = head(key(i));
+            heads[i] = isLeaf ? versionHead(VersionHistory.newest(entries[i])) : head(child(i).low);
             live += isLeaf ? VersionHistory.live(entries[i]) : child(i).live;
             maxModRevision = Math.max(maxModRevision,
                     isLeaf ? KeyVersion.modRevision(VersionHistory.newest(entries[i])) : child(i).maxModRevision);
@@ -77,14 +77,22 @@ final class TreeNode {
         return isLeaf ? KeyVersion.key(VersionHistory.newest(entries[at])) : child(at).low;
     }
 
-    /// The four bytes after the prefix, as a number that sorts in the same order. A shorter key is padded with zeros.
     private int head(byte[] key) {
-        if (key.length >= prefixLength + Integer.BYTES) {
-            return (int) INTS.get(key, prefixLength);
+        return head(key, prefixLength, key.length);
+    }
+
+    private int versionHead(byte[] version) {
+        return head(version, KeyVersion.HEADER_BYTES + prefixLength, KeyVersion.valueOffset(version));
+    }
+
+    /// The first four bytes of `array[from, to)`, as a number that sorts in the same order. Fewer bytes are padded with zeros.
+    private static int head(byte[] array, int from, int to) {
+        if (to >= from + Integer.BYTES) {
+            return (int) INTS.get(array, from);
         }
         int head = 0;
-        for (int i = prefixLength; i < prefixLength + Integer.BYTES; i++) {
-            head = head << Byte.SIZE | (i < key.length ? key[i] & 0xff : 0);
+        for (int i = from; i < from + Integer.BYTES; i++) {
+            head = head << Byte.SIZE | (i < to ? array[i] & 0xff : 0);
         }
         return head;
     }

@@ -302,7 +302,7 @@ class KvStoreTest {
     /// With this many keys, hundreds share their bucket with another one.
     @Test
     void idempotencyKeysInTheSameBucketAreAllRemembered() {
-        Contents contents = new Contents(new MemoryVersions());
+        Contents contents = new Contents(new MemoryVersions(), 0);
         List<RememberedResult> results = IntStream.rangeClosed(1, 10_000).mapToObj(i -> new RememberedResult(i, i, 1, i, true, null))
                 .toList();
         results.forEach(result -> IdempotencyTable.add(contents, Bytes.utf8("key" + result.index()), result));
@@ -314,7 +314,7 @@ class KvStoreTest {
     @Test
     void outdatedIdempotencyKeysAreDropped() {
         MemoryVersions versions = new MemoryVersions();
-        Contents contents = new Contents(versions);
+        Contents contents = new Contents(versions, 0);
         int writes = 300_000;
         for (long i = 1; i <= writes; i++) {
             IdempotencyTable.add(contents, Bytes.utf8("key" + i), new RememberedResult(i, i * 1_000, 1, i, true, null));

@@ -62,8 +62,7 @@ class KeyTreeTest {
         KeyTree.TreeBuilder builder = new KeyTree.TreeBuilder();
         // the second branch has one leaf with one key
         for (int i = 0; i <= 1600; i++) {
-            byte[] key = key(PADDING + (10_000 + i));
-            builder.add(key, slot(key));
+            builder.add(slot(key(PADDING + (10_000 + i))));
         }
         KeyTree built = builder.build();
         for (int i = 0; built.root().child(0).size() < 48; i++) {
