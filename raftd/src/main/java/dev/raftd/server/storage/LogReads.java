@@ -154,7 +154,8 @@ final class LogReads {
             if (index < next) {
                 return index + 1;
             }
-            LogRecord record = RecordFormat.decode(bytes, at, bytes.limit(), checksum, span.segment().sequence(), offset);
+            LogRecord record = RecordFormat.decode(bytes, at, bytes.limit(), checksum, span.segment().sequence(), offset,
+                    RecordFormat.EntryData.COPY);
             if (!(record instanceof LogRecord.AppendedEntry appended) || appended.entry().index() != index) {
                 throw new BadBytesException(offset, "entry " + index + " is missing at its recorded position");
             }

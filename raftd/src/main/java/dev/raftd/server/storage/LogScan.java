@@ -132,10 +132,10 @@ final class LogScan {
     private void readSealed(Segment segment, SegmentHeader next, boolean isFirst) throws IOException {
         add(segment, isFirst);
         long sizeBytes = segment.file().size();
-        SegmentReader reader = new SegmentReader(segment.file(), segment.header(), sizeBytes);
+        SegmentReader reader = new SegmentReader(segment.file(), segment.header(), sizeBytes, RecordFormat.EntryData.SKIP);
         End end = reader.walk(Math.min(next.previousEnd(), sizeBytes), batch -> {
             log.apply(batch.records(), batch.offsets());
-            // newer entries would replace these anyway, but only after the garbage collector has copied them
+            // these entries were decoded without their data, so they must not stay in the cache
             log.dropCache();
         });
         if (end.offset() != next.previousEnd()) {

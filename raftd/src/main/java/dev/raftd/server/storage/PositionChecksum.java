@@ -22,7 +22,12 @@ final class PositionChecksum {
 
     /// Adds `buffer[from, to)`; leaves position and limit unchanged.
     PositionChecksum add(ByteBuffer buffer, int from, int to) {
-        crc.update(buffer.slice(from, to - from));
+        if (buffer.hasArray()) {
+            // avoids a slice for each record
+            crc.update(buffer.array(), buffer.arrayOffset() + from, to - from);
+        } else {
+            crc.update(buffer.slice(from, to - from));
+        }
         return this;
     }
 

@@ -10,6 +10,14 @@ import java.nio.ByteBuffer;
 
 /// Encodes and decodes records: payload length, checksum, type, payload, zeros up to the next multiple of 4.
 final class RecordFormat {
+    /// Whether decoding copies an entry's data. The checksum covers the data in both cases.
+    enum EntryData {
+        COPY,
+        /// The decoded entry has empty data.
+        SKIP
+    }
+
+    private static final byte[] NO_DATA = {};
     private static final byte ENTRY = 1;
     private static final byte HARD_STATE_SET = 2;
     private static final byte TRUNCATED = 3;
@@ -90,7 +98,7 @@ final class RecordFormat {
     /// Decodes and verifies the record at `in[start…]`, which is at `offset` in the segment.
     ///
     /// @param limit the record must not extend beyond this position
-    static LogRecord decode(ByteBuffer in, int start, int limit, PositionChecksum checksum, long sequence, long offset)
+    static LogRecord decode(ByteBuffer in, int start, int limit, PositionChecksum checksum, long sequence, long offset, EntryData data)
             throws BadBytesException {
         if (limit - start < SegmentFormat.RECORD_HEADER_BYTES) {
             throw new BadBytesException(offset, "a record is truncated");
@@ -105,12 +113,14 @@ final class RecordFormat {
         if (expected != actual) {
             throw BadBytesException.checksum(offset, "record", expected, actual);
         }
+        if (isEntry(in, start)) {
+            return new LogRecord.AppendedEntry(decodeEntry(in, payloadAt, payloadBytes, offset, data));
+        }
         return decodePayload(in.get(start + TYPE_AT), in.slice(payloadAt, payloadBytes), offset);
     }
 
     private static LogRecord decodePayload(byte type, ByteBuffer payload, long offset) throws BadBytesException {
         return switch (type) {
-            case ENTRY -> new LogRecord.AppendedEntry(decodeEntry(payload, offset));
             case HARD_STATE_SET -> {
                 requireBytes(payload, STATE_BYTES, offset);
                 yield new LogRecord.HardStateSet(new HardState(payload.getLong(), payload.getLong(), payload.getLong()));
@@ -131,18 +141,22 @@ final class RecordFormat {
         }
     }
 
-    private static Entry decodeEntry(ByteBuffer payload, long offset) throws BadBytesException {
-        if (payload.remaining() < ENTRY_FIELDS_BYTES) {
-            throw new BadBytesException(offset, "an entry record has only " + payload.remaining() + " bytes");
+    private static Entry decodeEntry(ByteBuffer in, int payloadAt, int payloadBytes, long offset, EntryData wanted)
+            throws BadBytesException {
+        if (payloadBytes < ENTRY_FIELDS_BYTES) {
+            throw new BadBytesException(offset, "an entry record has only " + payloadBytes + " bytes");
         }
-        long term = payload.getLong();
-        long index = payload.getLong();
-        int type = payload.get();
+        long term = in.getLong(payloadAt);
+        long index = in.getLong(payloadAt + Long.BYTES);
+        int type = in.get(payloadAt + 2 * Long.BYTES);
         if (type < 0 || type >= EntryTypes.ALL.length) {
             throw new BadBytesException(offset, "an entry has unknown type " + type);
         }
-        byte[] data = new byte[payload.remaining()];
-        payload.get(data);
+        byte[] data = NO_DATA;
+        if (wanted == EntryData.COPY) {
+            data = new byte[payloadBytes - ENTRY_FIELDS_BYTES];
+            in.get(payloadAt + ENTRY_FIELDS_BYTES, data);
+        }
         return new Entry(term, index, EntryTypes.ALL[type], data);
     }
 

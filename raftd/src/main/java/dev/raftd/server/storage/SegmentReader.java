@@ -67,9 +67,15 @@ final class SegmentReader {
     private final SegmentHeader header;
     private final FileWindow window;
     private final PositionChecksum checksum;
+    private final RecordFormat.EntryData entryData;
 
     /// @param sizeBytes size of the file
     SegmentReader(DiskFile file, SegmentHeader header, long sizeBytes) {
+        this(file, header, sizeBytes, RecordFormat.EntryData.COPY);
+    }
+
+    SegmentReader(DiskFile file, SegmentHeader header, long sizeBytes, RecordFormat.EntryData entryData) {
+        this.entryData = entryData;
         this.header = header;
         this.window = new FileWindow(file, sizeBytes);
         this.checksum = new PositionChecksum(header.identity().clusterId());
@@ -132,7 +138,7 @@ final class SegmentReader {
         IntList offsets = new IntList();
         for (int start = at; start < end;) {
             long recordOffset = bodyOffset + (start - at);
-            records.add(RecordFormat.decode(bytes, start, end, checksum, header.sequence(), recordOffset));
+            records.add(RecordFormat.decode(bytes, start, end, checksum, header.sequence(), recordOffset, entryData));
             offsets.add((int) recordOffset);
             int payloadBytes = RecordFormat.payloadBytes(bytes, start);
             int next = RecordFormat.end(start - at, payloadBytes) + at;
