@@ -156,7 +156,9 @@ public final class Raftd {
         try (ResourceStack opened = new ResourceStack()) {
             dir = opened.add(DataDir.open(disk, identity));
             String previousExit = exit.onDataDirOpened(dir);
-            Recovery.Recovered recovered = Recovery.open(dir, logConfig());
+            SnapshotPreload preload = opened
+                    .add(new SnapshotPreload(RealDisk.openReadOnly(config.storage().dataDir()), identity.clusterId()));
+            Recovery.Recovered recovered = Recovery.open(dir, logConfig(), preload::isVerified);
             opened.add(recovered.log());
             SecureRandom random = new SecureRandom();
             StartRecord start = dir.start(random.nextLong(), random.nextLong());
@@ -170,7 +172,9 @@ public final class Raftd {
             Replica replica = new Replica(replicaConfig(), recovered, bootstrap(recovered),
                     new Replica.ReplicaEnvironment(holder::make, background, exit, System::nanoTime, new UrlProbe(),
                             () -> Thread.ofPlatform().name("removed").start(this::stopAfterRemoval),
-                            new FlightRecording(config.recording().events(), RECORDING_BYTES, recordings)));
+                            new FlightRecording(config.recording().events(), RECORDING_BYTES, recordings)),
+                    snapshot -> preload.take(recovered.snapshots(), snapshot));
+            preload.close();
             holder.replica = replica;
             transport = opened.add(holder.transport());
             exit.onTransportCreated(transport::peerUrls, transport::disconnect);

@@ -146,6 +146,12 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
 
     /// Continues from the stored state. If nothing was ever stored, starts as `bootstrap` specifies.
     public Replica(ReplicaConfig config, Recovery.Recovered stored, Bootstrap bootstrap, ReplicaEnvironment environment) {
+        this(config, stored, bootstrap, environment, new SnapshotFiles(stored.snapshots())::load);
+    }
+
+    /// @param loader returns the store of the recovered snapshot; called once if there is a snapshot
+    public Replica(ReplicaConfig config, Recovery.Recovered stored, Bootstrap bootstrap, ReplicaEnvironment environment,
+            Function<SnapshotMetadata, KvStore> loader) {
         this.config = config;
         self = config.self().id();
         log = stored.log();
@@ -159,7 +165,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         limiter = new RequestLimiter(config.limits(), counters);
         files = new SnapshotFiles(stored.snapshots());
         SnapshotMetadata snapshot = stored.snapshot();
-        KvStore store = snapshot.index() == 0 ? new KvStore() : files.load(snapshot);
+        KvStore store = snapshot.index() == 0 ? new KvStore() : loader.apply(snapshot);
         hashes = new HashRing(store.appliedIndex(), store.hash());
         PeerAlarms peerAlarms = new PeerAlarms(self, config.timing().tickMillis(), instruments.alarms());
         inbox = new Inbox(self, config.timing().electionTicks(), counters, peerAlarms, journeys);

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,15 +36,17 @@ public final class Recovery {
 
     private final DataDir dir;
     private final LogConfig config;
+    private final Predicate<SnapshotStore.Info> isVerified;
     private final Disk wal;
     private final SpaceReserve reserve;
     private final SegmentFiles files;
     private final StableLog stable;
     private final List<String> notes = new ArrayList<>();
 
-    private Recovery(DataDir dir, LogConfig config) throws IOException {
+    private Recovery(DataDir dir, LogConfig config, Predicate<SnapshotStore.Info> isVerified) throws IOException {
         this.dir = dir;
         this.config = config;
+        this.isVerified = isVerified;
         this.wal = dir.wal();
         this.reserve = dir.reserve(config.reserveBytes());
         this.files = new SegmentFiles(wal, config, reserve);
@@ -54,8 +57,15 @@ public final class Recovery {
     ///
     /// @throws StorageException CORRUPT, NEWER_FORMAT, NO_SPACE, IO
     public static Recovered open(DataDir dir, LogConfig config) {
+        return open(dir, config, _ -> false);
+    }
+
+    /// Like [#open(DataDir, LogConfig)], for a caller that reads a snapshot concurrently.
+    ///
+    /// @param isVerified whether the caller has read this whole file and found it valid; if not, recovery verifies it. May block.
+    public static Recovered open(DataDir dir, LogConfig config, Predicate<SnapshotStore.Info> isVerified) {
         try {
-            return new Recovery(dir, config).run();
+            return new Recovery(dir, config, isVerified).run();
         } catch (LogTail.NoSpaceException e) {
             throw StorageException.of(e.reason(), "no space to open the log");
         } catch (IOException e) {
@@ -134,7 +144,7 @@ public final class Recovery {
 
     private Recovered repair(SegmentEnd tail) throws IOException {
         SnapshotStore snapshots = SnapshotStore.open(dir.snapshots(), dir.identity().clusterId(), reserve);
-        SnapshotMetadata snapshot = new SnapshotChoice(snapshots, termsWithUnconfirmed(tail), notes).choose(wal.path(""));
+        SnapshotMetadata snapshot = new SnapshotChoice(snapshots, termsWithUnconfirmed(tail), isVerified, notes).choose(wal.path(""));
         // The directory entries may not be durable yet; make sure that the files just read survive the next crash.
         wal.sync();
         removeLeftovers();

@@ -6,6 +6,7 @@ import dev.raftd.server.storage.StorageException.Damage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// Finds the newest valid snapshot that is consistent with the log.
 ///
@@ -18,12 +19,14 @@ import java.util.List;
 final class SnapshotChoice {
     private final SnapshotStore store;
     private final TermIndex log;
+    private final Predicate<Info> isVerified;
     private final List<String> notes;
     private final List<Info> notInstalled = new ArrayList<>();
 
-    SnapshotChoice(SnapshotStore store, TermIndex log, List<String> notes) {
+    SnapshotChoice(SnapshotStore store, TermIndex log, Predicate<Info> isVerified, List<String> notes) {
         this.store = store;
         this.log = log;
+        this.isVerified = isVerified;
         this.notes = notes;
     }
 
@@ -41,7 +44,7 @@ final class SnapshotChoice {
         for (Info info : store.list()) {
             if (log.of(info.metadata().index()) != info.metadata().term()) {
                 skip(info);
-            } else if (isValid(info)) {
+            } else if (isVerified.test(info) || isValid(info)) {
                 return info.metadata();
             }
         }

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,17 +62,42 @@ public final class SnapshotStore {
         return store;
     }
 
+    /// Opens a store that contains only the snapshot with the highest index. Changes nothing and logs nothing, so it may run during
+    /// [Recovery]. The store is empty if there is no snapshot, or if that snapshot's header is invalid.
+    ///
+    /// @param dataDir the data directory, opened read-only
+    public static SnapshotStore openNewest(Disk dataDir, long clusterId) throws IOException {
+        Disk disk = dataDir.directory(DataDir.SNAPSHOTS);
+        SnapshotStore store = new SnapshotStore(disk, clusterId, SpaceReserve.none(disk));
+        Optional<Disk.FileSize> newest = DiskIo.listIfExists(disk).stream().filter(file -> file.name().endsWith(SnapshotFormat.SUFFIX))
+                .max(Comparator.comparingLong(file -> SnapshotFormat.index(file.name())));
+        try {
+            if (newest.isPresent()) {
+                store.add(store.readHeader(newest.get()));
+            }
+        } catch (BadBytesException e) {
+            // recovery reports it
+        }
+        return store;
+    }
+
     private void adopt(Disk.FileSize file) throws IOException {
+        try {
+            add(readHeader(file));
+        } catch (BadBytesException e) {
+            LOG.warn("snapshot {} cannot be used: {}", disk.path(file.name()), e.getMessage());
+            unreadable.add(file.name());
+        }
+    }
+
+    private Info readHeader(Disk.FileSize file) throws IOException, BadBytesException {
         try (DiskFile opened = disk.open(file.name(), Disk.OpenMode.READ)) {
             SnapshotMetadata metadata = new SnapshotCursor(opened, clusterId).metadata();
             SnapshotSource source = SnapshotFormat.source(file.name());
             if (!file.name().equals(SnapshotFormat.name(metadata, source))) {
                 throw new BadBytesException(0, "the file name does not match the snapshot's index " + metadata.index());
             }
-            add(new Info(metadata, source == SnapshotSource.RECEIVED, file.name(), file.sizeBytes()));
-        } catch (BadBytesException e) {
-            LOG.warn("snapshot {} cannot be used: {}", disk.path(file.name()), e.getMessage());
-            unreadable.add(file.name());
+            return new Info(metadata, source == SnapshotSource.RECEIVED, file.name(), file.sizeBytes());
         }
     }
 
