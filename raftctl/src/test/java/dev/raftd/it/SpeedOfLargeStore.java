@@ -3,6 +3,7 @@ package dev.raftd.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.raftd.api.StatusResponse.RaftLogStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,9 +28,11 @@ final class SpeedOfLargeStore {
     private static final int RATE = Integer.getInteger("store.rate", 5_000);
     private static final int FEW_KEYS = 10_000;
     private static final int KEYS_PER_TRANSACTION = 125;
-    private static final int ROUNDS = 3;
+    private static final int ROUNDS = 4;
     /// Long enough to contain a snapshot of a store with a million keys.
     private static final String ROUND = "45s";
+    /// For the members' JIT compilers.
+    private static final String WARMUP = "50s";
     private static final String VALUE = "v".repeat(256);
 
     @TempDir
@@ -38,8 +41,8 @@ final class SpeedOfLargeStore {
     @Test
     void throughputAndRestart() throws Exception {
         try (RealCluster small = filled("small", FEW_KEYS); RealCluster large = filled("large", KEYS)) {
-            bench(small, FEW_KEYS, "--duration", "30s");
-            bench(large, KEYS, "--duration", "30s");
+            bench(small, FEW_KEYS, "--duration", WARMUP);
+            bench(large, KEYS, "--duration", WARMUP);
             for (int round = 0; round < ROUNDS; round++) {
                 double few = bench(small, FEW_KEYS, "--duration", ROUND).get("opsPerSecond").asDouble();
                 double many = bench(large, KEYS, "--duration", ROUND).get("opsPerSecond").asDouble();
@@ -56,8 +59,8 @@ final class SpeedOfLargeStore {
     void latencyWithAndWithoutCompactionsAndSnapshots() throws Exception {
         try (RealCluster with = filled("with", FEW_KEYS);
                 RealCluster without = filled("without", FEW_KEYS, "--auto-compaction-retention", "0", "--snapshot-log-size", "4GiB")) {
-            bench(with, FEW_KEYS, "--duration", "30s");
-            bench(without, FEW_KEYS, "--duration", "30s");
+            bench(with, FEW_KEYS, "--duration", WARMUP);
+            bench(without, FEW_KEYS, "--duration", WARMUP);
             for (int round = 0; round < ROUNDS; round++) {
                 JsonNode first = atFixedRate(with);
                 JsonNode second = atFixedRate(without);
@@ -111,17 +114,20 @@ final class SpeedOfLargeStore {
     }
 
     private static void restart(RealCluster cluster, Member member) throws Exception {
+        RaftLogStatus log = member.status().log();
         member.kill();
         long startNanos = System.nanoTime();
         member.start();
         cluster.await("the client port", () -> RealCluster.statusOrNull(member) != null);
         cluster.await("a linearizable read", () -> member.get("/v1/kv/" + key(0)).statusCode() == 200);
-        print("member %d served a read %.1f s after kill -9", member.id, (System.nanoTime() - startNanos) / 1e9);
+        print("member %d served a read %.1f s after kill -9, with %d entries to replay", member.id,
+                (System.nanoTime() - startNanos) / 1e9, log.applied() - log.snapshot().snapshotIndex());
     }
 
     /// With few clients, a short stall would keep the load generator behind its schedule, and that backlog would dominate the p99.
+    /// So would the first seconds of the generator itself.
     private static JsonNode atFixedRate(RealCluster cluster) throws Exception {
-        return bench(cluster, FEW_KEYS, 512, "--rate", "5000", "--duration", "40s");
+        return bench(cluster, FEW_KEYS, 512, "--rate", "5000", "--warmup", "8s", "--duration", "35s");
     }
 
     private static JsonNode bench(RealCluster cluster, int keys, String... options) throws Exception {
