@@ -49,11 +49,9 @@ import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.lease.LeaseClock.LeaseTime;
-import dev.raftd.server.membership.ChangeAssessment;
 import dev.raftd.server.membership.MemberChange;
 import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.membership.PeerProbe;
-import dev.raftd.server.membership.PeerUrlCheck;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
@@ -121,7 +119,6 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
     private final Executor background;
     private final DeferredResults deferredResults;
     private final LongSupplier nanoTime;
-    private final PeerProbe probe;
     private final Instruments instruments;
     private final Counters counters;
     private final JourneyRecorder journeys;
@@ -136,6 +133,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
     private final Inbox inbox;
     private final StateComparison comparison;
     private final RequestLimiter limiter;
+    private final LeaderRequests leaderRequests;
     private volatile boolean diskFull;
     private volatile boolean closing;
     /// Completed once there are no pending requests.
@@ -158,7 +156,6 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         background = environment.background;
         deferredResults = new DeferredResults(background);
         nanoTime = environment.nanoTime;
-        probe = environment.probe;
         instruments = instruments(environment.recording);
         counters = instruments.counters();
         journeys = instruments.journeys();
@@ -185,6 +182,7 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
                         transport,
                         inbox, instruments, fatal, environment.removed),
                 store, hashes, log.initialState().confState(), bootstrap.peerUrls());
+        leaderRequests = new LeaderRequests(config, processor, this::submit, environment.probe, background);
         node = new Node(NodeConfig.of(config.timing().tickNanos()), raft, processor,
                 () -> WakeUpBatch.atEnd(() -> LockSupport.unpark(loop)));
         inspector = new Inspector(
@@ -573,82 +571,28 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
 
     @Override
     public void change(MemberChange change, boolean force, Reply<MembersResponse> reply) {
-        long receivedNanos = journeys.now();
-        assess(change, reply, assessed -> propose(assessed, force, reply, receivedNanos));
+        leaderRequests.change(change, force, reply, journeys.now());
     }
 
     @Override
     public void preview(MemberChange change, Reply<ChangePreview> reply) {
-        assess(change, reply, assessed -> reply.ok(assessed.preview()));
-    }
-
-    /// Evaluates a change. If it contains a URL, probes that URL and evaluates the change again, because the state may have changed
-    /// meanwhile.
-    private void assess(MemberChange change, Reply<?> reply, Consumer<ChangeAssessment> action) {
-        asLeader(reply, raft -> {
-            ChangeAssessment first = processor.rules().assess(change);
-            if (change instanceof MemberChange.MemberToAdd newMember && newMember.probed() && first.refusal() == null) {
-                background.execute(() -> {
-                    PeerProbe.ProbeResult found = probe.probe(newMember.peerUrl());
-                    asLeader(reply, again -> action.accept(PeerUrlCheck.apply(processor.rules().assess(change), newMember, found,
-                            config.self().clusterId(), processor.view())));
-                });
-            } else {
-                action.accept(first);
-            }
-        });
-    }
-
-    private void propose(ChangeAssessment assessed, boolean force, Reply<MembersResponse> reply, long receivedNanos) {
-        Failure refusal = assessed.refusal(force);
-        if (refusal != null) {
-            reply.failed(refusal);
-        } else {
-            MemberChange change = assessed.change();
-            String next = change instanceof MemberChange.MemberToAdd ? assessed.note() : null;
-            processor.changes().propose(change.proposal(), next, reply, processor.deadline(), receivedNanos);
-        }
+        leaderRequests.preview(change, reply);
     }
 
     @Override
     public void transfer(long to, Reply<TransferResponse> reply) {
-        asLeader(reply, raft -> {
-            MemberView view = processor.view();
-            if (to == self) {
-                reply.ok(new TransferResponse(self, view.term()));
-            } else if (!view.isVoter(to)) {
-                ErrorCode code = view.isLearner(to) ? ErrorCode.TRANSFER_FAILED : ErrorCode.MEMBER_NOT_FOUND;
-                reply.failed(Failure.notApplied(code, MemberIds.member(to)
-                        + (view.isLearner(to) ? " is a learner and cannot lead" : " does not exist")));
-            } else {
-                processor.transfers().add(to, reply, processor.tick() + config.timing().electionTicks());
-                raft.transferLeader(to);
-            }
-        });
+        leaderRequests.transfer(to, reply);
     }
 
-    private void asLeader(Reply<?> reply, Consumer<RawNode> action) {
-        if (refused(reply)) {
-            return;
+    private void submit(Reply<?> reply, Consumer<RawNode> action) {
+        if (!refused(reply)) {
+            offer(new Event.LoopAction(action), reply);
         }
-        offer(new Event.LoopAction(raft -> {
-            MemberView view = processor.view();
-            if (view.leads()) {
-                action.accept(raft);
-            } else if (view.leader() == 0) {
-                reply.failed(Failure.notApplied(ErrorCode.NO_LEADER, "this member has no known leader"));
-            } else {
-                reply.failed(Failure.notApplied(ErrorCode.LEADER_CHANGED,
-                        MemberIds.member(view.leader()) + " is the leader, not this member"));
-            }
-        }), reply);
     }
 
     @Override
     public void backup(Reply<Backup> reply) {
-        if (!refused(reply)) {
-            offer(new Event.LoopAction(raft -> processor.backup(reply)), reply);
-        }
+        submit(reply, raft -> processor.backup(reply));
     }
 
     @Override
