@@ -50,7 +50,7 @@ class SnapshotPreloadTest {
                 store.publish();
                 try (SnapshotWriter writer = snapshots.begin(new SnapshotMetadata(ConfState.EMPTY, index, 1));
                         StoreView view = store.view()) {
-                    SnapshotEncoder.encode(view, chunk -> writer.write(chunk, 0, chunk.length));
+                    SnapshotEncoder.encode(view, writer);
                     writer.commit();
                 }
             }
