@@ -92,8 +92,8 @@ final class KeyTree {
     /// Drops the versions that a compaction at `revision` does not keep, in key order, and stops after about `budget` versions. Descends
     /// only into nodes that have such versions.
     ///
-    /// @return whether the compaction is complete
-    boolean compact(long revision, int budget) {
+    /// @return the size of the dropped versions
+    long compact(long revision, int budget) {
         CompactionSlice slice = new CompactionSlice(revision, budget);
         while (slice.versionsLeft > 0 && root.isDue(revision)) {
             root = root.writable(batch);
@@ -101,14 +101,15 @@ final class KeyTree {
             slice.emptyKeys.forEach(this::remove);
             slice.emptyKeys.clear();
         }
-        return !root.isDue(revision);
+        return slice.droppedBytes;
     }
 
     private final class CompactionSlice {
         private final long revision;
-        /// Keys without any version to keep. They are removed afterwards, because that can merge nodes.
+        /// Keys without any version to keep. They are removed after the slice, because a removal can merge nodes.
         private final List<byte[]> emptyKeys = new ArrayList<>();
         private long versionsLeft;
+        private long droppedBytes;
 
         CompactionSlice(long revision, int budget) {
             this.revision = revision;
@@ -136,6 +137,7 @@ final class KeyTree {
             int dropped = VersionHistory.size(leaf.entry(at)) - VersionHistory.size(kept);
             Invariant.check(dropped > 0, "a compaction at revision %d dropped nothing from a key that was due", revision);
             versionsLeft -= dropped;
+            droppedBytes += VersionHistory.oldestBytes(leaf.entry(at), dropped);
             if (kept == null) {
                 emptyKeys.add(leaf.key(at));
             } else {

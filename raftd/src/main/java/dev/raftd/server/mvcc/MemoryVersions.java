@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Each version takes about 90 bytes in addition to its key and value, see [KeyVersion#size].
 public final class MemoryVersions implements Versions {
     private static final VarHandle OPEN_VIEWS;
+    /// With version 0, rows look like tombstones, so their tree must never be compacted.
     private static final VersionMetadata ROW_METADATA = new VersionMetadata(0, 0, 0, 0, 0, 0);
 
     static {
@@ -24,14 +25,17 @@ public final class MemoryVersions implements Versions {
 
     /// What a view reads.
     ///
-    /// @param releasedBytes total size of the versions and rows that this instance has discarded so far
-    record VersionsState(Position position, TreeNode keys, TreeNode rows, EventLog events, Usage usage, long releasedBytes) {}
+    /// @param releasedBytes  total size of the versions and rows that this instance has discarded so far
+    /// @param compactedBytes size of the versions that are compacted, and therefore not part of `usage`, but still in the tree
+    record VersionsState(Position position, TreeNode keys, TreeNode rows, EventLog events, Usage usage, long releasedBytes,
+            long compactedBytes) {}
 
     private final KeyTree keys;
     private final KeyTree rows;
     private EventLog events;
     private Usage usage;
     private long releasedBytes;
+    private long compactedBytes;
     private long revision;
     private int sub;
     private long compacted;
@@ -52,7 +56,7 @@ public final class MemoryVersions implements Versions {
         revision = position.revision();
         sub = Integer.MAX_VALUE; // the next version must have a new revision
         compacted = position.compacted();
-        published = new VersionsState(position, keys.share(), rows.share(), events, usage, releasedBytes);
+        published = new VersionsState(position, keys.share(), rows.share(), events, usage, releasedBytes, compactedBytes);
     }
 
     @Override
@@ -128,7 +132,7 @@ public final class MemoryVersions implements Versions {
     public View writerView() {
         Position last = published.position;
         Position position = new Position(last.index(), last.term(), last.revision(), last.hash(), compacted);
-        return open(new VersionsState(position, keys.root(), rows.root(), events, usage, releasedBytes));
+        return open(new VersionsState(position, keys.root(), rows.root(), events, usage, releasedBytes, compactedBytes));
     }
 
     @Override
@@ -136,7 +140,7 @@ public final class MemoryVersions implements Versions {
         Invariant.check(position.compacted() == compacted, "published compacted revision %d instead of %d", position.compacted(),
                 compacted);
         Invariant.check(position.revision() >= revision, "published revision %d after a write at %d", position.revision(), revision);
-        published = new VersionsState(position, keys.share(), rows.share(), events, usage, releasedBytes);
+        published = new VersionsState(position, keys.share(), rows.share(), events, usage, releasedBytes, compactedBytes);
         return published();
     }
 
@@ -159,11 +163,15 @@ public final class MemoryVersions implements Versions {
         if (to > compacted) {
             long bytesBefore = usage.bytes();
             usage = events.compact(usage, compacted, to);
-            releasedBytes += bytesBefore - usage.bytes();
+            compactedBytes += bytesBefore - usage.bytes();
             events = events.from(to);
             compacted = to;
         }
-        return keys.compact(compacted, budget);
+        long droppedBytes = keys.compact(compacted, budget);
+        releasedBytes += droppedBytes;
+        // a loaded store can start with tombstones that were never counted
+        compactedBytes = Math.max(0, compactedBytes - droppedBytes);
+        return !keys.root().isDue(compacted);
     }
 
     @Override

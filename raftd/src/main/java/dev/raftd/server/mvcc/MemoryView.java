@@ -28,10 +28,11 @@ final class MemoryView implements View {
 
     @Override
     public long bytesBeyond(View newer) {
+        long bytes = usage().bytes() + state.compactedBytes();
         // a store that was loaded from a snapshot shares nothing with its predecessor
         return newer instanceof MemoryView other && other.owner == owner
-                ? Math.min(usage().bytes(), Math.abs(other.state.releasedBytes() - state.releasedBytes()))
-                : usage().bytes();
+                ? Math.min(bytes, Math.abs(other.state.releasedBytes() - state.releasedBytes()))
+                : bytes;
     }
 
     private void requireReadable(long revision) {

@@ -176,16 +176,16 @@ final class TreeNode {
         entries = newEntries;
     }
 
-    /// Records that a key in this subtree changed at a revision, and whether it was created or deleted.
+    /// Records that a key in this subtree got a new slot at a revision, and whether the key was created or deleted.
     void recordChange(Object slot, int liveDelta, long revision) {
         live += liveDelta;
         maxModRevision = Math.max(maxModRevision, revision);
         dueRevision = Math.min(dueRevision, VersionHistory.dueRevision(slot));
     }
 
-    /// Records that a compaction below `revision` has nothing more to drop from this subtree.
-    void recordCompaction(long revision) {
-        dueRevision = revision;
+    /// Records that a compaction below `nextDueRevision` has nothing more to drop from this subtree.
+    void recordCompaction(long nextDueRevision) {
+        dueRevision = nextDueRevision;
     }
 
     /// Moves the upper half of the entries to a new node.

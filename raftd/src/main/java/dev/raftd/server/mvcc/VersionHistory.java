@@ -96,6 +96,18 @@ final class VersionHistory {
         return slot instanceof VersionHistory history ? history.size : slot == null ? 0 : 1;
     }
 
+    /// The total size of a slot's `count` oldest versions; `count` must be at least 1.
+    static long oldestBytes(Object slot, int count) {
+        if (!(slot instanceof VersionHistory history)) {
+            return KeyVersion.size((byte[]) slot);
+        }
+        long bytes = 0;
+        for (int i = 0; i < count; i++) {
+            bytes += KeyVersion.size(history.versions[i]);
+        }
+        return bytes;
+    }
+
     /// The lowest revision at which a compaction drops a version from the slot, or [#NEVER].
     static long dueRevision(Object slot) {
         if (slot instanceof VersionHistory history) {

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 ///     append(hs, entries) append(…) installSnapshot(m) …   only buffered
 ///     sync()                                               one write, one fdatasync; then everything is readable and may be acknowledged
 public final class SegmentedLog implements Storage, AutoCloseable {
-    /// [#shrinkCache] keeps this many bytes of the newest entries, which are the ones that people inspect.
-    public static final long CACHE_BYTES_MIN = 128 << 10;
+    /// [#shrinkCache] keeps up to this many bytes of the newest entries, which are the ones that people inspect.
+    public static final long SHRUNK_CACHE_BYTES_MAX = 128 << 10;
     private static final Logger LOG = LoggerFactory.getLogger(SegmentedLog.class);
     private static final byte[] NO_DATA = {};
 

@@ -45,7 +45,7 @@ final class StableLog {
 
     /// See [SegmentedLog#shrinkCache].
     synchronized void shrinkCache(long index) {
-        cache.shrink(index, SegmentedLog.CACHE_BYTES_MIN);
+        cache.shrink(index, SegmentedLog.SHRUNK_CACHE_BYTES_MAX);
     }
 
     /// Adds the next segment.

@@ -74,4 +74,18 @@ final class MemoryVersionsTest {
             assertThat(KeyTree.get(((MemoryView) view).state.keys(), KEY.array())).isNull();
         }
     }
+
+    @Test
+    void aViewCountsCompactedVersionsUntilTheyAreDropped() {
+        put("x".repeat(10_000), 2, 1);
+        put("b", 3, 2);
+        versions.compact(3, 0);
+        try (View before = versions.publish(at(3, 3))) {
+            versions.compact(3, 100);
+            try (View after = versions.publish(at(3, 3))) {
+                assertThat(before.usage().bytes()).isLessThan(200);
+                assertThat(before.bytesBeyond(after)).isBetween(10_000L, 10_200L);
+            }
+        }
+    }
 }

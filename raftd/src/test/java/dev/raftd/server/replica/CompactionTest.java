@@ -5,7 +5,9 @@ import dev.raftd.api.MembersResponse;
 import dev.raftd.api.StatusResponse.RaftLogStatus;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.server.inspect.Counters;
+import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.RequestId;
+import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.MemberChange;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.storage.Disk;
@@ -167,9 +169,24 @@ class CompactionTest {
         assertThat(log.stats().cachedBytes()).as("while a member may still respond").isGreaterThan(400_000);
         members.tick(20);
         members.put(leader, "k", "v");
-        assertThat(log.stats().cachedBytes()).isLessThanOrEqualTo(SegmentedLog.CACHE_BYTES_MIN);
+        assertThat(log.stats().cachedBytes()).isLessThanOrEqualTo(SegmentedLog.SHRUNK_CACHE_BYTES_MAX);
         members.start(slow);
         members.tick(5);
         assertThat(members.get(slow, "k0")).hasSize(100_000);
+    }
+
+    @Test
+    void anIdleMemberReleasesCompactedVersions() {
+        long leader = cluster.leader();
+        cluster.put(leader, "k", "x".repeat(10_000));
+        cluster.put(leader, "k", "v");
+        Replica replica = cluster.replica(leader);
+        ok(cluster.<CommandResult>ask(reply -> replica.write(new Command.Compact(replica.revision()), null, reply)));
+        try (StoreView before = replica.store()) {
+            cluster.tick(2);
+            try (StoreView after = replica.store()) {
+                assertThat(StoreView.retainedBytes(List.of(before, after))).isGreaterThan(10_000);
+            }
+        }
     }
 }

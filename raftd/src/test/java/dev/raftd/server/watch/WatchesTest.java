@@ -298,6 +298,7 @@ final class WatchesTest {
         for (int i = 0; i < viewsMax + 5; i++) {
             put("a", value);
             apply(new Command.Compact(revision()));
+            store.continueCompaction(Integer.MAX_VALUE);
         }
         assertThat(store.openViews()).isEqualTo(viewsMax);
         run();
