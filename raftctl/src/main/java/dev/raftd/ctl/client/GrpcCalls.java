@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcCalls implements AutoCloseable {
     private static final int PREFIX_BYTES = 5;
     private static final int CALLS_PER_CONNECTION = 64;
-    /// Upper bound for the tags and lengths of a request, and for its flag.
+    /// Upper bound for the tags and lengths of a request, and for the `serializable` field.
     private static final int FIELD_OVERHEAD_BYTES = 12;
     private static final AsciiString PUT = AsciiString.cached("/etcdserverpb.KV/Put");
     private static final AsciiString RANGE = AsciiString.cached("/etcdserverpb.KV/Range");
@@ -71,7 +71,7 @@ public final class GrpcCalls implements AutoCloseable {
     }
 
     /// Runs the task on the event loop, so that the calls it makes share one write per connection.
-    public void batch(Runnable task) {
+    public void runOnEventLoop(Runnable task) {
         loop.execute(task);
     }
 
@@ -80,7 +80,7 @@ public final class GrpcCalls implements AutoCloseable {
         loop.execute(() -> {
             try {
                 channel(endpoint).call(path, body, outcome);
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 outcome.completeExceptionally(e);
             }
         });

@@ -92,7 +92,11 @@ final class GrpcChannel {
         waitingCount++;
         connected.addListener(_ -> {
             waitingCount--;
-            start(path, body, outcome);
+            try {
+                start(path, body, outcome);
+            } catch (RuntimeException | Error e) {
+                outcome.completeExceptionally(e);
+            }
         });
     }
 

@@ -11,6 +11,7 @@ import dev.raftd.ctl.client.MemberConnections;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// Sends the requests of one simulated client without blocking the caller.
 sealed interface LoadClient extends AutoCloseable {
@@ -36,21 +37,21 @@ sealed interface LoadClient extends AutoCloseable {
 
         @Override
         public CompletableFuture<CallOutcome> put(Endpoint endpoint, Bytes key, Bytes value) {
-            return send(endpoint, requests.putRequest(key, value, Void.class));
+            return send(endpoint, () -> requests.putRequest(key, value, Void.class));
         }
 
         @Override
         public CompletableFuture<CallOutcome> get(Endpoint endpoint, Bytes key, boolean serializable) {
-            return send(endpoint, requests.getRequest(key, serializable, Void.class));
+            return send(endpoint, () -> requests.getRequest(key, serializable, Void.class));
         }
 
         @Override
         public CompletableFuture<CallOutcome> delete(Endpoint endpoint, Bytes key) {
-            return send(endpoint, requests.deleteRequest(key, Void.class));
+            return send(endpoint, () -> requests.deleteRequest(key, Void.class));
         }
 
-        private CompletableFuture<CallOutcome> send(Endpoint endpoint, ApiRequest<Void> request) {
-            return CompletableFuture.supplyAsync(() -> attempt(endpoint, request), Thread::startVirtualThread);
+        private CompletableFuture<CallOutcome> send(Endpoint endpoint, Supplier<ApiRequest<Void>> request) {
+            return CompletableFuture.supplyAsync(() -> attempt(endpoint, request.get()), Thread::startVirtualThread);
         }
 
         private CallOutcome attempt(Endpoint endpoint, ApiRequest<Void> request) {

@@ -74,17 +74,17 @@ final class LoadGenerator implements AutoCloseable {
         final SplittableRandom random;
         final Bytes value;
         /// Selects the endpoint, and grows with each failure.
-        int endpoint;
+        int endpointIndex;
         boolean hasMeasured;
 
         SimulatedClient(int id) {
             random = new SplittableRandom(SEED + id);
             value = value(random);
-            endpoint = id;
+            endpointIndex = id;
         }
 
         CompletableFuture<CallOutcome> send() {
-            Endpoint target = plan.target.endpoints.get(endpoint % plan.target.endpoints.size());
+            Endpoint target = plan.target.endpoints.get(endpointIndex % plan.target.endpoints.size());
             int key = random.nextInt(plan.requests.keys);
             return switch (plan.requests.kind) {
                 case PUT -> {
@@ -169,13 +169,13 @@ final class LoadGenerator implements AutoCloseable {
 
         /// The calling thread is the timer. A timer on the event loop would be up to a millisecond late, which would count as latency.
         LoadReport await() {
-            Executor sender = grpc != null ? grpc::batch : Runnable::run;
+            Executor sender = grpc != null ? grpc::runOnEventLoop : Runnable::run;
             try {
                 do {
                     long wakeNanos = nextWakeNanos();
                     sender.execute(this::sendDueRequests);
                     running.await(wakeNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-                } while (running.getCount() > 0 && failure == null);
+                } while (running.getCount() > 0);
             } catch (InterruptedException e) {
                 stop();
                 Thread.currentThread().interrupt();
@@ -215,19 +215,21 @@ final class LoadGenerator implements AutoCloseable {
 
         private void send(SimulatedClient client, long dueNanos, boolean isMeasured) {
             client.hasMeasured |= isMeasured;
-            client.send().thenAccept(outcome -> {
+            // thenCompose turns an exception from `send` into a failed future
+            CompletableFuture.completedFuture(client).thenCompose(SimulatedClient::send).thenAccept(outcome -> {
                 if (isMeasured) {
                     counts.add(outcome, System.nanoTime() - dueNanos);
                 }
                 if (outcome == CallOutcome.ANSWERED) {
                     resume(client);
                 } else {
-                    client.endpoint++;
+                    client.endpointIndex++;
                     AFTER_FAILURE_PAUSE.execute(() -> resume(client));
                 }
             }).exceptionally(cause -> {
                 failure = cause;
                 stop();
+                running.countDown();
                 return null;
             });
         }
