@@ -15,10 +15,11 @@ import org.slf4j.LoggerFactory;
 
 /// Loads the newest snapshot on its own thread while recovery scans the log. Confined to the thread that starts the member.
 ///
-/// A failure is ignored: recovery and [#take] then read the file themselves, and report the problem.
+/// A failure is ignored: recovery and [#take] then read the file themselves, and report the problem. If the heap runs out, the
+/// process exits, as it would when it loaded the snapshot later.
 ///
 /// A snapshot received from a leader is not preloaded. It may never have been installed because it does not fit in the heap. Loading it
-/// could then end every start before recovery deletes the file.
+/// would then crash every start before recovery deletes the file.
 final class SnapshotPreload implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotPreload.class);
 
@@ -41,7 +42,7 @@ final class SnapshotPreload implements AutoCloseable {
             if (!files.isEmpty() && !files.getFirst().received()) {
                 loaded = new LoadedSnapshot(files.getFirst(), new SnapshotFiles(newest).load(files.getFirst().metadata()));
             }
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (IOException | RuntimeException e) {
             LOG.debug("cannot preload the newest snapshot: {}", e.toString());
         }
     }

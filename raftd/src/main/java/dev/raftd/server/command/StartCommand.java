@@ -131,7 +131,8 @@ final class StartCommand implements Callable<Integer> {
     private long segmentSizeBytes;
 
     @Option(names = "--cache-size", paramLabel = "SIZE", converter = Units.SizeConverter.class, description = {
-            "Size of the cache for recent log entries (default: 32MiB, but at most 1/16 of the Java heap)."})
+            "Maximum size of the cache for log entries that are not applied or replicated yet (default: 32MiB, but at most 1/16 of the "
+                    + "Java heap)."})
     private @Nullable Long cacheSizeBytes;
 
     @Option(names = "--reserve-size", paramLabel = "SIZE", defaultValue = "64MiB", converter = Units.SizeConverter.class, description = {

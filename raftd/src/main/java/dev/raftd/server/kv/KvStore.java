@@ -33,7 +33,7 @@ public final class KvStore {
     private static final int COMPACTION_FACTOR = 4;
     /// When compaction is paced, a large version counts as several versions of this size.
     private static final int BYTES_PER_CHANGE = 256;
-    /// Limits a slice of the compaction to about 80 ms, even after many keys were deleted at once.
+    /// Keeps a slice of the compaction short, even after many keys were deleted at once.
     private static final int CHANGES_PER_SLICE_MAX = 10_000;
 
     private final Versions versions;

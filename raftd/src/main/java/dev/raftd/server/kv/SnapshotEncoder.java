@@ -11,6 +11,7 @@ import dev.raftd.server.mvcc.View;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -53,8 +54,6 @@ public final class SnapshotEncoder {
     }
 
     /// Encodes a whole store.
-    ///
-    /// @param target must report failures as unchecked exceptions
     public static void encode(StoreView store, OutputStream target) {
         new SnapshotEncoder(target).encode(store.view());
     }
@@ -113,7 +112,7 @@ public final class SnapshotEncoder {
         try {
             fields.write(stream);
         } catch (IOException e) {
-            throw new AssertionError("the target of a snapshot threw a checked exception", e);
+            throw new UncheckedIOException("cannot write the snapshot", e);
         }
     }
 

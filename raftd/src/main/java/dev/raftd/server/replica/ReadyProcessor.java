@@ -77,7 +77,7 @@ final class ReadyProcessor implements ReadyHandler {
     /// If its store has diverged, a member waits this many election timeouts before campaigning, so that another can win. If only this
     /// member has all committed entries, it wins and leads until another member has caught up.
     private static final int AVOID_LEADING_TIMEOUTS = 8;
-    /// Maximum number of old versions that a compaction drops per tick, which takes about 2 ms.
+    /// Number of old versions that a compaction drops per tick. It drops the old versions of a key together, so it may exceed this.
     private static final int COMPACTED_PER_TICK = 1_000;
     private static final String STORE_FULL = "store_full";
 

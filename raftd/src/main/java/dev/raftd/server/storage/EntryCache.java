@@ -93,9 +93,9 @@ final class EntryCache {
         }
     }
 
-    /// Removes the entries up to `index`, oldest first, while the cache is larger than `bytesMin`.
-    void shrink(long index, long bytesMin) {
-        while (first <= index && bytes > bytesMin) {
+    /// Removes the entries up to `index`, oldest first, while the cache is larger than `keptBytes`.
+    void shrink(long index, long keptBytes) {
+        while (first <= index && bytes > keptBytes) {
             removeFirst();
         }
     }

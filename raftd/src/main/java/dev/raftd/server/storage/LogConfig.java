@@ -3,7 +3,7 @@ package dev.raftd.server.storage;
 /// Size limits of a member's storage.
 ///
 /// @param segmentBytes        size of a segment file; a larger batch gets a larger segment
-/// @param cacheBytes          size of the cache for the newest entries
+/// @param cacheBytes          maximum size of the cache for the newest entries
 /// @param sparesMax           maximum number of released segments kept for reuse
 /// @param reserveBytes        space reserved for a full disk, 0 for none; see [SpaceReserve]
 /// @param scrubBytesPerSecond rate at which durable data is reread and verified, 0 to disable it; see [Scrub]

@@ -134,9 +134,12 @@ final class LogScan {
         long sizeBytes = segment.file().size();
         SegmentReader reader = new SegmentReader(segment.file(), segment.header(), sizeBytes, RecordFormat.EntryData.SKIP);
         End end = reader.walk(Math.min(next.previousEnd(), sizeBytes), batch -> {
-            log.apply(batch.records(), batch.offsets());
-            // these entries were decoded without their data, so they must not stay in the cache
-            log.dropCache();
+            try {
+                log.apply(batch.records(), batch.offsets());
+            } finally {
+                // these entries were decoded without their data, so they must not stay in the cache
+                log.dropCache();
+            }
         });
         if (end.offset() != next.previousEnd()) {
             LaterBatches later = reader.findLaterBatches(end.offset());

@@ -582,7 +582,7 @@ class KvStoreTest {
         assertThat(writer.store.continueCompaction(0)).as("complete after one transaction").isTrue();
     }
 
-    /// Large values that were compacted stay in the heap until the compaction has passed the small versions of all lower keys.
+    /// A large new value counts as many versions, so that the compaction keeps up with the bytes that are written.
     @Test
     void aCompactionKeepsUpWithLargeValues() {
         StoreDriver writer = new StoreDriver();
