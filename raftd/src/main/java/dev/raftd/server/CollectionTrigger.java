@@ -47,6 +47,8 @@ final class CollectionTrigger implements Runnable {
         this.oldBytes = oldBytes;
         this.heapBytesMax = heapBytesMax;
         this.collection = collection;
+        // a store that was just loaded has no garbage, and a collection would slow down the replay of the log
+        liveBytes = oldBytes.getAsLong();
     }
 
     /// Empty unless `System.gc()` runs concurrently, because a stop-the-world collection would pause the member.

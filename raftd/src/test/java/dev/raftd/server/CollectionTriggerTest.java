@@ -26,6 +26,12 @@ class CollectionTriggerTest {
     }
 
     @Test
+    void aStoreThatWasLoadedAtStartupDoesNotCountAsGrowth() {
+        oldMebibytes = 500;
+        assertThat(collections(8_000, 500, 600, 700)).containsExactly(700L);
+    }
+
+    @Test
     void growthIsMeasuredFromTheSizeAfterTheGarbageWasFreed() {
         assertThat(collections(8_000, 1_000, 800, 600, 720, 800, 600, 720, 800)).containsExactly(1_000L, 800L, 800L);
     }
