@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out why a member does not participate, from the evidence of the others.
@@ -21,6 +23,7 @@ final class MemberTrouble {
     private static final int GAPS_MIN = 4;
     /// The term of the entries that a member writes before its cluster has elected a leader.
     private static final long BOOTSTRAP_TERM = 1;
+    private static final Pattern PORT = Pattern.compile(":(\\d+)/?$");
 
     private final ClusterState state;
     private final LinkTrouble links;
@@ -65,7 +68,28 @@ final class MemberTrouble {
         if (refused != null) {
             return Optional.of(refused);
         }
+        if (observer != null && link != null && LinkTrouble.isDown(link) && wasAddedWithClientPort(observer, link)) {
+            return Optional.of(new Cause(CauseCode.PEER_PORT_SILENT, id,
+                    MemberIds.member(id) + " does not answer at its peer URL " + link.url() + ", which has the other members' client port",
+                    "if that is its client URL, remove the member ('raftctl members remove') and add it with its peer URL; "
+                            + "otherwise start the member if it is not running",
+                    List.of(links.line(observer, id)), 0));
+        }
         return state.member(id) == null ? absent(id, observer, link) : Optional.empty();
+    }
+
+    /// Whether a member that has never served clients has a peer URL with the port on which all other members serve their clients.
+    private static boolean wasAddedWithClientPort(Evidence observer, Link link) {
+        String port = port(link.url());
+        List<Member> serving = observer.members().stream().filter(m -> m.clientUrl() != null).toList();
+        return !port.isEmpty() && !serving.isEmpty() && serving.stream().allMatch(
+                m -> m.id() != link.peer() && port.equals(port(Objects.requireNonNull(m.clientUrl()))) && !port.equals(port(m.peerUrl())));
+    }
+
+    /// Empty if the URL has no port.
+    private static String port(String url) {
+        Matcher port = PORT.matcher(url);
+        return port.find() ? port.group(1) : "";
     }
 
     /// If the member has ever had a leader, it belongs to another cluster, and its data may matter. Otherwise, it was meant to join this

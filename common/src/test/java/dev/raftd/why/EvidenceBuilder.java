@@ -48,6 +48,7 @@ final class EvidenceBuilder {
     private final TreeMap<Long, Link> links = new TreeMap<>();
     String clusterId = "c1";
     String peerUrl = "http://peer";
+    String clientPort = "";
     String notServingReason;
     boolean loopAnswers = true;
     long lead = 1;
@@ -128,7 +129,7 @@ final class EvidenceBuilder {
     Evidence evidence() {
         String role = leads() ? "StateLeader" : lead == 0 ? "StatePreCandidate" : "StateFollower";
         List<Member> members = LongStream.rangeClosed(1, 3)
-                .mapToObj(m -> new Member(m, peerUrl + m, "http://client" + m, false, m == lead)).toList();
+                .mapToObj(m -> new Member(m, peerUrl + m, "http://client" + m + clientPort, false, m == lead)).toList();
         return new Evidence(id, clusterId, tickMillis, 10, notServingReason, role, term, lead, leaderChanges, starts, members,
                 loopAnswers ? status(role) : null,
                 loopAnswers ? new Election(0, 1_500, lead != 0, true, false, lastTerm, List.of(), List.of()) : null,

@@ -220,4 +220,20 @@ class MemberTroubleTest extends ThreeMembers {
         one.link(3, "connection_refused", "");
         assertThat(why(new WhyQuestion.Newest(), silent, one, two).first().code()).isEqualTo(CauseCode.UNREACHABLE);
     }
+
+    @Test
+    void aNewMemberWhosePeerUrlHasTheClientPortIsReported() {
+        one.learners = two.learners = three.learners = List.of(4L);
+        one.clientPort = ":2379";
+        one.match(4, 0);
+        assertThat(firstIfRefused(4, "http://four:2380").code()).as("it has not started").isEqualTo(CauseCode.UNREACHABLE);
+        assertThat(firstIfRefused(4, "http://four:2379").sentence())
+                .isEqualTo("member 4 does not answer at its peer URL http://four:2379, which has the other members' client port");
+    }
+
+    private Cause firstIfRefused(long id, String peerUrl) {
+        one.link(new Link(id, peerUrl, false, 9_000, 0, "connection_refused", "", 0, 100, -1, 1, Evidence.PacketLoss.NONE, null, null,
+                null));
+        return why(new WhyQuestion.Newest(), List.of(silent(id, FailureKind.REFUSED)), one, two, three).first();
+    }
 }
