@@ -50,7 +50,8 @@ final class LinkTrouble {
         }
         List<String> lines = List.of(line(one, other.id()), line(other, one.id()));
         Optional<Cause> closedPort = portSilent(one, other, out, in, lines)
-                .or(() -> otherHears ? Optional.empty() : closesConnections(one, out, in, lines));
+                .or(() -> otherHears ? Optional.empty() : closesConnections(one, out, in, lines))
+                .or(() -> oneHears && !otherHears ? portSilentForThirdMember(one, other) : Optional.empty());
         Cause cause = closedPort.orElseGet(() -> oneHears == otherHears || isCut(out) || isCut(in)
                 ? Cause.of(CauseCode.PARTITION, other.id(), partitionSentence(one, other) + (isDown(out) ? since(out) : ""), lines)
                 : oneWay(otherHears ? other : one, otherHears ? one : other, other.id(), lines));
@@ -62,6 +63,14 @@ final class LinkTrouble {
         return out != null && out.cause().equals("connection_broken") && out.breaks() >= BREAKS_MIN && isReliable(in)
                 ? Optional.of(portSilent(caller, out, lines))
                 : Optional.empty();
+    }
+
+    /// The target receives no messages from the caller, and its port does not answer a third member either. So the port is at fault, even
+    /// if a proxy keeps the caller's connection open.
+    private Optional<Cause> portSilentForThirdMember(Evidence caller, Evidence target) {
+        return state.members().stream().filter(third -> third != caller && third != target).map(third -> disconnected(third, target))
+                .flatMap(Optional::stream).filter(cause -> cause.code() == CauseCode.PEER_PORT_SILENT && cause.member() == target.id())
+                .findFirst();
     }
 
     /// A member also ends a connection if it receives no messages from its peer. That says nothing about the peer's port.

@@ -268,4 +268,16 @@ class LinkTroubleTest extends ThreeMembers {
         assertThat(newest().first().code()).isEqualTo(CauseCode.PEER_PORT_SILENT);
         assertThat(newest().first().member()).isEqualTo(3);
     }
+
+    @Test
+    void aPortThatDoesNotAnswerAThirdMemberExplainsWhyTheLeadersMessagesAreLost() {
+        three.lastHeard(1, 6_000);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.ONE_WAY);
+        two.link(3, "connection_broken", "the connection was closed");
+        assertThat(newest().causes()).extracting(Cause::code).containsOnly(CauseCode.PEER_PORT_SILENT);
+        one.linkSinceMillis = 114;
+        one.link(3, "connection_broken", "the connection was closed");
+        assertThat(newest().causes()).extracting(Cause::code).as("while the leader reconnects").containsOnly(CauseCode.PEER_PORT_SILENT);
+        assertThat(newest().first().member()).isEqualTo(3);
+    }
 }
