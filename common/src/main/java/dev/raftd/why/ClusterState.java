@@ -119,6 +119,17 @@ final class ClusterState {
         };
     }
 
+    /// How a member's process exited, as reported by the other members.
+    Optional<Evidence.Exit> exit(long id) {
+        return members.values().stream().map(e -> link(e, id)).flatMap(Optional::stream).map(Evidence.Link::exit).filter(Objects::nonNull)
+                .min(Comparator.comparingLong(Evidence.Exit::agoMillis));
+    }
+
+    /// Whether the cause is a member that was stopped on purpose.
+    boolean isPlannedStop(Cause cause) {
+        return cause.code() == CauseCode.EXITED && exit(cause.member()).filter(exit -> exit.status() == 0).isPresent();
+    }
+
     static boolean canConnect(Evidence.Link link) {
         return link.connectMillis() >= 0 && link.connectMillis() < Evidence.Link.CONNECT_MILLIS_MAX;
     }

@@ -42,7 +42,8 @@ final class ElectionReasons {
             return ProcessTrouble.of(e);
         }
         if (state.members().stream().anyMatch(observer -> trouble.isRunning(observer, id))) {
-            return Optional.empty();
+            // a slow voter delays the election, unless it is still the leader
+            return state.members().stream().anyMatch(other -> other.lead() == id) ? Optional.empty() : trouble.shortage(id);
         }
         // use the report with the most specific cause
         return state.members().stream().map(observer -> trouble.observed(id, observer)).flatMap(Optional::stream)

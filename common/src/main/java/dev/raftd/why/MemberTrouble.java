@@ -52,7 +52,7 @@ final class MemberTrouble {
     }
 
     private boolean isDown(long id) {
-        return state.isDown(id) || state.member(id) == null && exit(id).isPresent();
+        return state.isDown(id) || state.member(id) == null && state.exit(id).isPresent();
     }
 
     /// A problem that other members observe: wrong cluster, rejected connections, a process that exited, or no response.
@@ -151,7 +151,7 @@ final class MemberTrouble {
         }
         List<String> lines = List.of(requestLine(id).orElse("no request was sent: " + silent.detail()),
                 observer == null ? "no member that answered has heard from " + MemberIds.member(id) : links.line(observer, id));
-        return exit(id).map(exit -> exitCause(id, exit, lines)).or(() -> links.heavyLoss(silent))
+        return state.exit(id).map(exit -> exitCause(id, exit, lines)).or(() -> links.heavyLoss(silent))
                 .or(() -> observer == null ? Optional.empty() : links.sendsOnly(observer, id, lines))
                 .or(() -> Optional.of(noResponse(silent, observer, link, lines)));
     }
@@ -266,12 +266,6 @@ final class MemberTrouble {
         return leading == null
                 ? 0
                 : leading.lags().stream().filter(lag -> lag.peer() == id).mapToLong(Evidence.Lag::millis).reduce(0, Math::max);
-    }
-
-    /// How a member's process exited, as reported by the other members.
-    private Optional<Exit> exit(long id) {
-        return state.members().stream().map(e -> ClusterState.link(e, id)).flatMap(Optional::stream).map(Link::exit)
-                .filter(Objects::nonNull).min(Comparator.comparingLong(Exit::agoMillis));
     }
 
     private static Cause exitCause(long id, Exit exit, List<String> lines) {

@@ -27,6 +27,8 @@ public final class Why {
 
     private static final Set<CauseCode> CATCHING_UP = Set.of(CauseCode.SNAPSHOT_PENDING, CauseCode.PROBING, CauseCode.WINDOW_FULL,
             CauseCode.APPLY_BEHIND, CauseCode.BEHIND);
+    private static final Set<CauseCode> SLOW = Set.of(CauseCode.DISK_STALLED, CauseCode.MEMORY_SHORT, CauseCode.CPU_STARVED,
+            CauseCode.SLOW_NETWORK, CauseCode.LOG_WRITER_QUEUE);
 
     private Why() {}
 
@@ -46,6 +48,8 @@ public final class Why {
         // a learner never delays writes
         Predicate<Cause> concernsLearner = cause -> cause.member() != 0 && !state.voters().contains(cause.member());
         demote(causes, concernsLearner, concernsLearner.negate().and(cause -> cause.code().compareTo(CauseCode.LOG_WRITER_QUEUE) <= 0));
+        // the operator knows about a planned stop, but not that the writes now wait for a slow voter
+        demote(causes, state::isPlannedStop, concernsLearner.negate().and(cause -> SLOW.contains(cause.code())));
         // a member catches up by itself, and its lag often has another cause
         demote(causes, cause -> CATCHING_UP.contains(cause.code()),
                 concernsLearner.negate().and(cause -> cause.code().compareTo(CauseCode.LEADER_UNSTABLE) <= 0));

@@ -110,4 +110,22 @@ class WhyTest extends ThreeMembers {
         assertThat(List.of(CauseCode.QUORUM_LOST, CauseCode.LOG_TOO_OLD, CauseCode.JOINT_CONFIGURATION)).extracting(CauseCode::next)
                 .noneMatch(next -> next.startsWith("start"));
     }
+
+    @Test
+    void aSlowVoterComesBeforeOneThatWasStoppedOnPurpose() {
+        one.shortage = new Evidence.Shortage("cpu_starved", "its limit stopped it for 9 s", 1_000);
+        one.link(3, "", "").match(3, 100).shortage = null;
+        one.exit = new Evidence.Exit(0, "stopped", "it received a signal to stop", 6_000);
+        one.link(2, "connection_refused", "").match(2, 100).lastHeard(2, 9_000);
+        one.committed = one.applied = 100;
+        List<SilentMember> silent = List.of(silent(2, SilentMember.FailureKind.REFUSED), silent(3, SilentMember.FailureKind.NO_ANSWER));
+        assertThat(why(new WhyQuestion.Newest(), silent, one).causes()).extracting(Cause::code)
+                .startsWith(CauseCode.CPU_STARVED, CauseCode.EXITED);
+        one.lead = 0;
+        assertThat(why(new WhyQuestion.Newest(), silent, one).causes()).extracting(Cause::code).as("without a leader")
+                .containsExactly(CauseCode.CPU_STARVED, CauseCode.EXITED);
+        one.exit = new Evidence.Exit(74, "io", "a sync failed", 6_000);
+        one.link(2, "connection_refused", "");
+        assertThat(why(new WhyQuestion.Newest(), silent, one).first().code()).as("a failure").isEqualTo(CauseCode.EXITED);
+    }
 }
