@@ -173,9 +173,10 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param snapshot         the snapshot being sent; null for none
     /// @param exit             why the peer's process ended; null if the peer reported no exit or has reconnected since
     /// @param shortage         the peer's lack of CPU or memory; null if the peer reported none, or has been running without one since
+    /// @param exits            how many exits the peer reported in the last minute; 0 if it has reported none for 20 seconds
     public record Link(long peer, String url, boolean connected, long sinceMillis, int breaks, String cause, String detail, int queued,
             int queuedMax, long droppedAgoMillis, long connectMillis, PacketLoss loss,
-            @Nullable SnapshotProgress snapshot, @Nullable Exit exit, @Nullable Shortage shortage) {
+            @Nullable SnapshotProgress snapshot, @Nullable Exit exit, @Nullable Shortage shortage, int exits) {
         /// Timeout of a connection attempt.
         public static final long CONNECT_MILLIS_MAX = 2_000;
         /// Twice the default heartbeat interval.

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Detects processes, leaders and connections that fail repeatedly. The cluster looks healthy between failures, so its current state
 /// alone does not reveal the problem.
@@ -20,12 +20,15 @@ record Instability(ClusterState state) {
     /// Causes that are normal for a short time. Repeated failures are listed before them.
     private static final Set<CauseCode> MOMENTARY = Set.of(CauseCode.SPLIT_VOTE, CauseCode.PRE_VOTE_REJECTED, CauseCode.LEASE_HELD,
             CauseCode.ELECTION_RUNNING, CauseCode.IN_FLIGHT, CauseCode.NOTHING_WAITS);
+    /// What a member looks like while it restarts.
+    private static final Set<CauseCode> RESTART_SYMPTOMS = Set.of(CauseCode.UNREACHABLE, CauseCode.PAUSED, CauseCode.PARTITION,
+            CauseCode.ONE_WAY, CauseCode.PEER_PORT_SILENT);
 
     /// Adds the repeated failures after the lasting causes and before the momentary ones.
     Diagnosis addTo(Diagnosis diagnosis) {
-        List<Cause> repeated = new ArrayList<>(
-                state.members().stream().filter(Instability::isCrashLooping).map(Instability::crashLoop).toList());
-        repeated.addAll(links());
+        List<Cause> loops = crashLoops();
+        List<Cause> repeated = new ArrayList<>(loops);
+        repeated.addAll(links(loops));
         int changes = state.members().stream().mapToInt(Evidence::leaderChanges).max().orElse(0);
         if (changes >= REPEATED_MIN) {
             repeated.add(Cause.of(CauseCode.LEADER_UNSTABLE, 0, "the leader changed " + changes + " times in the last minute",
@@ -34,12 +37,38 @@ record Instability(ClusterState state) {
         return diagnosis.withProblems(repeated, code -> !MOMENTARY.contains(code));
     }
 
-    private static boolean isCrashLooping(@Nullable Evidence e) {
-        return e != null && e.starts() >= REPEATED_MIN && e.status() != null && e.status().uptimeMillis() < STABLE_MILLIS;
+    /// Whether a crash loop explains the cause. An exit with an error is not such a symptom, because it explains the loop.
+    boolean isSymptomOfCrashLoop(Cause cause) {
+        return (RESTART_SYMPTOMS.contains(cause.code()) || state.isPlannedStop(cause)) && affects(crashLoops(), cause.member());
     }
 
-    private static Cause crashLoop(Evidence e) {
-        return Cause.of(CauseCode.CRASH_LOOP, e.id(), MemberIds.member(e.id()) + " started " + e.starts() + " times in the last minute");
+    private static boolean affects(List<Cause> loops, long id) {
+        return loops.stream().anyMatch(loop -> loop.member() == id);
+    }
+
+    private List<Cause> crashLoops() {
+        return state.allIds().stream().map(this::crashLoop).flatMap(Optional::stream).toList();
+    }
+
+    /// A running member counts its own starts. While it is down, the others know how often it exited.
+    private Optional<Cause> crashLoop(long id) {
+        Evidence e = state.member(id);
+        if (e != null && e.status() != null) {
+            return e.starts() >= REPEATED_MIN && e.status().uptimeMillis() < STABLE_MILLIS
+                    ? Optional.of(Cause.of(CauseCode.CRASH_LOOP, id,
+                            MemberIds.member(id) + " started " + e.starts() + " times in the last minute"))
+                    : Optional.empty();
+        }
+        // if the connection has lasted, the exits were those of a second process with the same id
+        int exits = state.members().stream().map(other -> ClusterState.link(other, id)).flatMap(Optional::stream)
+                .filter(link -> !isStable(link)).mapToInt(Link::exits).max().orElse(0);
+        return exits >= REPEATED_MIN
+                ? Optional.of(Cause.of(CauseCode.CRASH_LOOP, id, MemberIds.member(id) + " exited " + exits + " times in the last minute"))
+                : Optional.empty();
+    }
+
+    private static boolean isStable(Link link) {
+        return link.connected() && link.sinceMillis() >= STABLE_MILLIS;
     }
 
     private static String leaderChangesLine(Evidence e) {
@@ -48,12 +77,12 @@ record Instability(ClusterState state) {
     }
 
     /// Returns one cause per pair of members, even if the connections in both directions break.
-    private List<Cause> links() {
+    private List<Cause> links(List<Cause> loops) {
         Map<Set<Long>, Cause> pairs = new LinkedHashMap<>();
         for (Evidence e : state.members()) {
             for (Link link : e.links()) {
-                boolean isExplained = isCrashLooping(state.member(link.peer()));
-                if (!isExplained && link.breaks() >= REPEATED_MIN && !(link.connected() && link.sinceMillis() >= STABLE_MILLIS)) {
+                boolean isExplained = affects(loops, link.peer());
+                if (!isExplained && link.breaks() >= REPEATED_MIN && !isStable(link)) {
                     pairs.putIfAbsent(Set.of(e.id(), link.peer()), unstableLink(e, link));
                 }
             }

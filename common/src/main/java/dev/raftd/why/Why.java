@@ -50,6 +50,8 @@ public final class Why {
         demote(causes, concernsLearner, concernsLearner.negate().and(cause -> cause.code().compareTo(CauseCode.LOG_WRITER_QUEUE) <= 0));
         // the operator knows about a planned stop, but not that the writes now wait for a slow voter
         demote(causes, state::isPlannedStop, concernsLearner.negate().and(cause -> SLOW.contains(cause.code())));
+        // a member in a crash loop is down or still connecting most of the time
+        demote(causes, new Instability(state)::isSymptomOfCrashLoop, cause -> cause.code() == CauseCode.CRASH_LOOP);
         // a member catches up by itself, and its lag often has another cause
         demote(causes, cause -> CATCHING_UP.contains(cause.code()),
                 concernsLearner.negate().and(cause -> cause.code().compareTo(CauseCode.LEADER_UNSTABLE) <= 0));

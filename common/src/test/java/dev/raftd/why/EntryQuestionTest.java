@@ -35,7 +35,7 @@ class EntryQuestionTest extends ThreeMembers {
         one.link(new Link(3, "http://peer3", true, 9_000, 0, "", "", 0, 100, -1, 1, PacketLoss.NONE,
                 new SnapshotProgress(90, 250, 1_000, 700),
                 null,
-                null));
+                null, 0));
         three.applied = 0;
         three.last = 0;
         assertThat(newest().first().code()).isEqualTo(CauseCode.SNAPSHOT_PENDING);
@@ -44,7 +44,7 @@ class EntryQuestionTest extends ThreeMembers {
 
     @Test
     void aFullQueueToAMemberIsReported() {
-        one.match(3, 0).link(new Link(3, "http://peer3", true, 9_000, 0, "", "", 100, 100, 10, 1, PacketLoss.NONE, null, null, null));
+        one.match(3, 0).link(new Link(3, "http://peer3", true, 9_000, 0, "", "", 100, 100, 10, 1, PacketLoss.NONE, null, null, null, 0));
         three.applied = 0;
         three.last = 0;
         assertThat(newest().first().code()).isEqualTo(CauseCode.SEND_QUEUE_FULL);

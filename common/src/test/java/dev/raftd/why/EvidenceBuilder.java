@@ -81,6 +81,7 @@ final class EvidenceBuilder {
     int breaks;
     int leaderChanges;
     int starts;
+    int exits;
     Exit exit;
     Shortage shortage;
     List<Alarm> alarms = List.of();
@@ -101,7 +102,7 @@ final class EvidenceBuilder {
     EvidenceBuilder link(long to, String cause, String detail) {
         links.put(to,
                 new Link(to, "http://peer" + to, cause.isEmpty(), linkSinceMillis, breaks, cause, detail, 0, 100, -1, connectMillis,
-                        new Evidence.PacketLoss(lossPercent, timeouts, gaps), null, exit, shortage));
+                        new Evidence.PacketLoss(lossPercent, timeouts, gaps), null, exit, shortage, exits));
         return this;
     }
 

@@ -7,6 +7,7 @@ import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence.PacketLoss;
 import dev.raftd.api.Evidence.Writer;
 import dev.raftd.api.Evidence;
+import dev.raftd.why.ClusterEvidence.SilentMember.FailureKind;
 import dev.raftd.why.Why.WhyQuestion;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -38,8 +39,8 @@ class InstabilityTest extends ThreeMembers {
         assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.LINK_UNSTABLE);
         assertThat(newest().first().member()).isEqualTo(3);
         assertThat(newest().first().sentence()).isEqualTo("the connection from member 1 to member 3 broke 8 times in the last minute");
-        one.link(new Link(3, "http://peer3", true, 20_000, 8, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null));
-        three.link(new Link(1, "http://peer1", true, 20_000, 8, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null));
+        one.link(new Link(3, "http://peer3", true, 20_000, 8, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null, 0));
+        three.link(new Link(1, "http://peer1", true, 20_000, 8, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null, 0));
         assertThat(newest().healthy()).as("repaired").isTrue();
     }
 
@@ -53,5 +54,30 @@ class InstabilityTest extends ThreeMembers {
         assertThat(newest().first().code()).as("one restart").isEqualTo(CauseCode.LINK_UNSTABLE);
         three.starts = 8;
         assertThat(newest().causes()).extracting(Cause::code, Cause::member).containsExactly(tuple(CauseCode.CRASH_LOOP, 3L));
+    }
+
+    private List<Cause> causesIfThreeIsDown() {
+        one.link(3, "connection_refused", "").match(3, 100).lastHeard(3, 9_000);
+        return why(new WhyQuestion.Newest(), List.of(silent(3, FailureKind.REFUSED)), one, two).causes();
+    }
+
+    @Test
+    void aCrashLoopIsReportedWhileTheMemberIsDown() {
+        one.exit = new Evidence.Exit(0, "stopped", "it received a signal to stop", 2_000);
+        one.exits = 4;
+        assertThat(causesIfThreeIsDown()).extracting(Cause::code).containsExactly(CauseCode.EXITED);
+        one.exits = one.breaks = 5;
+        assertThat(causesIfThreeIsDown()).extracting(Cause::code).containsExactly(CauseCode.CRASH_LOOP, CauseCode.EXITED);
+        assertThat(causesIfThreeIsDown().getFirst().sentence()).isEqualTo("member 3 exited 5 times in the last minute");
+        one.exit = new Evidence.Exit(74, "io", "a sync failed", 2_000);
+        assertThat(causesIfThreeIsDown()).extracting(Cause::code).as("the error explains the loop")
+                .containsExactly(CauseCode.EXITED, CauseCode.CRASH_LOOP);
+    }
+
+    @Test
+    void theExitsOfASecondProcessDoNotConcernARunningMember() {
+        one.exits = 8;
+        one.link(3, "", "");
+        assertThat(newest().healthy()).isTrue();
     }
 }

@@ -233,7 +233,7 @@ class MemberTroubleTest extends ThreeMembers {
 
     private Cause firstIfRefused(long id, String peerUrl) {
         one.link(new Link(id, peerUrl, false, 9_000, 0, "connection_refused", "", 0, 100, -1, 1, Evidence.PacketLoss.NONE, null, null,
-                null));
+                null, 0));
         return why(new WhyQuestion.Newest(), List.of(silent(id, FailureKind.REFUSED)), one, two, three).first();
     }
 }

@@ -69,7 +69,7 @@ public final class Samples {
         boolean leads = status.raft().lead() == status.self().id();
         List<LastHeard> heard = Stream.of(members).filter(m -> m.id() != status.self().id()).map(m -> new LastHeard(m.id(), 0)).toList();
         List<Link> links = heard.stream()
-                .map(h -> new Link(h.peer(), "http://peer", true, 9_000, 0, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null))
+                .map(h -> new Link(h.peer(), "http://peer", true, 9_000, 0, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null, 0))
                 .toList();
         return new Evidence(status.self().id(), status.self().clusterId(), 100, 10, null, status.raft().role(), status.raft().term(),
                 status.raft().lead(), 0, 0, List.of(members),

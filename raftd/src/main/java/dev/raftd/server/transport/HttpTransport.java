@@ -161,7 +161,9 @@ public final class HttpTransport implements Transport, AutoCloseable {
     @Override
     public List<Evidence.Link> links() {
         return new TreeMap<>(links).entrySet().stream()
-                .map(e -> e.getValue().evidence(notices.exit(e.getKey()), notices.shortage(e.getKey()))).toList();
+                .map(e -> e.getValue().evidence(notices.exit(e.getKey()), notices.shortage(e.getKey()),
+                        notices.exits(e.getKey(), System.nanoTime())))
+                .toList();
     }
 
     private void heard(long peer) {

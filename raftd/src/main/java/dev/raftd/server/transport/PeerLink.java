@@ -97,7 +97,8 @@ final class PeerLink {
     ///
     /// @param exit     how the peer's process ended; null if it sent no notice or has connected since
     /// @param shortage the resource that the peer is short of; null if it sent no notice or the notice has expired
-    Evidence.Link evidence(Evidence.@Nullable Exit exit, Evidence.@Nullable Shortage shortage) {
+    /// @param exits    how many exits the peer reported recently
+    Evidence.Link evidence(Evidence.@Nullable Exit exit, Evidence.@Nullable Shortage shortage, int exits) {
         LinkStatus now = status;
         boolean connected = now.cause.isEmpty();
         return new Evidence.Link(context.peer(), url().replaceFirst("/$", ""), connected, millisSince(now.sinceNanos),
@@ -105,7 +106,7 @@ final class PeerLink {
                 now.detail, queue.size(),
                 context.limits().queue().messagesMax(), hasDropped ? millisSince(droppedNanos) : -1, timer.millis(),
                 new Evidence.PacketLoss(timer.lossPercent(), timer.timeouts(), timer.gaps()), snapshots.progress(),
-                exit, shortage);
+                exit, shortage, exits);
     }
 
     static long millisSince(long nanos) {

@@ -1,6 +1,7 @@
 package dev.raftd.server.transport;
 
 import dev.raftd.api.Evidence;
+import dev.raftd.server.inspect.RecentValues;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -8,15 +9,33 @@ import org.jspecify.annotations.Nullable;
 /// Keeps the last [ProcessNotice] of each peer. A notice expires if the peer is still sending messages 15 seconds later. An exit notice is
 /// also dropped when the peer reconnects. Thread-safe.
 final class PeerNotices {
+    private static final int EXITS_WINDOW_SECONDS = 60;
+    /// After this long without an exit, earlier exits no longer count.
+    private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(20);
+
     private record ReceivedNotice(ProcessNotice notice, long atNanos) {}
 
+    private record RecentExits(RecentValues counts, long lastNanos) {}
+
     private final ConcurrentHashMap<Long, ReceivedNotice> lastNotices = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Long, RecentExits> exits = new ConcurrentHashMap<>();
 
     /// @param peer a member; notices from other senders are not kept, which bounds the number of notices
     void received(long peer, ProcessNotice notice) {
         // a member may still report a shortage while it exits
         lastNotices.merge(peer, new ReceivedNotice(notice, System.nanoTime()),
                 (older, newer) -> older.notice.status() != null && notice.status() == null ? older : newer);
+        if (notice.status() != null) {
+            long nowNanos = System.nanoTime();
+            exits.merge(peer, new RecentExits(new RecentValues(Long::sum, EXITS_WINDOW_SECONDS), nowNanos),
+                    (older, _) -> new RecentExits(older.counts, nowNanos)).counts.add(1, nowNanos);
+        }
+    }
+
+    /// See [Evidence.Link#exits].
+    int exits(long peer, long nowNanos) {
+        RecentExits recent = exits.get(peer);
+        return recent == null || nowNanos - recent.lastNanos >= STABLE_NANOS ? 0 : (int) recent.counts.at(nowNanos);
     }
 
     void connected(long peer) {

@@ -29,7 +29,7 @@ class IncidentWatchTest {
 
     private static Link link(String cause, long connectMillis, Exit exit) {
         return new Link(2, "http://peer2", cause.isEmpty(), 9_000, 0, cause, "", 0, 100, -1, connectMillis, PacketLoss.NONE, null, exit,
-                null);
+                null, 0);
     }
 
     /// Takes the next second's sample, and returns the incidents that it added.

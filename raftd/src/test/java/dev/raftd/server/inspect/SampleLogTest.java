@@ -15,7 +15,8 @@ class SampleLogTest {
     @Test
     void aSampleIsKeptForEachTenSecondsOfTheLastHour() {
         SampleLog log = new SampleLog(new LogProgress());
-        List<Link> links = List.of(new Link(2, "http://peer2", true, 9_000, 0, "", "", 0, 100, -1, 7, PacketLoss.NONE, null, null, null));
+        List<Link> links = List
+                .of(new Link(2, "http://peer2", true, 9_000, 0, "", "", 0, 100, -1, 7, PacketLoss.NONE, null, null, null, 0));
         for (int second = 0; second < 2 * HOUR_SECONDS; second++) {
             log.sample(links, null, 12, second * 1_000L);
         }

@@ -71,7 +71,7 @@ class FiringAlertsTest {
             return new Evidence.Link(9, "http://peer9", connected, 1, 0, connected ? "" : "silent", "", 0, 1, -1, connectMillis,
                     PacketLoss.NONE, null,
                     null,
-                    null);
+                    null, 0);
         }
 
         Map<String, String> scrape() {

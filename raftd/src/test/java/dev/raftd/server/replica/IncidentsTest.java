@@ -38,7 +38,7 @@ class IncidentsTest {
         return new Link(peer, TestCluster.peerUrl(peer), connected, 2_000, 0, connected ? "" : "connection_refused", "", 0, 100, -1, 1,
                 PacketLoss.NONE,
                 null, null,
-                null);
+                null, 0);
     }
 
     private static void sampleTwice(TestCluster cluster, Inspector inspector) {

@@ -197,4 +197,16 @@ class LinkEvidenceTest {
         notices.received(2, new ProcessNotice(null, "memory_short", "its heap of 64 MiB is 87 % full"));
         assertThat(notices.exit(2)).isNotNull();
     }
+
+    @Test
+    void exitsAreCountedAcrossReconnectionsUntilThePeerIsStable() {
+        PeerNotices notices = new PeerNotices();
+        for (int i = 0; i < 3; i++) {
+            notices.received(2, new ProcessNotice(0, "stopped", "it received a signal to stop"));
+            notices.connected(2);
+            notices.received(2, new ProcessNotice(null, "cpu_starved", "it waited for 4 s"));
+        }
+        assertThat(notices.exits(2, System.nanoTime())).isEqualTo(3);
+        assertThat(notices.exits(2, System.nanoTime() + TimeUnit.SECONDS.toNanos(20))).isZero();
+    }
 }

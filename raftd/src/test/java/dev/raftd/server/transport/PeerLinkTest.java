@@ -71,7 +71,7 @@ class PeerLinkTest {
                 return handshake(peer);
             });
             awaitDelivery(link, b);
-            assertThat(link.evidence(null, null).connected()).isTrue();
+            assertThat(link.evidence(null, null, 0).connected()).isTrue();
             link.close();
         }
     }
@@ -137,7 +137,7 @@ class PeerLinkTest {
             }
             // the link reconnects only after it has counted the last break
             peer.accept(false);
-            assertThat(link.evidence(null, null).breaks()).isEqualTo(3);
+            assertThat(link.evidence(null, null, 0).breaks()).isEqualTo(3);
             link.close();
         }
     }
@@ -199,16 +199,16 @@ class PeerLinkTest {
             PeerLink link = link(a, peer.url(), this::handshake);
             try (Socket unread = peer.listening.accept()) {
                 unread.getOutputStream().write("HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-                while (!link.evidence(null, null).connected()) {
+                while (!link.evidence(null, null, 0).connected()) {
                     Thread.yield();
                 }
                 link.heard(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
                 for (int index = 1; index < 500; index++) {
                     link.send(append(index, 100_000));
                 }
-                assertThat(link.evidence(null, null).queued()).isPositive();
+                assertThat(link.evidence(null, null, 0).queued()).isPositive();
                 a.unreachable.take();
-                assertThat(link.evidence(null, null).detail()).startsWith("the peer accepted no data");
+                assertThat(link.evidence(null, null, 0).detail()).startsWith("the peer accepted no data");
             }
             link.close();
         }
