@@ -70,7 +70,7 @@ final class MemberTrouble {
         }
         if (observer != null && link != null && LinkTrouble.isDown(link) && wasAddedWithClientPort(observer, link)) {
             return Optional.of(new Cause(CauseCode.PEER_PORT_SILENT, id,
-                    MemberIds.member(id) + " does not answer at its peer URL " + link.url() + ", which has the other members' client port",
+                    MemberIds.member(id) + " does not answer at its peer URL " + link.url() + "; the other members use that port for clients",
                     "if that is its client URL, remove the member ('raftctl members remove') and add it with its peer URL; "
                             + "otherwise start the member if it is not running",
                     List.of(links.line(observer, id)), 0));
@@ -78,11 +78,13 @@ final class MemberTrouble {
         return state.member(id) == null ? absent(id, observer, link) : Optional.empty();
     }
 
-    /// Whether a member that has never served clients has a peer URL with the port on which all other members serve their clients.
+    /// Whether a learner that has never served clients has a peer URL with the port on which all other members serve their clients.
     private static boolean wasAddedWithClientPort(Evidence observer, Link link) {
         String port = port(link.url());
         List<Member> serving = observer.members().stream().filter(m -> m.clientUrl() != null).toList();
-        return !port.isEmpty() && !serving.isEmpty() && serving.stream().allMatch(
+        // a voter may be needed for the quorum, and could then not be removed
+        boolean isLearner = observer.members().stream().anyMatch(m -> m.id() == link.peer() && m.learner());
+        return isLearner && !port.isEmpty() && !serving.isEmpty() && serving.stream().allMatch(
                 m -> m.id() != link.peer() && port.equals(port(Objects.requireNonNull(m.clientUrl()))) && !port.equals(port(m.peerUrl())));
     }
 

@@ -228,7 +228,7 @@ class MemberTroubleTest extends ThreeMembers {
         one.match(4, 0);
         assertThat(firstIfRefused(4, "http://four:2380").code()).as("it has not started").isEqualTo(CauseCode.UNREACHABLE);
         assertThat(firstIfRefused(4, "http://four:2379").sentence())
-                .isEqualTo("member 4 does not answer at its peer URL http://four:2379, which has the other members' client port");
+                .isEqualTo("member 4 does not answer at its peer URL http://four:2379; the other members use that port for clients");
     }
 
     private Cause firstIfRefused(long id, String peerUrl) {
