@@ -47,7 +47,7 @@ final class CollectionTrigger implements Runnable {
         this.oldBytes = oldBytes;
         this.heapBytesMax = heapBytesMax;
         this.collection = collection;
-        // a store that was just loaded has no garbage, and a collection would slow down the replay of the log
+        // a store that was just loaded has little garbage, and a collection would slow down the replay of the log
         liveBytes = oldBytes.getAsLong();
     }
 

@@ -30,7 +30,7 @@ final class ChunkedCalls {
 
     /// One whole store always fits, so that a long backup does not exceed the limit by itself.
     private boolean isOverLimit() {
-        long largest = views.values().stream().mapToLong(view -> view.usage().bytes()).max().orElse(0);
+        long largest = views.values().stream().mapToLong(StoreView::heldBytes).max().orElse(0);
         return StoreView.retainedBytes(views.values()) > Math.max(retainedBytesMax, largest);
     }
 

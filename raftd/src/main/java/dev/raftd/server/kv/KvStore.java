@@ -401,6 +401,11 @@ public final class KvStore {
         return new WriteResult.Applied(revision);
     }
 
+    /// Whether there are compacted versions that were not dropped yet.
+    public boolean isCompacting() {
+        return !continueCompaction(0);
+    }
+
     /// Continues a running compaction.
     ///
     /// @param budget number of old versions to drop

@@ -53,6 +53,11 @@ public final class StoreView implements AutoCloseable {
         return view.usage();
     }
 
+    /// See [View#heldBytes].
+    public long heldBytes() {
+        return view.heldBytes();
+    }
+
     /// An upper estimate of the data that some views keep in memory in addition to the newest of them. Views may already be closed.
     public static long retainedBytes(Collection<StoreView> views) {
         List<StoreView> sorted = views.stream().sorted(Comparator.comparingLong(StoreView::appliedIndex)).toList();

@@ -27,12 +27,16 @@ final class MemoryView implements View {
     }
 
     @Override
+    public long heldBytes() {
+        return usage().bytes() + state.compactedBytes();
+    }
+
+    @Override
     public long bytesBeyond(View newer) {
-        long bytes = usage().bytes() + state.compactedBytes();
         // a store that was loaded from a snapshot shares nothing with its predecessor
         return newer instanceof MemoryView other && other.owner == owner
-                ? Math.min(bytes, Math.abs(other.state.releasedBytes() - state.releasedBytes()))
-                : bytes;
+                ? Math.min(heldBytes(), Math.abs(other.state.releasedBytes() - state.releasedBytes()))
+                : heldBytes();
     }
 
     private void requireReadable(long revision) {

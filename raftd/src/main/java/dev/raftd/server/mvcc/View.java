@@ -15,6 +15,9 @@ public interface View extends AutoCloseable {
 
     Usage usage();
 
+    /// The size of the data that this view keeps in memory, including compacted versions that were not dropped yet.
+    long heldBytes();
+
     /// An upper estimate of the data that this view keeps in memory in addition to a newer view. Either view may be closed.
     long bytesBeyond(View newer);
 

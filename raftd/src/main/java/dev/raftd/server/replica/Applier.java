@@ -119,7 +119,7 @@ final class Applier implements StoreObserver {
     ///
     /// @param budget number of old versions to drop
     void continueCompaction(int budget) {
-        if (!store.continueCompaction(0)) {
+        if (store.isCompacting()) {
             store.continueCompaction(budget);
             // the content is the same, but the published store would keep the dropped versions in memory until the next entry
             store.publish();

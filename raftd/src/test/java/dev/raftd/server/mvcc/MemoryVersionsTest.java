@@ -84,7 +84,8 @@ final class MemoryVersionsTest {
             versions.compact(3, 100);
             try (View after = versions.publish(at(3, 3))) {
                 assertThat(before.usage().bytes()).isLessThan(200);
-                assertThat(before.bytesBeyond(after)).isBetween(10_000L, 10_200L);
+                assertThat(before.bytesBeyond(after)).isBetween(10_000L, before.heldBytes());
+                assertThat(after.heldBytes()).isEqualTo(after.usage().bytes());
             }
         }
     }
