@@ -70,7 +70,8 @@ final class MemberTrouble {
         }
         if (observer != null && link != null && LinkTrouble.isDown(link) && wasAddedWithClientPort(observer, link)) {
             return Optional.of(new Cause(CauseCode.PEER_PORT_SILENT, id,
-                    MemberIds.member(id) + " does not answer at its peer URL " + link.url() + "; the other members use that port for clients",
+                    MemberIds.member(id) + " does not answer at its peer URL " + link.url()
+                            + "; the other members use that port for clients",
                     "if that is its client URL, remove the member ('raftctl members remove') and add it with its peer URL; "
                             + "otherwise start the member if it is not running",
                     List.of(links.line(observer, id)), 0));

@@ -39,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /// Creates the evidence of a member of a cluster with members 1, 2 and 3 and leader 1. Without changes, the cluster is healthy.
 final class EvidenceBuilder {
@@ -129,8 +130,9 @@ final class EvidenceBuilder {
 
     Evidence evidence() {
         String role = leads() ? "StateLeader" : lead == 0 ? "StatePreCandidate" : "StateFollower";
-        List<Member> members = LongStream.rangeClosed(1, 3)
-                .mapToObj(m -> new Member(m, peerUrl + m, "http://client" + m + clientPort, false, m == lead)).toList();
+        List<Member> members = Stream.concat(
+                LongStream.rangeClosed(1, 3).mapToObj(m -> new Member(m, peerUrl + m, "http://client" + m + clientPort, false, m == lead)),
+                learners.stream().filter(m -> m > 3).map(m -> new Member(m, peerUrl + m, null, true, false))).toList();
         return new Evidence(id, clusterId, tickMillis, 10, notServingReason, role, term, lead, leaderChanges, starts, members,
                 loopAnswers ? status(role) : null,
                 loopAnswers ? new Election(0, 1_500, lead != 0, true, false, lastTerm, List.of(), List.of()) : null,
