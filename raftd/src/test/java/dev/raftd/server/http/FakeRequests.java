@@ -159,6 +159,7 @@ public final class FakeRequests implements Requests, Inspection {
     }
 
     synchronized StoreView view() {
+        store.compactAfterWrites();
         store.publish();
         return store.view();
     }
