@@ -13,8 +13,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongPredicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out why a member does not participate, from the evidence of the others.
@@ -23,7 +21,6 @@ final class MemberTrouble {
     private static final int GAPS_MIN = 4;
     /// The term of the entries that a member writes before its cluster has elected a leader.
     private static final long BOOTSTRAP_TERM = 1;
-    private static final Pattern PORT = Pattern.compile(":(\\d+)/?$");
 
     private final ClusterState state;
     private final LinkTrouble links;
@@ -91,8 +88,8 @@ final class MemberTrouble {
 
     /// Empty if the URL has no port.
     private static String port(String url) {
-        Matcher port = PORT.matcher(url);
-        return port.find() ? port.group(1) : "";
+        String last = url.substring(url.lastIndexOf(':') + 1).replace("/", "");
+        return last.chars().allMatch(Character::isDigit) ? last : "";
     }
 
     /// If the member has ever had a leader, it belongs to another cluster, and its data may matter. Otherwise, it was meant to join this
