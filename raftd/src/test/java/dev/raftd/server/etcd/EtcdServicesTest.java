@@ -413,7 +413,8 @@ final class EtcdServicesTest {
     void aStreamedRangeWaitsForTheClientAndKeepsItsRevision() throws InterruptedException {
         put("k/a", "1");
         TestCall stream = rangeStream(false);
-        assertThat(stream.pending()).isZero();
+        // the first call of pending waits for the request, the second one for its read, which must precede the put
+        assertThat(stream.pending() + stream.pending()).isZero();
         put("k/b", "1");
         assertThat(stream.pending()).isZero();
         stream.resume();
