@@ -68,6 +68,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -102,6 +103,8 @@ public final class Raftd {
     private static final long RECORDING_BYTES = 16 << 20;
     private static final int SAVE_SECONDS = 10;
     private static final Duration NOTICE_TIMEOUT = Duration.ofMillis(300);
+    /// The pauses make a routine snapshot take about six seconds longer.
+    private static final Duration SNAPSHOT_PAUSE = Duration.ofMillis(15);
 
     private final RaftdConfig config;
     private final ProcessExit exit;
@@ -477,7 +480,8 @@ public final class Raftd {
         int timeoutTicks = Math.max(1,
                 Math.toIntExact(config.timing().requestTimeout().toMillis() / config.timing().heartbeat().toMillis()));
         ReplicaConfig.ReplicaLimits limits = new ReplicaConfig.ReplicaLimits(timeoutTicks, d.waitingMax(),
-                new ReplicaConfig.Compaction(tuning.snapshotLogBytes(), tuning.retainEntries(), config.clients().etcd().snapshotEntries()),
+                new ReplicaConfig.Compaction(tuning.snapshotLogBytes(), tuning.retainEntries(), config.clients().etcd().snapshotEntries(),
+                        () -> LockSupport.parkNanos(SNAPSHOT_PAUSE.toNanos())),
                 d.promoteLagMax(), d.readys(), d.flow().withinHeap(Runtime.getRuntime().maxMemory()), d.stalledMillis());
         StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(config.id(), config.name(), clusterId(), BuildVersion.NUMBER,
                 new StatusResponse.Urls(config.addresses().listenPeer().url(), config.addresses().advertiseClient().url()),

@@ -21,6 +21,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import okhttp3.Call;
 import okhttp3.Callback;
+import okhttp3.ConnectionSpec;
 import okhttp3.Dispatcher;
 import okhttp3.HttpUrl;
 import okhttp3.MediaType;
@@ -70,6 +71,7 @@ final class GrpcForwarder {
         client = new OkHttpClient.Builder().dispatcher(dispatcher)
                 .socketFactory(new ForwardingSockets())
                 .protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE))
+                .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
                 .retryOnConnectionFailure(false)
                 .callTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
                 .build();

@@ -5,6 +5,7 @@ import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.inspect.Counters;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.MemberView;
+import dev.raftd.server.storage.Pacer;
 import dev.raftd.server.storage.SegmentedLog;
 import dev.raftd.server.storage.SnapshotStore;
 import dev.raftd.server.storage.StorageException;
@@ -20,6 +21,9 @@ import java.util.function.Consumer;
 ///
 ///     enough applied ─> immutable view ── background ──> file, durable ── log writer ──> marker, log released
 ///                    ── background ──> older files deleted ── loop ──> done
+///
+/// A routine snapshot is paced, so that it does not delay writes. The pauses end as soon as something waits for a snapshot, or the log
+/// grows quickly: a running snapshot keeps compacted versions in memory.
 ///
 /// The two newest snapshots are kept, together with the log since the older one, so that a damaged newest snapshot causes no loss. If there
 /// is no disk space for a snapshot, it is retried after one second, then two, up to once a minute. Confined to the raft loop, except for
@@ -46,6 +50,10 @@ final class Compactor {
     private long logBytes;
     private long coveredBytes;
     private boolean running;
+    /// Belongs to the running snapshot, or to the last one.
+    private Pacer pacer = Pacer.none();
+    /// Whether the disk became full during the running snapshot.
+    private boolean isRoomNeeded;
     /// If a snapshot failed for lack of space: the number of snapshots that the retry keeps. Otherwise 0.
     private int keepOnRetry;
     private long retryMillis = RETRY_MILLIS;
@@ -69,12 +77,17 @@ final class Compactor {
     /// Called with the applied entries, which usually come from one log write.
     void applied(List<Entry> entries) {
         logBytes += SegmentedLog.sizeOf(entries);
+        if (logBytes - coveredBytes > limits.logBytes() / 2) {
+            pacer.hurry();
+        }
     }
 
     /// A received snapshot replaced the store.
     void storeReplaced(long index) {
         logBytes = 0;
         coveredBytes = 0;
+        millisSinceLast = 0;
+        pacer.hurry();
         snapshotCompleted(index);
     }
 
@@ -84,14 +97,16 @@ final class Compactor {
     void ticked(long tickMillis, MemberView view, long term) {
         millisUntilRetry -= tickMillis;
         millisSinceLast += tickMillis;
-        if (keepOnRetry > 0 && millisUntilRetry <= 0) {
-            snapshot(view, term, keepOnRetry);
-        } else if (logBytes >= limits.logBytes() && millisSinceLast >= earlyIntervalMillis(lastSizeBytes)) {
-            maybeSnapshot(view, term, true);
+        if (isRoomNeeded) {
+            makeRoom(view, term);
+        } else if (keepOnRetry > 0 && millisUntilRetry <= 0) {
+            snapshot(view, term, keepOnRetry, false);
+        } else if (keepOnRetry == 0 && logBytes >= limits.logBytes() && millisSinceLast >= earlyIntervalMillis(lastSizeBytes)) {
+            snapshot(view, term, SNAPSHOTS_KEPT, true);
         }
     }
 
-    /// Minimum time between a snapshot of the given size and an early one.
+    /// Minimum time between the start of a snapshot of the given size and an early one.
     static long earlyIntervalMillis(long sizeBytes) {
         return Math.max(EARLY_INTERVAL_MILLIS_MIN, sizeBytes * 1_000 / EARLY_BYTES_PER_SECOND_MAX);
     }
@@ -104,43 +119,51 @@ final class Compactor {
         boolean tooManyEntries = limits.entries() > 0 && view.store().appliedIndex() - lastIndex >= limits.entries();
         boolean due = needed || logBytes >= lastSizeBytes && (tooManyEntries || logBytes >= limits.logBytes());
         if (due && keepOnRetry == 0) {
-            snapshot(view, term, SNAPSHOTS_KEPT);
+            snapshot(view, term, SNAPSHOTS_KEPT, !needed);
         }
     }
 
     /// Takes a snapshot because the disk is full, and keeps no additional log entries for lagging members.
     void makeRoom(MemberView view, long term) {
-        snapshot(view, term, 1);
+        isRoomNeeded = running;
+        snapshot(view, term, 1, false);
     }
 
     /// Takes a snapshot now, unless one is already running.
     ///
     /// @param noSpace called on the loop if there is no disk space
     void take(MemberView view, long term, Runnable noSpace) {
+        pacer.hurry();
         if (!running) {
-            begin(view, term, SNAPSHOTS_KEPT, noSpace);
+            begin(view, term, SNAPSHOTS_KEPT, Pacer.none(), noSpace);
         }
     }
 
-    private void snapshot(MemberView view, long term, int kept) {
+    private void snapshot(MemberView view, long term, int kept, boolean isRoutine) {
+        if (!isRoutine) {
+            pacer.hurry();
+        }
         if (!running && view.store().appliedIndex() != lastIndex) {
-            begin(view, term, kept, () -> scheduleRetry(kept));
+            Pacer next = isRoutine ? new Pacer(view.store().usage().bytes(), limits.pause()) : Pacer.none();
+            begin(view, term, kept, next, () -> scheduleRetry(kept));
         }
     }
 
-    private void begin(MemberView view, long term, int kept, Runnable noSpace) {
+    private void begin(MemberView view, long term, int kept, Pacer next, Runnable noSpace) {
         running = true;
+        pacer = next;
+        millisSinceLast = 0;
         coveredBytes = logBytes;
         StoreView store = view.reader().get();
         SnapshotMetadata metadata = new SnapshotMetadata(view.conf(), store.appliedIndex(), term);
-        background.execute(() -> write(store, metadata, kept, noSpace));
+        background.execute(() -> write(store, metadata, kept, next, noSpace));
     }
 
-    private void write(StoreView store, SnapshotMetadata metadata, int kept, Runnable noSpace) {
+    private void write(StoreView store, SnapshotMetadata metadata, int kept, Pacer steps, Runnable noSpace) {
         try (store) {
-            files.write(store, metadata);
+            files.write(store, metadata, steps);
             long compactTo = kept == 1 ? metadata.index() : compactTo(metadata);
-            writer.enqueueMark(metadata, compactTo, () -> background.execute(() -> deleteOlder(metadata, kept)));
+            writer.enqueueMark(metadata, compactTo, () -> background.execute(() -> deleteOlder(metadata, kept, steps)));
         } catch (StorageException e) {
             if (e.code() != StorageException.StorageFault.NO_SPACE) {
                 onFailure.accept(e);
@@ -162,9 +185,9 @@ final class Compactor {
     }
 
     /// Runs in the background, because deleting a file takes about half a second per GiB.
-    private void deleteOlder(SnapshotMetadata metadata, int kept) {
+    private void deleteOlder(SnapshotMetadata metadata, int kept, Pacer steps) {
         try {
-            files.store().retain(kept, metadata.index());
+            files.store().retain(kept, metadata.index(), steps);
             counters.snapshotsTaken.increment();
             onLoop.accept(() -> finish(metadata.index()));
         } catch (RuntimeException | Error e) {
@@ -187,7 +210,6 @@ final class Compactor {
     private void snapshotCompleted(long index) {
         if (index > lastIndex) {
             lastIndex = index;
-            millisSinceLast = 0;
             lastSizeBytes = files.sizeBytes(index);
         }
         keepOnRetry = 0;

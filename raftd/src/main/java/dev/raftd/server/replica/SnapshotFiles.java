@@ -7,6 +7,7 @@ import dev.raftd.server.kv.SnapshotDecoder;
 import dev.raftd.server.kv.SnapshotEncoder;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.storage.IncomingSnapshot;
+import dev.raftd.server.storage.Pacer;
 import dev.raftd.server.storage.RawSnapshot;
 import dev.raftd.server.storage.SnapshotReader;
 import dev.raftd.server.storage.SnapshotStore;
@@ -50,8 +51,8 @@ public final class SnapshotFiles implements Transport.Snapshots {
     }
 
     /// Writes a store. When it returns, the file is durable and verified.
-    void write(StoreView store, SnapshotMetadata metadata) {
-        try (SnapshotWriter writer = files.begin(metadata)) {
+    void write(StoreView store, SnapshotMetadata metadata, Pacer pacer) {
+        try (SnapshotWriter writer = files.begin(metadata, pacer)) {
             SnapshotEncoder.encode(store, writer);
             writer.commit();
         }

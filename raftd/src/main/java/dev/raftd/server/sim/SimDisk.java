@@ -316,6 +316,11 @@ public final class SimDisk implements Disk {
     }
 
     @Override
+    public boolean hasOtherNames(String name) {
+        return false;
+    }
+
+    @Override
     public List<FileSize> list() {
         machine.requireUp();
         List<FileSize> list = new ArrayList<>(files.size());

@@ -184,6 +184,11 @@ public final class RealDisk implements Disk {
     }
 
     @Override
+    public boolean hasOtherNames(String name) throws IOException {
+        return (int) Files.getAttribute(path.resolve(name), "unix:nlink", LinkOption.NOFOLLOW_LINKS) > 1;
+    }
+
+    @Override
     public List<FileSize> list() throws IOException {
         List<FileSize> files = new ArrayList<>();
         try (var stream = Files.newDirectoryStream(path)) {

@@ -29,6 +29,10 @@ final class SnapshotScrub {
     ///
     /// @throws StorageException CORRUPT
     long step(long bytesMax) throws IOException {
+        if (open != null && !store.list().contains(open.info)) {
+            // an open file keeps its disk space
+            close();
+        }
         long bytes = 0;
         while (bytes < bytesMax && (open != null || !waiting.isEmpty())) {
             Info info = open != null ? open.info : waiting.remove();

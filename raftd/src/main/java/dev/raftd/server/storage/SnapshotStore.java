@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,6 +34,8 @@ public final class SnapshotStore {
     /// Immutable and replaced as a whole, so that the raft loop and status requests can read it while another thread waits for the disk.
     private volatile List<Info> infos = List.of();
     private final List<String> unreadable = new ArrayList<>();
+    /// Files that were opened for loading or sending, and may still be open.
+    private final Set<String> opened = new HashSet<>();
     private long nextTemporaryId;
 
     private SnapshotStore(Disk disk, long clusterId, SpaceReserve reserve) {
@@ -91,8 +95,8 @@ public final class SnapshotStore {
     }
 
     private Info readHeader(Disk.FileSize file) throws IOException, BadBytesException {
-        try (DiskFile opened = disk.open(file.name(), Disk.OpenMode.READ)) {
-            SnapshotMetadata metadata = new SnapshotCursor(opened, clusterId).metadata();
+        try (DiskFile content = disk.open(file.name(), Disk.OpenMode.READ)) {
+            SnapshotMetadata metadata = new SnapshotCursor(content, clusterId).metadata();
             SnapshotSource source = SnapshotFormat.source(file.name());
             if (!file.name().equals(SnapshotFormat.name(metadata, source))) {
                 throw new BadBytesException(0, "the file name does not match the snapshot's index " + metadata.index());
@@ -105,7 +109,12 @@ public final class SnapshotStore {
     ///
     /// @throws StorageException NO_SPACE, IO
     public SnapshotWriter begin(SnapshotMetadata metadata) {
-        UnfinishedSnapshot target = createUnfinished();
+        return begin(metadata, Pacer.none());
+    }
+
+    /// Like [#begin(SnapshotMetadata)], but writes and verifies the file in the pacer's steps.
+    public SnapshotWriter begin(SnapshotMetadata metadata, Pacer pacer) {
+        UnfinishedSnapshot target = createUnfinished(pacer);
         try {
             return new SnapshotWriter(target, clusterId, metadata);
         } catch (IOException e) {
@@ -117,13 +126,13 @@ public final class SnapshotStore {
     ///
     /// @throws StorageException NO_SPACE, IO
     public IncomingSnapshot receive() {
-        return new IncomingSnapshot(createUnfinished());
+        return new IncomingSnapshot(createUnfinished(Pacer.none()));
     }
 
-    private synchronized UnfinishedSnapshot createUnfinished() {
+    private synchronized UnfinishedSnapshot createUnfinished(Pacer pacer) {
         String name = nextTemporaryId++ + SegmentFormat.TEMPORARY_SUFFIX;
         try {
-            return new UnfinishedSnapshot(name, create(name));
+            return new UnfinishedSnapshot(name, create(name), pacer);
         } catch (IOException e) {
             throw StorageException.of(e, "cannot create " + disk.path(name));
         }
@@ -149,10 +158,10 @@ public final class SnapshotStore {
         try {
             return new SnapshotReader(this, info, file, new SnapshotCursor(file, clusterId));
         } catch (BadBytesException e) {
-            closeAfterFailure(file);
+            closeUnused(file);
             throw corrupt(info, e);
         } catch (IOException e) {
-            closeAfterFailure(file);
+            closeUnused(file);
             throw StorageException.of(e, "cannot read " + path(info.file()));
         }
     }
@@ -168,14 +177,15 @@ public final class SnapshotStore {
             cursor.drain();
             return new RawSnapshot(info, file, cursor.checksum());
         } catch (BadBytesException e) {
-            closeAfterFailure(file);
+            closeUnused(file);
             throw corrupt(info, e);
         } catch (IOException e) {
-            closeAfterFailure(file);
+            closeUnused(file);
             throw StorageException.of(e, "cannot read " + path(info.file()));
         }
     }
 
+    /// Opens a file that may shrink once it is no longer in [#list].
     DiskFile openRead(Info info) throws IOException {
         return disk.open(info.file(), Disk.OpenMode.READ);
     }
@@ -184,19 +194,22 @@ public final class SnapshotStore {
         return new SnapshotCursor(file, clusterId);
     }
 
-    private DiskFile openFile(Info info) {
+    /// Opens a file that stays readable after it is deleted.
+    private synchronized DiskFile openFile(Info info) {
         try {
-            return openRead(info);
+            DiskFile file = openRead(info);
+            opened.add(info.file());
+            return file;
         } catch (IOException e) {
             throw StorageException.of(e, "cannot open " + disk.path(info.file()));
         }
     }
 
-    private static void closeAfterFailure(DiskFile file) {
+    private static void closeUnused(DiskFile file) {
         try {
             file.close();
         } catch (IOException e) {
-            LOG.warn("cannot close an unreadable snapshot: {}", e.getMessage());
+            LOG.warn("cannot close a snapshot: {}", e.getMessage());
         }
     }
 
@@ -264,15 +277,58 @@ public final class SnapshotStore {
     /// @param upTo index of the newest snapshot recorded in the log; later snapshots came from a leader and may never be installed, so
     ///             they do not count
     /// @throws StorageException IO
-    public synchronized void retain(int count, long upTo) {
+    public void retain(int count, long upTo) {
+        retain(count, upTo, Pacer.none());
+    }
+
+    /// Like [#retain(int, long)], but frees the space in the pacer's steps. Freeing a large file at once can stall the whole disk.
+    public void retain(int count, long upTo, Pacer pacer) {
+        List<DiskFile> deleted = new ArrayList<>();
+        try {
+            synchronized (this) {
+                List<String> old = olderFiles(count, upTo);
+                old.forEach(name -> openToShrink(name, pacer).ifPresent(deleted::add));
+                delete(old);
+            }
+            deleted.forEach(file -> shrink(file, pacer));
+        } finally {
+            deleted.forEach(SnapshotStore::closeUnused);
+        }
+    }
+
+    private List<String> olderFiles(int count, long upTo) {
         List<Info> known = infos.stream().filter(i -> i.metadata().index() <= upTo).toList();
         if (known.size() < count || count < 1) {
-            return;
+            return List.of();
         }
         long oldest = known.get(count - 1).metadata().index();
         List<String> old = new ArrayList<>(unreadable.stream().filter(f -> SnapshotFormat.index(f) < oldest).toList());
         infos.stream().filter(i -> i.metadata().index() < oldest).map(Info::file).forEach(old::add);
-        delete(old);
+        return old;
+    }
+
+    /// An open file keeps its space after it is deleted. Empty if a transfer or a hard link may still need the contents.
+    private Optional<DiskFile> openToShrink(String name, Pacer pacer) {
+        boolean isLarge = infos.stream().anyMatch(i -> i.file().equals(name) && i.sizeBytes() > pacer.largeStepBytes());
+        try {
+            boolean mayShrink = isLarge && pacer.isPacing() && !opened.contains(name) && !disk.hasOtherNames(name);
+            return mayShrink ? Optional.of(disk.open(name, Disk.OpenMode.WRITE)) : Optional.empty();
+        } catch (IOException e) {
+            LOG.debug("cannot free the space of {} in steps: {}", disk.path(name), e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /// Closing the file frees whatever is left.
+    private static void shrink(DiskFile deleted, Pacer pacer) {
+        try {
+            for (long sizeBytes = deleted.size(); sizeBytes > 0 && pacer.isPacing(); pacer.pause()) {
+                sizeBytes = Math.max(0, sizeBytes - pacer.largeStepBytes());
+                deleted.truncate(sizeBytes);
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot free the space of a deleted snapshot in steps: {}", e.getMessage());
+        }
     }
 
     /// Deletes a snapshot.
@@ -286,6 +342,7 @@ public final class SnapshotStore {
                 disk.delete(file);
                 infos = without(file).toList();
                 unreadable.remove(file);
+                opened.remove(file);
             }
             if (!files.isEmpty()) {
                 disk.sync();
@@ -300,21 +357,24 @@ public final class SnapshotStore {
     final class UnfinishedSnapshot {
         private final String name;
         private final DiskFile file;
+        private final Pacer pacer;
         private long syncedOffset;
         private boolean done;
 
-        UnfinishedSnapshot(String name, DiskFile file) {
+        UnfinishedSnapshot(String name, DiskFile file, Pacer pacer) {
             this.name = name;
             this.file = file;
+            this.pacer = pacer;
         }
 
         /// Writes the remaining bytes, using reserved space if necessary, because a snapshot allows old segments to be released.
         ///
         /// @return the position after them
         long write(ByteBuffer bytes, long offset) throws IOException {
-            if (offset - syncedOffset >= DiskIo.SYNC_BYTES) {
+            if (offset - syncedOffset >= pacer.stepBytes()) {
                 file.sync();
                 syncedOffset = offset;
+                pacer.pause();
             }
             int start = bytes.position();
             try {
@@ -336,9 +396,7 @@ public final class SnapshotStore {
         SnapshotMetadata commit(SnapshotSource source) {
             try {
                 file.sync();
-                SnapshotCursor cursor = new SnapshotCursor(file, clusterId);
-                cursor.drain();
-                SnapshotMetadata metadata = cursor.metadata();
+                SnapshotMetadata metadata = verify();
                 Info info = new Info(metadata, source == SnapshotSource.RECEIVED, SnapshotFormat.name(metadata, source), file.size());
                 disk.rename(name, info.file());
                 DiskIo.syncDirectory(disk);
@@ -352,6 +410,19 @@ public final class SnapshotStore {
             } catch (IOException e) {
                 throw failed(e);
             }
+        }
+
+        private SnapshotMetadata verify() throws IOException, BadBytesException {
+            SnapshotCursor cursor = new SnapshotCursor(file, clusterId);
+            long stepBytes = 0;
+            for (ByteBuffer chunk = cursor.next(); chunk != null; chunk = cursor.next()) {
+                stepBytes += chunk.remaining();
+                if (stepBytes >= pacer.largeStepBytes()) {
+                    stepBytes = 0;
+                    pacer.pause();
+                }
+            }
+            return cursor.metadata();
         }
 
         /// Deletes the file unless it was committed.

@@ -8,6 +8,7 @@ import dev.raftd.server.kv.Operation;
 import dev.raftd.server.kv.Proposal;
 import dev.raftd.server.kv.ProposalOrigin;
 import dev.raftd.server.kv.Write;
+import dev.raftd.server.storage.Pacer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -34,6 +35,9 @@ import dev.raftd.server.storage.SegmentedLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /// When snapshots are taken, and how much of the log is compacted afterwards.
@@ -44,6 +48,7 @@ class CompactorTest implements LogWriter.LogWriterListener {
     /// The smallest segment size, so that each segment holds a single entry.
     private static final LogConfig SIZES = new LogConfig(2 * ENTRY_BYTES, 0, 0);
     private static final int SNAPSHOT_ENTRIES = 10;
+    private static final int LARGE_BYTES = 1 << 20;
 
     private final SimDisk disk = new SimDisk();
     private final Recovery.Recovered stored = Recovery.open(DataDir.open(disk, new Identity(SELF, 42)), SIZES);
@@ -164,7 +169,7 @@ class CompactorTest implements LogWriter.LogWriterListener {
 
     @Test
     void manyEntriesTriggerASnapshotOnceTheLogIsLargerThanTheLastSnapshot() {
-        Compactor compactor = compactor(new ReplicaConfig.Compaction(1_000 * ENTRY_BYTES, 0, 3));
+        Compactor compactor = compactor(new ReplicaConfig.Compaction(1_000 * ENTRY_BYTES, 0, 3, () -> {}));
         apply(compactor, 2);
         assertThat(newest()).isZero();
         apply(compactor, 1);
@@ -231,7 +236,7 @@ class CompactorTest implements LogWriter.LogWriterListener {
         Recovery.Recovered leader = Recovery.open(DataDir.open(new SimDisk(), new Identity(2, 42)), SIZES);
         SnapshotFiles sent = new SnapshotFiles(leader.snapshots());
         SnapshotMetadata metadata = new SnapshotMetadata(ConfState.of(List.of(SELF)), index, 1);
-        sent.write(store.view(), metadata);
+        sent.write(store.view(), metadata, Pacer.none());
         try (Transport.Snapshots.SnapshotBytes source = Objects.requireNonNull(sent.openToSend(metadata));
                 Transport.Snapshots.Sink sink = files.receive(metadata, source.sizeBytes())) {
             ByteBuffer bytes = ByteBuffer.allocate((int) source.sizeBytes());
@@ -252,5 +257,57 @@ class CompactorTest implements LogWriter.LogWriterListener {
         writer.runOnce();
         backups.ticked(view(), 1, 1);
         assertThat(served).containsExactly(3L);
+    }
+
+    /// Starts a routine snapshot of a store that takes several steps to write.
+    ///
+    /// @param duringPause runs in every pause
+    /// @return the number of pauses
+    private int pausesOfALargeSnapshot(Consumer<Compactor> duringPause) {
+        AtomicInteger pauses = new AtomicInteger();
+        AtomicReference<Compactor> compactor = new AtomicReference<>();
+        compactor.set(compactor(new ReplicaConfig.Compaction(LARGE_BYTES, 0, 0, () -> {
+            pauses.incrementAndGet();
+            duringPause.accept(compactor.get());
+        })));
+        Write large = new Write(List.of(), List.of(new Operation.Put(Bytes.utf8("k"), Bytes.of(new byte[LARGE_BYTES]), 0L, false)),
+                List.of());
+        apply(compactor.get(), CommandCodec.encode(new Proposal(new ProposalOrigin(SELF, 1, 1), null, large)));
+        assertThat(newest()).isEqualTo(1);
+        return pauses.get();
+    }
+
+    @Test
+    void aRoutineSnapshotIsPaced() {
+        assertThat(pausesOfALargeSnapshot(_ -> {})).isGreaterThan(3);
+    }
+
+    @Test
+    void aBackupEndsThePauses() {
+        assertThat(pausesOfALargeSnapshot(compactor -> compactor.take(view(), 1, () -> {}))).isEqualTo(1);
+    }
+
+    @Test
+    void aLaggingMemberEndsThePauses() {
+        assertThat(pausesOfALargeSnapshot(compactor -> compactor.maybeSnapshot(view(), 1, true))).isEqualTo(1);
+    }
+
+    @Test
+    void aQuicklyGrowingLogEndsThePauses() {
+        List<Entry> entries = List.of(new Entry(1, 2, EntryType.NORMAL, new byte[LARGE_BYTES / 2]));
+        assertThat(pausesOfALargeSnapshot(compactor -> compactor.applied(entries))).isEqualTo(1);
+    }
+
+    @Test
+    void ifTheDiskBecomesFullDuringASnapshotAnotherOneMakesRoom() {
+        List<Compactor> paused = new ArrayList<>();
+        assertThat(pausesOfALargeSnapshot(compactor -> {
+            compactor.makeRoom(view(), 1);
+            paused.add(compactor);
+        })).isEqualTo(1);
+        apply(paused.getFirst(), 1);
+        paused.getFirst().ticked(1, view(), 1);
+        writer.runOnce();
+        assertThat(stored.snapshots().list()).singleElement().extracting(info -> info.metadata().index()).isEqualTo(2L);
     }
 }

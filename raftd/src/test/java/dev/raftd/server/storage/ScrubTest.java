@@ -8,6 +8,7 @@ import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.sim.SimDisk;
 import dev.raftd.server.storage.StorageException.Damage;
 import dev.raftd.server.storage.StorageException.StorageFault;
+import java.io.IOException;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -151,5 +152,20 @@ class ScrubTest {
         disk.failReads(false);
         node.close();
         assertThat(scrub(node).step(COMPLETE_PASS)).isFalse();
+    }
+
+    /// At the default rate, reading the rest of a large file would keep its disk space in use for hours.
+    @Test
+    void aSnapshotThatIsDeletedDuringAPassIsNotReadAnyFurther() throws IOException {
+        SnapshotStore store = SnapshotStore.open(disk, 1);
+        try (SnapshotWriter writer = store.begin(new SnapshotMetadata(Oracle.CONF, 20, 1))) {
+            writer.write(new byte[3 * SnapshotFormat.CHUNK_BYTES], 0, 3 * SnapshotFormat.CHUNK_BYTES);
+            writer.commit();
+        }
+        SnapshotScrub scrub = new SnapshotScrub(store);
+        scrub.rewind();
+        assertThat(scrub.step(1)).isPositive();
+        store.delete(store.list().getFirst());
+        assertThat(scrub.step(1)).isZero();
     }
 }

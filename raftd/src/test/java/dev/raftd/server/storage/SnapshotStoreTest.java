@@ -5,20 +5,27 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.sim.SimDisk;
+import dev.raftd.server.sim.SimFile;
 import dev.raftd.server.storage.StorageException.StorageFault;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class SnapshotStoreTest {
     private static final long CLUSTER = StorageNode.IDENTITY.clusterId();
+    private static final int LARGE_BYTES = 3 << 20;
 
     private final SimDisk disk = new SimDisk();
 
@@ -282,5 +289,57 @@ class SnapshotStoreTest {
         assertThat(again.unreadable()).hasSize(1);
         again.retain(2, 4);
         assertThat(disk.list()).hasSize(2);
+    }
+
+    @Test
+    void aPacedSnapshotPausesWhileItIsWrittenAndVerified() {
+        SnapshotStore store = open(disk);
+        AtomicInteger pauses = new AtomicInteger();
+        byte[] content = bytes(8 * SnapshotFormat.CHUNK_BYTES);
+        try (SnapshotWriter writer = store.begin(metadata(1), new Pacer(content.length, pauses::incrementAndGet))) {
+            writer.write(content, 0, content.length);
+            assertThat(pauses).as("between chunks").hasValue(7);
+            writer.commit();
+        }
+        assertThat(pauses).as("before the trailer, and after every fourth verified chunk").hasValue(7 + 1 + 2);
+        assertThat(read(store, 1)).isEqualTo(content);
+    }
+
+    @Test
+    void aDeletedSnapshotIsFreedInStepsAfterItsDeletionIsDurable() {
+        SnapshotStore store = open(disk);
+        write(store, 1, bytes(LARGE_BYTES));
+        write(store, 2, bytes(10));
+        SimFile old = disk.file(store.list().getLast().file());
+        List<Long> mebibytes = new ArrayList<>();
+        store.retain(1, 2, new Pacer(0, () -> {
+            mebibytes.add((long) old.size() >> 20);
+            assertThat(open(disk.crash(new SplittableRandom(mebibytes.size()))).list()).isEqualTo(store.list()).hasSize(1);
+        }));
+        assertThat(mebibytes).containsExactly(2L, 1L, 0L, 0L);
+    }
+
+    @Test
+    void aSnapshotThatIsBeingReadIsNotFreedInSteps() {
+        SnapshotStore store = open(disk);
+        write(store, 1, bytes(LARGE_BYTES));
+        write(store, 2, bytes(10));
+        try (SnapshotReader reader = store.open(metadata(1))) {
+            store.retain(1, 2, new Pacer(0, () -> {}));
+            assertThat(store.list()).hasSize(1);
+            assertThat(Oracle.readAll(reader)).isEqualTo(bytes(LARGE_BYTES));
+        }
+    }
+
+    @Test
+    void aHardLinkKeepsTheContentsOfADeletedSnapshot(@TempDir Path dir) throws IOException {
+        SnapshotStore store = SnapshotStore.open(RealDisk.open(dir.resolve("snap")), CLUSTER);
+        write(store, 1, bytes(LARGE_BYTES));
+        write(store, 2, bytes(10));
+        SnapshotStore.Info old = store.list().getLast();
+        Path link = Files.createLink(dir.resolve("link"), Path.of(store.path(old.file())));
+        store.retain(1, 2, new Pacer(0, () -> {}));
+        assertThat(store.list()).hasSize(1);
+        assertThat(link).hasSize(old.sizeBytes());
     }
 }
