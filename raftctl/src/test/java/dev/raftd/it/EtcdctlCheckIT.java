@@ -23,8 +23,9 @@ final class EtcdctlCheckIT {
                 "etcdctl is not installed (Debian: etcd-client)");
         try (RealCluster cluster = new RealCluster(dir, 1)) {
             assertThat(check(cluster.members.getFirst(), "datascale")).contains("PASS: Approximate system memory used");
-            // whether the throughput is sufficient depends on the machine
-            assertThat(check(cluster.members.getFirst(), "perf")).contains("Throughput").doesNotContain("too many errors");
+            String perf = check(cluster.members.getFirst(), "perf");
+            // the verdicts on the slowest request and on the deviation depend on other programs on this machine
+            assertThat(perf).contains("PASS: Throughput is").doesNotContain("too many errors");
         }
     }
 }

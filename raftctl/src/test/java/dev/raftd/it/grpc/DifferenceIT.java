@@ -25,6 +25,7 @@ final class DifferenceIT {
     private static final int SEQUENCE = 500;
     private static final int DIFFERENCES_MAX = 5;
     private static final long PATIENCE_MILLIS = 10_000;
+    private static final long SHRINKING_PATIENCE_MILLIS = 1_000;
 
     /// A directory in memory, because both servers sync each write, which is slow on a busy disk.
     static final class Memory implements TempDirFactory {
@@ -55,7 +56,8 @@ final class DifferenceIT {
                 assertThat(server.isRunning()).as(() -> "etcd exited: " + server.output() + difference).isTrue();
                 if (difference != null) {
                     List<Step> played = steps.subList(0, difference.steps().size());
-                    differences.add("seed " + seed + ": " + Shrinking.shrink(comparison, played, difference));
+                    Difference shortest = Shrinking.shrink(fewer -> comparison.play(fewer, SHRINKING_PATIENCE_MILLIS), played, difference);
+                    differences.add("seed " + seed + ": " + shortest);
                 }
             }
             assertThat(String.join("\n\n", differences)).isEmpty();

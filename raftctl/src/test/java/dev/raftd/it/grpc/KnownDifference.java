@@ -3,8 +3,8 @@ package dev.raftd.it.grpc;
 import java.util.Arrays;
 import java.util.List;
 
-/// All legitimate differences between raftd and etcd 3.4. The code that avoids or ignores one refers to it. `ETCD.md` lists those that
-/// affect clients.
+/// The legitimate differences between the responses of raftd and etcd 3.4 to the requests of these tests. `ETCD.md` lists those that affect
+/// clients, and the differences in limits.
 enum KnownDifference {
     // Fields that ComparableForm ignores.
 
@@ -26,6 +26,10 @@ enum KnownDifference {
     /// The servers group revisions into watch responses differently. With past events, etcd's header has the current revision, and raftd's
     /// the revision that the watch has reached.
     WATCH_BATCHES,
+    /// etcd 3.4 sends alarm responses without a header.
+    ALARM_HEADER,
+    /// The JSON gateway of etcd 3.4 reports `FailedPrecondition` with status 412. raftd uses 400, as newer versions of etcd do.
+    FAILED_PRECONDITION_STATUS,
 
     // Requests that StepGenerator leaves out.
 
@@ -42,6 +46,12 @@ enum KnownDifference {
     /// After the first compaction, etcd rejects a range at a negative revision in a transaction as compacted. raftd reads the current
     /// revision.
     NEGATIVE_REVISION_IN_TRANSACTION,
+    /// raftd rejects a watch at a negative revision. etcd does so only since 3.6.6.
+    NEGATIVE_WATCH_REVISION,
+    /// raftd also answers a progress request on a stream without watches, because no event is missing there.
+    PROGRESS_WITHOUT_WATCHES,
+    /// etcd rejects a second compaction at revision 0. It discards nothing, so raftd does not record the first one, and accepts both.
+    REPEATED_COMPACTION_AT_ZERO,
     /// etcd sorts more than 12 keys with equal values in an arbitrary order. raftd sorts them by key.
     ORDER_OF_TIES,
     /// etcd reads past events up to 0.1 s later than raftd, and cancels the watch if a compaction removes them first.

@@ -56,6 +56,15 @@ final class RareRequestsIT {
                 alarm(AlarmRequest.AlarmAction.DEACTIVATE, AlarmType.CORRUPT), put());
     }
 
+    /// Only the first compaction can be at revision 0.
+    private static List<Request> compactions() {
+        return List.of(compact(-1), compact(0), put(), compact(2), compact(0));
+    }
+
+    private static Request compact(long revision) {
+        return request(Method.COMPACT, EtcdApi.CompactionRequest.newBuilder().setRevision(revision));
+    }
+
     private static List<Request> members() {
         return List.of(request(Method.AUTHENTICATE, EtcdApi.AuthenticateRequest.newBuilder().setName("x").setPassword("y")),
                 request(Method.MOVE_LEADER, EtcdApi.MoveLeaderRequest.newBuilder().setTargetID(UNKNOWN_ID)),
@@ -99,7 +108,7 @@ final class RareRequestsIT {
         return answers;
     }
 
-    /// etcd 3.4 sends alarm responses without a header.
+    /// See [KnownDifference#ALARM_HEADER].
     private static Message withoutAlarmHeader(Message message) {
         return message instanceof EtcdApi.AlarmResponse alarms ? alarms.toBuilder().clearHeader().build() : message;
     }
@@ -110,6 +119,7 @@ final class RareRequestsIT {
         assumeTrue(List.of(System.getenv("PATH").split(":")).stream().anyMatch(d -> Files.isExecutable(Path.of(d, "etcd"))),
                 "etcd is not installed (Debian: etcd-server)");
         List<Request> requests = new ArrayList<>(members());
+        requests.addAll(compactions());
         requests.addAll(alarms());
         requests.addAll(locksAndElections());
         try (RealCluster cluster = new RealCluster(dir, 1);

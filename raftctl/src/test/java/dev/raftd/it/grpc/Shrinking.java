@@ -3,26 +3,33 @@ package dev.raftd.it.grpc;
 import dev.raftd.it.grpc.Comparison.Difference;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Finds a short sequence that still shows the difference, by removing steps.
 final class Shrinking {
-    private static final long PATIENCE_MILLIS = 1_000;
+    /// Plays a sequence on both servers.
+    interface SequencePlayer {
+        /// Returns null if the responses are equal.
+        @Nullable
+        Difference play(List<Step> steps) throws InterruptedException;
+    }
+
     private static final long SECONDS_MAX = 20;
 
-    private final Comparison comparison;
+    private final SequencePlayer player;
     private final long endNanos = System.nanoTime() + SECONDS_MAX * 1_000_000_000;
     private List<Step> steps;
     private Difference difference;
 
-    private Shrinking(Comparison comparison, List<Step> steps, Difference difference) {
-        this.comparison = comparison;
+    private Shrinking(SequencePlayer player, List<Step> steps, Difference difference) {
+        this.player = player;
         this.steps = steps;
         this.difference = difference;
     }
 
     /// @param steps the steps up to the difference
-    static Difference shrink(Comparison comparison, List<Step> steps, Difference difference) throws InterruptedException {
-        Shrinking shrinking = new Shrinking(comparison, steps, difference);
+    static Difference shrink(SequencePlayer player, List<Step> steps, Difference difference) throws InterruptedException {
+        Shrinking shrinking = new Shrinking(player, steps, difference);
         shrinking.run();
         return shrinking.difference;
     }
@@ -46,7 +53,7 @@ final class Shrinking {
         }
         List<Step> fewer = new ArrayList<>(steps);
         fewer.subList(from, to).clear();
-        Difference found = comparison.play(fewer, PATIENCE_MILLIS);
+        Difference found = player.play(fewer);
         if (found != null) {
             steps = fewer.subList(0, found.steps().size());
             difference = found;

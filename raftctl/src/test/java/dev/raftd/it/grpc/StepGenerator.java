@@ -230,7 +230,7 @@ final class StepGenerator {
             EtcdApi.WatchCreateRequest.Builder create = EtcdApi.WatchCreateRequest.newBuilder().setKey(key()).setRangeEnd(end())
                     .setPrevKv(oneIn(2)).setFragment(oneIn(3)).setProgressNotify(oneIn(3));
             if (oneIn(2)) {
-                // never negative, because etcd rejects that only since 3.6.6
+                // avoids KnownDifference.NEGATIVE_WATCH_REVISION
                 create.setStartRevision(compacts ? LONG_AGO : age());
             }
             if (oneIn(3)) {

@@ -176,6 +176,10 @@ final class KvService {
                 if (view.alarms().stream().anyMatch(alarm -> alarm.cause() == StoreAlarm.AlarmCause.CORRUPT)) {
                     throw EtcdErrors.exception(EtcdErrors.CORRUPT);
                 }
+                if (request.getRevision() == 0 && view.compactedRevision() == 0) {
+                    call.respond(EtcdApi.CompactionResponse.newBuilder().setHeader(headers.at(view.revision())).build());
+                    return;
+                }
             }
             write(call, new Command.Compact(request.getRevision()),
                     applied -> EtcdApi.CompactionResponse.newBuilder().setHeader(headers.at(applied.revision())).build());

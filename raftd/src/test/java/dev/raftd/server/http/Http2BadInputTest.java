@@ -323,7 +323,10 @@ final class Http2BadInputTest {
                     int end = Math.min(block.length, at + 16_000);
                     client.send(frame(CONTINUATION, end == block.length ? END_HEADERS : 0, 1, Arrays.copyOfRange(block, at, end)));
                 }
-                client.await(frame -> frame.type() == GOAWAY || frame.type() == RST_STREAM || frame.type() == HEADERS);
+                RawHttp2Client.Frame answer = client
+                        .await(frame -> frame.type() == GOAWAY || frame.type() == RST_STREAM || frame.type() == HEADERS);
+                boolean isAccepted = answer != null && answer.type() == HEADERS && !"431".contentEquals(answer.headers().status());
+                assertThat(isAccepted).as("headers of %d bytes were accepted", size).isFalse();
             }
             assertOthersAreServed();
         }
