@@ -95,6 +95,7 @@ final class KeysIT {
             assertThat(first.err()).contains("lock job held", "pauses for over 10 s");
             awaitClients("job", 2);
             assertThat(second.out()).isEmpty();
+            assertThat(out("why", "--lock", "job")).startsWith("job is held by ").contains("1 client is waiting");
             first.signal("INT");
             assertThat(first.status()).isZero();
             assertThat(second.status()).isEqualTo(42);
@@ -181,6 +182,7 @@ final class KeysIT {
         assertThat(out("lease", "list")).contains(lease);
         try (BackgroundProcess renewal = start("lease", "keep-alive", lease).awaitOut("renewed")) {
             assertThat(out("lease", "ttl", lease)).contains("granted for 60 s").contains("keys leased");
+            assertThat(out("why", "--lease", lease)).contains("lease " + lease + " (TTL 60 s) ends in", "unless its client renews it");
             out("lease", "revoke", lease);
             assertThat(renewal.status()).isEqualTo(7);
         }

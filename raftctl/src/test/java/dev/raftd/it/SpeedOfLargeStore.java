@@ -127,7 +127,7 @@ final class SpeedOfLargeStore {
     /// With few clients, a short stall would keep the load generator behind its schedule, and that backlog would dominate the p99.
     /// So would the first seconds of the generator itself.
     private static JsonNode atFixedRate(RealCluster cluster) throws Exception {
-        return bench(cluster, FEW_KEYS, 512, "--rate", "5000", "--warmup", "8s", "--duration", "35s");
+        return bench(cluster, FEW_KEYS, 512, "--rate", "5000", "--warmup", "15s", "--duration", "45s");
     }
 
     private static JsonNode bench(RealCluster cluster, int keys, String... options) throws Exception {

@@ -14,6 +14,7 @@ import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.incarnation.IncarnationHistory;
 import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.inspect.Inspector;
+import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.recording.RecordingWriter;
 import dev.raftd.server.replica.Bootstrap;
 import dev.raftd.server.replica.Replica.FlightRecording;
@@ -103,8 +104,8 @@ public final class Raftd {
     private static final long RECORDING_BYTES = 16 << 20;
     private static final int SAVE_SECONDS = 10;
     private static final Duration NOTICE_TIMEOUT = Duration.ofMillis(300);
-    /// The pauses make a routine snapshot take about six seconds longer.
-    private static final Duration SNAPSHOT_PAUSE = Duration.ofMillis(15);
+    /// The pauses add about six seconds to a routine snapshot of 64 to 512 MiB.
+    private static final Duration PACING_PAUSE = Duration.ofMillis(15);
 
     private final RaftdConfig config;
     private final ProcessExit exit;
@@ -212,8 +213,14 @@ public final class Raftd {
             scheduleHashChecks(replica);
             scheduleIncidentTasks(replica.inspection());
             CollectionTrigger.forThisProcess().ifPresent(Raftd::triggerCollections);
-            HeapWarning.start(sentence -> notifyPeers(CauseCode.MEMORY_SHORT.toString(), sentence));
+            HeapWarning.start(() -> storeBytes(replica), sentence -> notifyPeers(CauseCode.MEMORY_SHORT.toString(), sentence));
             opened.keep();
+        }
+    }
+
+    private static long storeBytes(Replica replica) {
+        try (StoreView store = replica.store()) {
+            return store.usage().bytes();
         }
     }
 
@@ -481,7 +488,7 @@ public final class Raftd {
                 Math.toIntExact(config.timing().requestTimeout().toMillis() / config.timing().heartbeat().toMillis()));
         ReplicaConfig.ReplicaLimits limits = new ReplicaConfig.ReplicaLimits(timeoutTicks, d.waitingMax(),
                 new ReplicaConfig.Compaction(tuning.snapshotLogBytes(), tuning.retainEntries(), config.clients().etcd().snapshotEntries(),
-                        () -> LockSupport.parkNanos(SNAPSHOT_PAUSE.toNanos())),
+                        () -> LockSupport.parkNanos(PACING_PAUSE.toNanos())),
                 d.promoteLagMax(), d.readys(), d.flow().withinHeap(Runtime.getRuntime().maxMemory()), d.stalledMillis());
         StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(config.id(), config.name(), clusterId(), BuildVersion.NUMBER,
                 new StatusResponse.Urls(config.addresses().listenPeer().url(), config.addresses().advertiseClient().url()),

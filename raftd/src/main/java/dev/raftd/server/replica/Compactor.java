@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 ///     enough applied ─> immutable view ── background ──> file, durable ── log writer ──> marker, log released
 ///                    ── background ──> older files deleted ── loop ──> done
 ///
-/// A routine snapshot is paced, so that it does not delay writes. The pauses end as soon as something waits for a snapshot, or the log
-/// grows quickly: a running snapshot keeps compacted versions in memory.
+/// A routine snapshot is paced, so that it does not delay writes. The pauses end as soon as a backup, a new member or a full disk needs a
+/// snapshot. They also end if the log grows quickly, because a running snapshot keeps compacted versions in memory.
 ///
 /// The two newest snapshots are kept, together with the log since the older one, so that a damaged newest snapshot causes no loss. If there
 /// is no disk space for a snapshot, it is retried after one second, then two, up to once a minute. Confined to the raft loop, except for
@@ -50,8 +50,8 @@ final class Compactor {
     private long logBytes;
     private long coveredBytes;
     private boolean running;
-    /// Belongs to the running snapshot, or to the last one.
-    private Pacer pacer = Pacer.none();
+    /// The pacer of the current or most recent snapshot.
+    private Pacer lastPacer = Pacer.none();
     /// Whether the disk became full during the running snapshot.
     private boolean isRoomNeeded;
     /// If a snapshot failed for lack of space: the number of snapshots that the retry keeps. Otherwise 0.
@@ -78,7 +78,7 @@ final class Compactor {
     void applied(List<Entry> entries) {
         logBytes += SegmentedLog.sizeOf(entries);
         if (logBytes - coveredBytes > limits.logBytes() / 2) {
-            pacer.hurry();
+            lastPacer.stopPacing();
         }
     }
 
@@ -87,7 +87,7 @@ final class Compactor {
         logBytes = 0;
         coveredBytes = 0;
         millisSinceLast = 0;
-        pacer.hurry();
+        lastPacer.stopPacing();
         snapshotCompleted(index);
     }
 
@@ -129,11 +129,16 @@ final class Compactor {
         snapshot(view, term, 1, false);
     }
 
+    /// The disk has free space again.
+    void roomMade() {
+        isRoomNeeded = false;
+    }
+
     /// Takes a snapshot now, unless one is already running.
     ///
     /// @param noSpace called on the loop if there is no disk space
     void take(MemberView view, long term, Runnable noSpace) {
-        pacer.hurry();
+        lastPacer.stopPacing();
         if (!running) {
             begin(view, term, SNAPSHOTS_KEPT, Pacer.none(), noSpace);
         }
@@ -141,29 +146,29 @@ final class Compactor {
 
     private void snapshot(MemberView view, long term, int kept, boolean isRoutine) {
         if (!isRoutine) {
-            pacer.hurry();
+            lastPacer.stopPacing();
         }
         if (!running && view.store().appliedIndex() != lastIndex) {
-            Pacer next = isRoutine ? new Pacer(view.store().usage().bytes(), limits.pause()) : Pacer.none();
-            begin(view, term, kept, next, () -> scheduleRetry(kept));
+            Pacer pacer = isRoutine ? new Pacer(view.store().usage().bytes(), limits.pause()) : Pacer.none();
+            begin(view, term, kept, pacer, () -> scheduleRetry(kept));
         }
     }
 
-    private void begin(MemberView view, long term, int kept, Pacer next, Runnable noSpace) {
+    private void begin(MemberView view, long term, int kept, Pacer pacer, Runnable noSpace) {
         running = true;
-        pacer = next;
+        lastPacer = pacer;
         millisSinceLast = 0;
         coveredBytes = logBytes;
         StoreView store = view.reader().get();
         SnapshotMetadata metadata = new SnapshotMetadata(view.conf(), store.appliedIndex(), term);
-        background.execute(() -> write(store, metadata, kept, next, noSpace));
+        background.execute(() -> write(store, metadata, kept, pacer, noSpace));
     }
 
-    private void write(StoreView store, SnapshotMetadata metadata, int kept, Pacer steps, Runnable noSpace) {
+    private void write(StoreView store, SnapshotMetadata metadata, int kept, Pacer pacer, Runnable noSpace) {
         try (store) {
-            files.write(store, metadata, steps);
+            files.write(store, metadata, pacer);
             long compactTo = kept == 1 ? metadata.index() : compactTo(metadata);
-            writer.enqueueMark(metadata, compactTo, () -> background.execute(() -> deleteOlder(metadata, kept, steps)));
+            writer.enqueueMark(metadata, compactTo, () -> background.execute(() -> deleteOlder(metadata, kept, pacer)));
         } catch (StorageException e) {
             if (e.code() != StorageException.StorageFault.NO_SPACE) {
                 onFailure.accept(e);
@@ -185,9 +190,9 @@ final class Compactor {
     }
 
     /// Runs in the background, because deleting a file takes about half a second per GiB.
-    private void deleteOlder(SnapshotMetadata metadata, int kept, Pacer steps) {
+    private void deleteOlder(SnapshotMetadata metadata, int kept, Pacer pacer) {
         try {
-            files.store().retain(kept, metadata.index(), steps);
+            files.store().retain(kept, metadata.index(), pacer);
             counters.snapshotsTaken.increment();
             onLoop.accept(() -> finish(metadata.index()));
         } catch (RuntimeException | Error e) {

@@ -77,6 +77,7 @@ final class LogWriter {
     private final SnapshotFiles snapshots;
     private final LogWriterListener listener;
     private final Executor background;
+    private final Runnable pause;
     private final LongSupplier nanoTime;
     private final Counters counters;
     private final JourneyRecorder journeys;
@@ -109,13 +110,15 @@ final class LogWriter {
     private volatile long writesStarted;
     private volatile boolean busy;
 
-    LogWriter(long self, SegmentedLog log, SnapshotFiles snapshots, LogWriterListener listener, Executor background, LongSupplier nanoTime,
-            Counters counters, JourneyRecorder journeys) {
+    /// @param pause blocks for the time between two steps of creating a spare segment
+    LogWriter(long self, SegmentedLog log, SnapshotFiles snapshots, LogWriterListener listener, Executor background, Runnable pause,
+            LongSupplier nanoTime, Counters counters, JourneyRecorder journeys) {
         this.self = self;
         this.log = log;
         this.snapshots = snapshots;
         this.listener = listener;
         this.background = background;
+        this.pause = pause;
         this.nanoTime = nanoTime;
         this.counters = counters;
         this.journeys = journeys;
@@ -519,7 +522,7 @@ final class LogWriter {
             background.execute(() -> {
                 try {
                     if (!needsReserve || log.prepareReserve()) {
-                        log.prepareSpare();
+                        log.prepareSpare(pause);
                     }
                 } catch (RuntimeException | Error e) {
                     preparationFailure = e;

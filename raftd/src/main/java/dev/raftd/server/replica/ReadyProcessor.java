@@ -253,6 +253,8 @@ final class ReadyProcessor implements ReadyHandler {
         if (now) {
             transferLeadership();
             storage.compactor.makeRoom(view, applier.term());
+        } else {
+            storage.compactor.roomMade();
         }
     }
 

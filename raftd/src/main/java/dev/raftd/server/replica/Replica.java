@@ -172,7 +172,8 @@ public final class Replica implements Requests, Transport.MessageReceiver, Obser
         committedAtStartup = raft.basicStatus().commit();
         FatalHandler fatal = environment.fatal;
         transport = new CountingTransport(environment.transport.apply(this), instruments.traffic());
-        writer = new LogWriter(self, log, files, new LoopNotifier(), background, nanoTime, counters, journeys);
+        writer = new LogWriter(self, log, files, new LoopNotifier(), background, config.limits().compaction().pause(), nanoTime, counters,
+                journeys);
         Compactor compactor = new Compactor(config.limits().compaction(), files, writer, background, this::runOnLoop, fatal::halt, counters,
                 snapshot.index());
         maintenance = new DiskMaintenance(stored, background, fatal, config.timing().clock());

@@ -94,7 +94,7 @@ public record ReplicaConfig(StatusResponse.MemberIdentity self, ReplicaTiming ti
     /// @param logBytes      log growth that triggers the next snapshot; a large store waits longer, see [Compactor]
     /// @param retainEntries number of entries before a snapshot to keep for members that lag a little
     /// @param entries       number of entries after which the next snapshot is taken even if the log is smaller; 0 to disable
-    /// @param pause         blocks for the time between two steps of a routine snapshot
+    /// @param pause         blocks for the time between two steps of a routine snapshot or of a spare segment
     public record Compaction(long logBytes, long retainEntries, long entries, Runnable pause) {
         public static final Compaction DEFAULT = new Compaction(64L << 20, 5_000);
 

@@ -316,7 +316,7 @@ public final class SimDisk implements Disk {
     }
 
     @Override
-    public boolean hasOtherNames(String name) {
+    public boolean hasHardLinks(String name) {
         return false;
     }
 

@@ -29,8 +29,8 @@ public interface Disk {
 
     void delete(String name) throws IOException;
 
-    /// Whether the file has a hard link.
-    boolean hasOtherNames(String name) throws IOException;
+    /// Whether the file has more than one name.
+    boolean hasHardLinks(String name) throws IOException;
 
     /// The regular files, sorted by name.
     List<FileSize> list() throws IOException;

@@ -29,10 +29,12 @@ final class DiskIo {
     }
 
     /// Fills a new file with zeros, syncing in pieces to avoid stalling the log.
-    static void preallocate(DiskFile file, long sizeBytes) throws IOException {
-        for (long at = 0; at < sizeBytes; at += SYNC_BYTES) {
-            writeZeros(file, at, Math.min(at + SYNC_BYTES, sizeBytes));
+    static void preallocate(DiskFile file, long sizeBytes, Pacer pacer) throws IOException {
+        for (long at = 0; at < sizeBytes; pacer.pause()) {
+            long end = Math.min(at + pacer.stepBytes(), sizeBytes);
+            writeZeros(file, at, end);
             file.sync();
+            at = end;
         }
     }
 

@@ -37,7 +37,7 @@ final class LogTail {
     private final SegmentFiles files;
     private final StableLog stable;
     private final BatchEncoder encoder;
-    private Segment active;
+    private volatile Segment active;
     /// Position of the next batch; everything before it is durable.
     private volatile LogPosition durable;
     /// Whether the data on disk proves that the last batch is durable.
@@ -217,6 +217,11 @@ final class LogTail {
     /// Everything before this position is durable. Thread-safe.
     LogPosition durable() {
         return durable;
+    }
+
+    /// The space that is left in the newest segment. Thread-safe, but may be too low while a segment is started.
+    long freeBytes() {
+        return active.header().sizeBytes() - durable.offset();
     }
 
     long syncs() {

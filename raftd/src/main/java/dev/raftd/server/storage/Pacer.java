@@ -1,43 +1,50 @@
 package dev.raftd.server.storage;
 
-/// Splits the disk work of one snapshot into small steps with pauses between them, so that the log's syncs do not wait behind it.
-/// Thread-safe.
+import java.util.function.BooleanSupplier;
+
+/// Splits the disk work for one snapshot or spare segment into small steps with pauses between them, so that the log's syncs do not wait
+/// behind it. Thread-safe.
 public final class Pacer {
-    /// Writing takes about this many steps, so the pauses add the same time to most snapshots.
+    /// A file of 64 to 512 MiB is written in this many steps. Smaller ones need fewer, and larger ones more.
     private static final int STEPS = 256;
     /// Verifying or freeing data takes a fraction of the time of writing it, so these steps are larger.
     private static final int LARGE_STEP_FACTOR = 4;
 
     private final long stepBytes;
     private final Runnable pause;
-    private volatile boolean isPacing = true;
+    private final BooleanSupplier isUrgent;
+    private volatile boolean isStopped;
 
-    /// @param expectedBytes approximate size of the snapshot
+    /// @param expectedBytes approximate size of the file
     /// @param pause         blocks for the time between two steps
     public Pacer(long expectedBytes, Runnable pause) {
+        this(expectedBytes, pause, () -> false);
+    }
+
+    /// @param isUrgent there are no pauses while this is true
+    Pacer(long expectedBytes, Runnable pause, BooleanSupplier isUrgent) {
         stepBytes = Math.clamp(expectedBytes / STEPS, SnapshotFormat.CHUNK_BYTES, DiskIo.SYNC_BYTES);
         this.pause = pause;
+        this.isUrgent = isUrgent;
     }
 
     /// A pacer that never pauses.
     public static Pacer none() {
-        Pacer pacer = new Pacer(0, () -> {});
-        pacer.hurry();
-        return pacer;
+        return new Pacer(0, () -> {}, () -> true);
     }
 
     /// Lets the remaining work run at full speed.
-    public void hurry() {
-        isPacing = false;
+    public void stopPacing() {
+        isStopped = true;
     }
 
     boolean isPacing() {
-        return isPacing;
+        return !isStopped && !isUrgent.getAsBoolean();
     }
 
     /// How much to write between two syncs.
     long stepBytes() {
-        return isPacing ? stepBytes : DiskIo.SYNC_BYTES;
+        return isPacing() ? stepBytes : DiskIo.SYNC_BYTES;
     }
 
     /// How much to verify or free between two pauses.
@@ -46,7 +53,7 @@ public final class Pacer {
     }
 
     void pause() {
-        if (isPacing) {
+        if (isPacing()) {
             pause.run();
         }
     }

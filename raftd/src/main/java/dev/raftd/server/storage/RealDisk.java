@@ -184,7 +184,7 @@ public final class RealDisk implements Disk {
     }
 
     @Override
-    public boolean hasOtherNames(String name) throws IOException {
+    public boolean hasHardLinks(String name) throws IOException {
         return (int) Files.getAttribute(path.resolve(name), "unix:nlink", LinkOption.NOFOLLOW_LINKS) > 1;
     }
 

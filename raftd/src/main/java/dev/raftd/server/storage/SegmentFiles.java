@@ -215,7 +215,7 @@ final class SegmentFiles {
     /// Creates another spare filled with zeros.
     ///
     /// @throws DiskException NO_SPACE: nothing has changed
-    void makeSpare() throws IOException {
+    void makeSpare(Pacer pacer) throws IOException {
         requireRoom(config.segmentBytes());
         String baseName;
         synchronized (spares) {
@@ -225,7 +225,7 @@ final class SegmentFiles {
         String name = baseName + SegmentFormat.SPARE_SUFFIX;
         DiskFile file = disk.open(temporary, Disk.OpenMode.CREATE);
         try {
-            DiskIo.preallocate(file, config.segmentBytes());
+            DiskIo.preallocate(file, config.segmentBytes(), pacer);
             disk.rename(temporary, name);
         } catch (IOException e) {
             abandon(file, temporary);

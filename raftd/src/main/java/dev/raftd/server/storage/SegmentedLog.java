@@ -173,9 +173,18 @@ public final class SegmentedLog implements Storage, AutoCloseable {
 
     /// Creates a spare segment in advance. May run concurrently with the log writer. Returns false if the disk is full.
     public boolean prepareSpare() {
+        return prepareSpare(Pacer.none());
+    }
+
+    /// Like [#prepareSpare()], but pauses between small steps while half a segment is still free.
+    public boolean prepareSpare(Runnable pause) {
+        return prepareSpare(new Pacer(files.segmentBytes(), pause, () -> tail.freeBytes() < files.segmentBytes() / 2));
+    }
+
+    private boolean prepareSpare(Pacer pacer) {
         requireUsable();
         try {
-            files.makeSpare();
+            files.makeSpare(pacer);
             return true;
         } catch (IOException e) {
             if (DiskException.isNoSpace(e)) {

@@ -64,7 +64,9 @@ final class SnapshotInspection {
                             false),
                     null);
         } catch (BadBytesException e) {
-            return damaged(file, received, index, e.offset(), String.valueOf(e.getMessage()));
+            // a running member truncates a snapshot after deleting it
+            boolean exists = files().stream().anyMatch(other -> other.name().equals(file.name()));
+            return exists ? damaged(file, received, index, e.offset(), String.valueOf(e.getMessage())) : null;
         } catch (DiskException e) {
             if (e.kind() == DiskException.DiskFaultKind.MISSING) {
                 return null;

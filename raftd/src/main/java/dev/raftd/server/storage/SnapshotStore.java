@@ -35,7 +35,7 @@ public final class SnapshotStore {
     private volatile List<Info> infos = List.of();
     private final List<String> unreadable = new ArrayList<>();
     /// Files that were opened for loading or sending, and may still be open.
-    private final Set<String> opened = new HashSet<>();
+    private final Set<String> everOpened = new HashSet<>();
     private long nextTemporaryId;
 
     private SnapshotStore(Disk disk, long clusterId, SpaceReserve reserve) {
@@ -95,8 +95,8 @@ public final class SnapshotStore {
     }
 
     private Info readHeader(Disk.FileSize file) throws IOException, BadBytesException {
-        try (DiskFile content = disk.open(file.name(), Disk.OpenMode.READ)) {
-            SnapshotMetadata metadata = new SnapshotCursor(content, clusterId).metadata();
+        try (DiskFile opened = disk.open(file.name(), Disk.OpenMode.READ)) {
+            SnapshotMetadata metadata = new SnapshotCursor(opened, clusterId).metadata();
             SnapshotSource source = SnapshotFormat.source(file.name());
             if (!file.name().equals(SnapshotFormat.name(metadata, source))) {
                 throw new BadBytesException(0, "the file name does not match the snapshot's index " + metadata.index());
@@ -198,7 +198,7 @@ public final class SnapshotStore {
     private synchronized DiskFile openFile(Info info) {
         try {
             DiskFile file = openRead(info);
-            opened.add(info.file());
+            everOpened.add(info.file());
             return file;
         } catch (IOException e) {
             throw StorageException.of(e, "cannot open " + disk.path(info.file()));
@@ -311,7 +311,7 @@ public final class SnapshotStore {
     private Optional<DiskFile> openToShrink(String name, Pacer pacer) {
         boolean isLarge = infos.stream().anyMatch(i -> i.file().equals(name) && i.sizeBytes() > pacer.largeStepBytes());
         try {
-            boolean mayShrink = isLarge && pacer.isPacing() && !opened.contains(name) && !disk.hasOtherNames(name);
+            boolean mayShrink = isLarge && pacer.isPacing() && !everOpened.contains(name) && !disk.hasHardLinks(name);
             return mayShrink ? Optional.of(disk.open(name, Disk.OpenMode.WRITE)) : Optional.empty();
         } catch (IOException e) {
             LOG.debug("cannot free the space of {} in steps: {}", disk.path(name), e.getMessage());
@@ -342,7 +342,7 @@ public final class SnapshotStore {
                 disk.delete(file);
                 infos = without(file).toList();
                 unreadable.remove(file);
-                opened.remove(file);
+                everOpened.remove(file);
             }
             if (!files.isEmpty()) {
                 disk.sync();
@@ -414,11 +414,11 @@ public final class SnapshotStore {
 
         private SnapshotMetadata verify() throws IOException, BadBytesException {
             SnapshotCursor cursor = new SnapshotCursor(file, clusterId);
-            long stepBytes = 0;
+            long bytesSincePause = 0;
             for (ByteBuffer chunk = cursor.next(); chunk != null; chunk = cursor.next()) {
-                stepBytes += chunk.remaining();
-                if (stepBytes >= pacer.largeStepBytes()) {
-                    stepBytes = 0;
+                bytesSincePause += chunk.remaining();
+                if (bytesSincePause >= pacer.largeStepBytes()) {
+                    bytesSincePause = 0;
                     pacer.pause();
                 }
             }

@@ -192,6 +192,11 @@ class StartInputTest {
     }
 
     @Test
+    void compactionByRevisionKeepsTheGivenNumber() throws UsageException {
+        assertThat(retention("--auto-compaction-mode revision --auto-compaction-retention 500").revisions()).isEqualTo(500);
+    }
+
+    @Test
     void compactionByRevisionNeedsANumber() throws IOException {
         assertRefused(start(temporary, "--auto-compaction-mode", "revision"), ExitStatus.USAGE, "usage", "--auto-compaction-retention N");
     }

@@ -55,7 +55,7 @@ class CompactorTest implements LogWriter.LogWriterListener {
     private final SegmentedLog log = stored.log();
     private final Counters counters = new Counters();
     private final SnapshotFiles files = new SnapshotFiles(stored.snapshots());
-    private final LogWriter writer = new LogWriter(SELF, log, files, this, Runnable::run, () -> 0, counters,
+    private final LogWriter writer = new LogWriter(SELF, log, files, this, Runnable::run, () -> {}, () -> 0, counters,
             new JourneyRecorder(SELF, 0, 0, () -> 0));
     private final List<Throwable> failures = new ArrayList<>();
     private final KvStore store = new KvStore();
@@ -288,7 +288,7 @@ class CompactorTest implements LogWriter.LogWriterListener {
     }
 
     @Test
-    void aLaggingMemberEndsThePauses() {
+    void aNewMemberEndsThePauses() {
         assertThat(pausesOfALargeSnapshot(compactor -> compactor.maybeSnapshot(view(), 1, true))).isEqualTo(1);
     }
 
@@ -309,5 +309,19 @@ class CompactorTest implements LogWriter.LogWriterListener {
         paused.getFirst().ticked(1, view(), 1);
         writer.runOnce();
         assertThat(stored.snapshots().list()).singleElement().extracting(info -> info.metadata().index()).isEqualTo(2L);
+    }
+
+    @Test
+    void noFurtherSnapshotIsTakenIfTheDiskHasSpaceAgain() {
+        List<Compactor> paused = new ArrayList<>();
+        pausesOfALargeSnapshot(compactor -> {
+            compactor.makeRoom(view(), 1);
+            paused.add(compactor);
+        });
+        paused.getFirst().roomMade();
+        apply(paused.getFirst(), 1);
+        paused.getFirst().ticked(1, view(), 1);
+        writer.runOnce();
+        assertThat(newest()).isEqualTo(1);
     }
 }

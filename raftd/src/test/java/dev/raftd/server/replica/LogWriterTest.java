@@ -35,7 +35,8 @@ class LogWriterTest implements LogWriter.LogWriterListener {
     private final Counters counters = new Counters();
     private long nanos;
     private final JourneyRecorder journeys = new JourneyRecorder(SELF, 1, 0, () -> ++nanos);
-    private final LogWriter writer = new LogWriter(SELF, stored.log(), new SnapshotFiles(stored.snapshots()), this, Runnable::run, () -> 0,
+    private final LogWriter writer = new LogWriter(SELF, stored.log(), new SnapshotFiles(stored.snapshots()), this, Runnable::run, () -> {},
+            () -> 0,
             counters, journeys);
     private final List<Message> sent = new ArrayList<>();
     private final List<DurableBatch> batches = new ArrayList<>();
@@ -116,7 +117,8 @@ class LogWriterTest implements LogWriter.LogWriterListener {
         SimDisk own = new SimDisk();
         Recovery.Recovered opened = Recovery.open(DataDir.open(own, new Identity(SELF, 42)), new LogConfig(2048, 1, 0, 6000, 0));
         List<Runnable> background = new ArrayList<>();
-        LogWriter failing = new LogWriter(SELF, opened.log(), new SnapshotFiles(opened.snapshots()), this, background::add, () -> 0,
+        LogWriter failing = new LogWriter(SELF, opened.log(), new SnapshotFiles(opened.snapshots()), this, background::add, () -> {},
+                () -> 0,
                 counters,
                 new JourneyRecorder(SELF, 0, 0, () -> 0));
         failing.enqueue(append(1, 0).entries(List.of(large(1))).build());
@@ -155,7 +157,7 @@ class LogWriterTest implements LogWriter.LogWriterListener {
     void aSyncInAQuietPeriodCountsAsAWriteInProgress() {
         List<Boolean> busy = new ArrayList<>();
         LogWriter[] quiet = new LogWriter[1];
-        quiet[0] = new LogWriter(SELF, stored.log(), new SnapshotFiles(stored.snapshots()), this, Runnable::run, () -> {
+        quiet[0] = new LogWriter(SELF, stored.log(), new SnapshotFiles(stored.snapshots()), this, Runnable::run, () -> {}, () -> {
             busy.add(quiet[0].busy());
             return 0;
         }, counters, journeys);

@@ -49,7 +49,7 @@ class DiskIoTest {
     @Test
     void aLargeFileIsSyncedInPieces() throws IOException {
         CountingFile file = new CountingFile();
-        DiskIo.preallocate(file, 5 << 20);
+        DiskIo.preallocate(file, 5 << 20, Pacer.none());
         assertThat(file.syncedSizes).containsExactly(2L << 20, 4L << 20, 5L << 20);
     }
 }

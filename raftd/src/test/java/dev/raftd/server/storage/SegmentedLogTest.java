@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class SegmentedLogTest {
@@ -490,5 +491,17 @@ class SegmentedLogTest {
         assertThat(node.log().prepareSpare()).isTrue();
         assertThat(reopen(node, 4096).log().needsSpare()).isTrue();
         assertThat(disk.subdirectory("wal").contents().keySet()).noneMatch(name -> name.endsWith(".spare"));
+    }
+
+    @Test
+    void aSpareIsCreatedWithPausesUntilTheNewestSegmentIsHalfFull() {
+        SegmentedLog log = StorageNode.open(new SimDisk(), new LogConfig(2 << 20, 0, 2)).log();
+        AtomicInteger pauses = new AtomicInteger();
+        assertThat(log.prepareSpare(() -> {
+            log.append(HardState.EMPTY, List.of(new Entry(1, pauses.incrementAndGet(), EntryType.NORMAL, new byte[400 << 10])));
+            log.sync();
+        })).isTrue();
+        assertThat(pauses).hasValue(3);
+        assertThat(log.needsSpare()).isFalse();
     }
 }

@@ -342,4 +342,32 @@ class SnapshotStoreTest {
         assertThat(store.list()).hasSize(1);
         assertThat(link).hasSize(old.sizeBytes());
     }
+
+    @Test
+    void anotherProcessDoesNotReportASnapshotAsDamagedWhileItIsFreed() throws IOException {
+        SnapshotStore store = open(disk);
+        write(store, 1, bytes(LARGE_BYTES));
+        write(store, 2, bytes(10));
+        Disk deletesAfterOpening = (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[]{Disk.class},
+                (_, method, arguments) -> {
+                    Object result = method.invoke(disk, arguments);
+                    if (result instanceof DiskFile) {
+                        store.retain(1, 2, new Pacer(0, () -> {}));
+                    }
+                    return result;
+                });
+        assertThat(new SnapshotInspection(deletesAfterOpening, CLUSTER).check()).singleElement().matches(checked -> checked.isValid());
+    }
+
+    @Test
+    void aSnapshotIsNotFreedInStepsAfterPacingHasStopped() {
+        SnapshotStore store = open(disk);
+        write(store, 1, bytes(LARGE_BYTES));
+        write(store, 2, bytes(10));
+        SimFile old = disk.file(store.list().getLast().file());
+        Pacer[] pacer = new Pacer[1];
+        pacer[0] = new Pacer(0, () -> pacer[0].stopPacing());
+        store.retain(1, 2, pacer[0]);
+        assertThat(old.size() >> 20).as("MiB left for closing the file to free").isEqualTo(2);
+    }
 }
