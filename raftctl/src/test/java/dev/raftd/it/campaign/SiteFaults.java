@@ -196,7 +196,7 @@ final class SiteFaults {
 
     private static List<OperatorFault> clients() {
         return List.of(
-                slow("idle connections use up a follower's connection limit", Victim.CLUSTER, NONE, scene -> {
+                quick("idle connections use up a follower's connection limit", Victim.CLUSTER, Set.of(CauseCode.ALARM), scene -> {
                     ActiveFault few = StartFaults.option(scene, "--max-connections", "20");
                     scene.cluster().awaitServing("few-connections");
                     return both(connected(scene.victim(), 40, ""), few);

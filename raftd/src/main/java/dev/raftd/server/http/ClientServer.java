@@ -1,5 +1,9 @@
 package dev.raftd.server.http;
 
+import dev.raftd.MemberIds;
+import dev.raftd.api.Alarm;
+import dev.raftd.api.ErrorCode;
+import dev.raftd.server.inspect.Alarms;
 import dev.raftd.server.replica.Requests;
 import dev.raftd.server.transport.EventLoops;
 import dev.raftd.server.transport.ForwardedConnections;
@@ -94,6 +98,15 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         proxy.tick(requests.leader());
         context.largeResponses().tick();
         context.connectionLimits().requestMemory().resultBytes().expire(config.limits().times().requestMillis());
+    }
+
+    /// Raises an alarm while new clients are rejected, and clears it afterwards.
+    public void reportConnectionLimit(Alarms alarms) {
+        ErrorCode code = ErrorCode.TOO_MANY_CONNECTIONS;
+        context.connectionLimits().reachedLimit().ifPresentOrElse(
+                error -> alarms.raise(new Alarm(code.toString(),
+                        MemberIds.member(config.id()) + " rejects new clients: " + error, code.next())),
+                () -> alarms.clear(code.toString()));
     }
 
     /// Listens for clients at the configured address.

@@ -3,6 +3,7 @@ package dev.raftd.server.http;
 import java.net.InetAddress;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -82,13 +83,29 @@ final class ConnectionLimits {
     private @Nullable String tryCount(InetAddress address) {
         if (total.incrementAndGet() > limits.max()) {
             total.decrementAndGet();
-            return "this member already has " + limits.max() + " client connections, which is the limit";
+            return totalLimitError();
         }
         if (perAddress.merge(address, 1, Integer::sum) > limits.perAddressMax()) {
             leave(address);
-            return address.getHostAddress() + " already has " + limits.perAddressMax() + " connections to this member, which is the limit";
+            return addressLimitError(address);
         }
         return null;
+    }
+
+    /// The error that new connections receive now, from at least one address; empty if there is room for them.
+    Optional<String> reachedLimit() {
+        return total.get() >= limits.max()
+                ? Optional.of(totalLimitError())
+                : perAddress.entrySet().stream().filter(e -> e.getValue() >= limits.perAddressMax()).findAny()
+                        .map(e -> addressLimitError(e.getKey()));
+    }
+
+    private String totalLimitError() {
+        return "this member already has " + limits.max() + " client connections, which is the limit";
+    }
+
+    private String addressLimitError(InetAddress address) {
+        return address.getHostAddress() + " already has " + limits.perAddressMax() + " connections to this member, which is the limit";
     }
 
     private void leave(InetAddress address) {
