@@ -151,7 +151,7 @@ final class ElectionReasons {
                 ? Cause.of(CauseCode.ONE_WAY, 0,
                         "no voter can exchange messages with a majority: some messages pass in one direction only",
                         lines)
-                : Cause.of(CauseCode.PARTITION, 0, "the voters are running, but no majority of them can reach one another", lines));
+                : Cause.of(CauseCode.PARTITION, 0, "a majority of the voters is running, but they cannot reach one another", lines));
     }
 
     /// A cause that names one member. It relies on the state of the connections, because members without a leader rarely send messages.

@@ -3,6 +3,7 @@ package dev.raftd.why;
 import dev.raftd.MemberIds;
 import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.Evidence;
+import dev.raftd.why.ClusterEvidence.SilentMember;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,6 +65,19 @@ record Instability(ClusterState state) {
                 .filter(link -> !isStable(link)).mapToInt(Link::exits).max().orElse(0);
         return exits >= REPEATED_MIN
                 ? Optional.of(Cause.of(CauseCode.CRASH_LOOP, id, MemberIds.member(id) + " exited " + exits + " times in the last minute"))
+                : killedRepeatedly(id);
+    }
+
+    /// A member that is killed cannot report its exits. But each exit breaks its connections to all other members.
+    private Optional<Cause> killedRepeatedly(long id) {
+        SilentMember silent = state.silent(id);
+        List<Link> links = state.members().stream().map(other -> ClusterState.link(other, id)).flatMap(Optional::stream).toList();
+        int breaks = links.stream().mapToInt(Link::breaks).min().orElse(0);
+        boolean isDownAgain = silent != null && silent.how() == SilentMember.FailureKind.REFUSED && state.isDown(id)
+                && links.stream().allMatch(link -> link.sinceMillis() < STABLE_MILLIS);
+        return isDownAgain && breaks >= REPEATED_MIN
+                ? Optional.of(Cause.of(CauseCode.CRASH_LOOP, id, MemberIds.member(id)
+                        + " is down and probably keeps crashing: all connections to it broke " + breaks + " times in the last minute"))
                 : Optional.empty();
     }
 

@@ -17,6 +17,8 @@ final class LinkTrouble {
     private static final long RECONNECT_MILLIS_MAX = 3_000;
     /// Packet loss does not explain a longer silence.
     private static final long LOSS_SILENCE_MILLIS_MAX = 10_000;
+    /// A member ends a connection on which its messages get stuck within this time.
+    private static final long NEW_LINK_MILLIS_MAX = 10_000;
     /// A single restart breaks a connection once or twice.
     private static final int BREAKS_MIN = 3;
 
@@ -51,7 +53,8 @@ final class LinkTrouble {
         List<String> lines = List.of(line(one, other.id()), line(other, one.id()));
         Optional<Cause> closedPort = portSilent(one, other, out, in, lines)
                 .or(() -> otherHears ? Optional.empty() : closesConnections(one, out, in, lines))
-                .or(() -> oneHears && !otherHears ? portSilentForThirdMember(one, other) : Optional.empty());
+                .or(() -> oneHears && !otherHears ? portSilentForThirdMember(one, other) : Optional.empty())
+                .or(() -> oneHears || otherHears ? Optional.empty() : dropsLargePackets(one, other, lines));
         Cause cause = closedPort.orElseGet(() -> oneHears == otherHears || isCut(out) || isCut(in)
                 ? Cause.of(CauseCode.PARTITION, other.id(), partitionSentence(one, other) + (isDown(out) ? since(out) : ""), lines)
                 : oneWay(otherHears ? other : one, otherHears ? one : other, other.id(), lines));
@@ -71,6 +74,22 @@ final class LinkTrouble {
         return state.members().stream().filter(third -> third != caller && third != target).map(third -> disconnected(third, target))
                 .flatMap(Optional::stream).filter(cause -> cause.code() == CauseCode.PEER_PORT_SILENT && cause.member() == target.id())
                 .findFirst();
+    }
+
+    /// Both members keep reconnecting without trouble, so small packets pass in both directions. Then the network is not cut.
+    private static Optional<Cause> dropsLargePackets(Evidence one, Evidence other, List<String> lines) {
+        return isReconnecting(one, other) && isReconnecting(other, one)
+                ? Optional.of(new Cause(CauseCode.ONE_WAY, other.id(),
+                        MemberIds.members(List.of(one.id(), other.id())) + " can connect to each other, but their messages do not arrive",
+                        "check the MTU of the network between them, and any proxy on the way", lines, 0))
+                : Optional.empty();
+    }
+
+    private static boolean isReconnecting(Evidence caller, Evidence target) {
+        return ClusterState.link(caller, target.id()).filter(link -> isFast(caller, link))
+                .filter(link -> isWaitingForMessages(link)
+                        || link.connected() && link.breaks() > 0 && link.sinceMillis() < NEW_LINK_MILLIS_MAX)
+                .isPresent();
     }
 
     /// A member also ends a connection if it receives no messages from its peer. That says nothing about the peer's port.
@@ -294,11 +313,14 @@ final class LinkTrouble {
         String how = losesPackets(one, link)
                 ? " lose about " + link.loss().percent() + " % of their packets"
                 : " take " + Phrases.time(link.connectMillis()) + ", longer than a heartbeat interval of " + Phrases.time(one.tickMillis());
+        String next = losesPackets(one, link)
+                ? "check the network to that member for faults, and whether its bandwidth is used up"
+                : CauseCode.SLOW_NETWORK.next();
         Evidence peer = state.member(other);
         List<String> lines = peer == null ? List.of(line(one, other)) : List.of(line(one, other), line(peer, one.id()));
-        return Optional.of(Cause.of(CauseCode.SLOW_NETWORK, isOnlySlowMember(one) ? one.id() : other,
-                "connections from " + MemberIds.member(one.id()) + " to " + MemberIds.member(other) + how, lines)
-                .withDelay(link.connectMillis()));
+        return Optional.of(new Cause(CauseCode.SLOW_NETWORK, isOnlySlowMember(one) ? one.id() : other,
+                "connections from " + MemberIds.member(one.id()) + " to " + MemberIds.member(other) + how, next, lines,
+                link.connectMillis()));
     }
 
     /// Whether the observer is the leader, and replicates to the other member without delay.

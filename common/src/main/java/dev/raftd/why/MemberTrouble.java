@@ -108,6 +108,11 @@ final class MemberTrouble {
         List<String> lines = new ArrayList<>(differences(foreign, observer));
         String option = lines.isEmpty() ? "--cluster-token" : "--peers";
         lines.add(line);
+        // a member announces its client URL through the log, so it has taken part
+        if (observer.members().stream().anyMatch(m -> m.id() == foreign.id() && m.clientUrl() != null)) {
+            return Cause.of(CauseCode.LOST_DATA, foreign.id(),
+                    name + " has taken part in this cluster, but now runs with a new data directory and a different " + option, lines);
+        }
         return Cause.of(CauseCode.PEERS_DIFFER, foreign.id(),
                 name + " was started with a different " + option + " than " + MemberIds.member(observer.id()),
                 lines);

@@ -80,6 +80,8 @@ final class EvidenceBuilder {
     long tickMillis = 100;
     long uptimeMillis = 100_000;
     int breaks;
+    /// A voter that has not announced a client URL, 0 for none.
+    long neverStarted;
     int leaderChanges;
     int starts;
     int exits;
@@ -131,7 +133,8 @@ final class EvidenceBuilder {
     Evidence evidence() {
         String role = leads() ? "StateLeader" : lead == 0 ? "StatePreCandidate" : "StateFollower";
         List<Member> members = Stream.concat(
-                LongStream.rangeClosed(1, 3).mapToObj(m -> new Member(m, peerUrl + m, "http://client" + m + clientPort, false, m == lead)),
+                LongStream.rangeClosed(1, 3).mapToObj(
+                        m -> new Member(m, peerUrl + m, m == neverStarted ? null : "http://client" + m + clientPort, false, m == lead)),
                 learners.stream().filter(m -> m > 3).map(m -> new Member(m, peerUrl + m, null, true, false))).toList();
         return new Evidence(id, clusterId, tickMillis, 10, notServingReason, role, term, lead, leaderChanges, starts, members,
                 loopAnswers ? status(role) : null,

@@ -280,4 +280,20 @@ class LinkTroubleTest extends ThreeMembers {
         assertThat(newest().causes()).extracting(Cause::code).as("while the leader reconnects").containsOnly(CauseCode.PEER_PORT_SILENT);
         assertThat(newest().first().member()).isEqualTo(3);
     }
+
+    @Test
+    void membersThatKeepReconnectingAreNotCutOff() {
+        for (EvidenceBuilder member : List.of(one, three)) {
+            member.connectMillis = 1;
+            member.breaks = 1;
+            member.linkSinceMillis = 2_000;
+        }
+        one.link(3, "", "").lastHeard(3, 1_500).match(3, 0);
+        three.link(1, "", "").lastHeard(1, 1_500);
+        assertThat(first(new WhyQuestion.Newest(), List.of(), one, two, three).next()).contains("MTU");
+
+        one.timeouts = 1;
+        one.link(3, "", "");
+        assertThat(first(new WhyQuestion.Newest(), List.of(), one, two, three).code()).isEqualTo(CauseCode.PARTITION);
+    }
 }

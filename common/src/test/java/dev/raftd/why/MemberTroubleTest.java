@@ -53,6 +53,8 @@ class MemberTroubleTest extends ThreeMembers {
         three.lead = 0;
         three.lastTerm = 1;
         three.peerUrl = "http://typo";
+        one.neverStarted = 3;
+        two.neverStarted = 3;
         one.match(3, 0).lastHeard(3, 60_000);
         assertThat(newest().first().code()).isEqualTo(CauseCode.PEERS_DIFFER);
         assertThat(newest().first().sentence()).isEqualTo("member 3 was started with a different --peers than member 1");
@@ -235,5 +237,31 @@ class MemberTroubleTest extends ThreeMembers {
         one.link(new Link(id, peerUrl, false, 9_000, 0, "connection_refused", "", 0, 100, -1, 1, Evidence.PacketLoss.NONE, null, null,
                 null, 0));
         return why(new WhyQuestion.Newest(), List.of(silent(id, FailureKind.REFUSED)), one, two, three).first();
+    }
+
+    @Test
+    void aFormerVoterWithANewDirectoryAndAnotherTokenHasLostItsData() {
+        three.clusterId = "c2";
+        three.lead = 0;
+        three.lastTerm = 1;
+        one.match(3, 0).lastHeard(3, 60_000);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.LOST_DATA);
+        assertThat(newest().first().next()).doesNotContain("nothing to lose");
+    }
+
+    @Test
+    void aMemberThatIsKilledRepeatedlyIsReportedWhileItIsDown() {
+        List<SilentMember> silent = List.of(new SilentMember(3, "http://client3", SilentMember.FailureKind.REFUSED, "connection refused"));
+        for (EvidenceBuilder other : List.of(one, two)) {
+            other.breaks = 7;
+            other.linkSinceMillis = 400;
+            other.link(3, "connection_broken", "").lastHeard(3, 400).match(3, 0);
+        }
+        assertThat(why(new WhyQuestion.Newest(), silent, one, two).causes()).extracting(Cause::code)
+                .containsExactly(CauseCode.CRASH_LOOP, CauseCode.UNREACHABLE);
+        two.breaks = 1;
+        two.link(3, "connection_broken", "");
+        assertThat(why(new WhyQuestion.Newest(), silent, one, two).first().code()).as("only one link was unstable")
+                .isEqualTo(CauseCode.UNREACHABLE);
     }
 }

@@ -190,4 +190,12 @@ class ProcessTroubleTest extends ThreeMembers {
         three.slowSyncMillis = 2_000;
         assertThat(newest().first().sentence()).isEqualTo("member 3's disk stalls repeatedly for 2.0 s");
     }
+
+    @Test
+    void repeatedPausesAreReportedEvenIfTheyCauseNoElection() {
+        one.cpu = new Evidence.Cpu(3, 1_950, 0, 0, 680, 0, 0, 0);
+        assertThat(newest().first().sentence()).startsWith("member 1 pauses repeatedly");
+        one.cpu = new Evidence.Cpu(2, 800, 0, 0, 680, 0, 0, 0);
+        assertThat(newest().healthy()).as("a single pause").isTrue();
+    }
 }
