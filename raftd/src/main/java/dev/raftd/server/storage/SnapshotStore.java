@@ -339,8 +339,9 @@ public final class SnapshotStore {
     private void delete(List<String> files) {
         try {
             for (String file : files) {
-                disk.delete(file);
+                // the scrub reports a listed file that is missing as damage
                 infos = without(file).toList();
+                disk.delete(file);
                 unreadable.remove(file);
                 everOpened.remove(file);
             }

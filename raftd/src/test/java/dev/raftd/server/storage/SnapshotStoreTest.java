@@ -370,4 +370,28 @@ class SnapshotStoreTest {
         store.retain(1, 2, pacer[0]);
         assertThat(old.size() >> 20).as("MiB left for closing the file to free").isEqualTo(2);
     }
+
+    @Test
+    void aScrubDoesNotReportASnapshotAsMissingWhileItIsDeleted() throws IOException {
+        SnapshotScrub[] scrub = new SnapshotScrub[1];
+        List<Long> scrubbedBytes = new ArrayList<>();
+        Disk scrubsAfterDeleting = (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[]{Disk.class},
+                (_, method, arguments) -> {
+                    if (method.getName().equals("open")) {
+                        return disk.open((String) arguments[0], (Disk.OpenMode) arguments[1]);
+                    }
+                    Object result = method.invoke(disk, arguments);
+                    if (method.getName().equals("delete")) {
+                        scrubbedBytes.add(scrub[0].step(Long.MAX_VALUE));
+                    }
+                    return result;
+                });
+        SnapshotStore store = SnapshotStore.open(scrubsAfterDeleting, CLUSTER);
+        write(store, 1, bytes(10));
+        write(store, 2, bytes(10));
+        scrub[0] = new SnapshotScrub(store);
+        scrub[0].rewind();
+        store.retain(1, 2);
+        assertThat(scrubbedBytes).singleElement().matches(bytes -> bytes > 0);
+    }
 }
