@@ -74,7 +74,7 @@ record Instability(ClusterState state) {
         List<Link> links = state.members().stream().map(other -> ClusterState.link(other, id)).flatMap(Optional::stream).toList();
         int breaks = links.stream().mapToInt(Link::breaks).min().orElse(0);
         boolean isDownAgain = silent != null && silent.how() == SilentMember.FailureKind.REFUSED && state.isDown(id)
-                && links.stream().allMatch(link -> link.sinceMillis() < STABLE_MILLIS);
+                && state.exit(id).isEmpty() && links.stream().allMatch(link -> link.sinceMillis() < STABLE_MILLIS);
         return isDownAgain && breaks >= REPEATED_MIN
                 ? Optional.of(Cause.of(CauseCode.CRASH_LOOP, id, MemberIds.member(id)
                         + " is down and probably keeps crashing: all connections to it broke " + breaks + " times in the last minute"))

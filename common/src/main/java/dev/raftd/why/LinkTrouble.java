@@ -17,7 +17,7 @@ final class LinkTrouble {
     private static final long RECONNECT_MILLIS_MAX = 3_000;
     /// Packet loss does not explain a longer silence.
     private static final long LOSS_SILENCE_MILLIS_MAX = 10_000;
-    /// A member ends a connection on which its messages get stuck within this time.
+    /// A member closes a stuck connection within this time.
     private static final long NEW_LINK_MILLIS_MAX = 10_000;
     /// A single restart breaks a connection once or twice.
     private static final int BREAKS_MIN = 3;
@@ -76,7 +76,7 @@ final class LinkTrouble {
                 .findFirst();
     }
 
-    /// Both members keep reconnecting without trouble, so small packets pass in both directions. Then the network is not cut.
+    /// Both members have just reconnected without trouble, so small packets pass in both directions. Then the network is not cut.
     private static Optional<Cause> dropsLargePackets(Evidence one, Evidence other, List<String> lines) {
         return isReconnecting(one, other) && isReconnecting(other, one)
                 ? Optional.of(new Cause(CauseCode.ONE_WAY, other.id(),

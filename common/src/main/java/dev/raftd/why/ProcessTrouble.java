@@ -60,7 +60,9 @@ final class ProcessTrouble {
     /// At least two long pauses in the last ten seconds. A process that is starved of CPU has many short pauses instead.
     private static Optional<Cause> repeatedPauses(Evidence e) {
         Cpu cpu = e.cpu();
-        boolean isRepeated = Math.min(cpu.longestLateMillis(), cpu.lateMillis() - cpu.longestLateMillis()) >= e.electionMillis() / 2;
+        // the collector of a large store may pause for half an election timeout
+        long pauseMillisMin = 2 * cpu.collectionMillis() >= cpu.lateMillis() ? e.electionMillis() : e.electionMillis() / 2;
+        boolean isRepeated = Math.min(cpu.longestLateMillis(), cpu.lateMillis() - cpu.longestLateMillis()) >= pauseMillisMin;
         boolean areLong = cpu.lateMillis() >= cpu.lateTicks() * e.electionMillis() / LONG_PAUSE_DIVISOR;
         if (!isRepeated || !areLong || cpu.lacksMemory() || cpu.throttledMillis() >= e.electionMillis()) {
             return Optional.empty();

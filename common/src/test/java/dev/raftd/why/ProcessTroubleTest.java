@@ -197,5 +197,7 @@ class ProcessTroubleTest extends ThreeMembers {
         assertThat(newest().first().sentence()).startsWith("member 1 pauses repeatedly");
         one.cpu = new Evidence.Cpu(2, 800, 0, 0, 680, 0, 0, 0);
         assertThat(newest().healthy()).as("a single pause").isTrue();
+        one.cpu = new Evidence.Cpu(2, 1_100, 0, 1_200, 550, 0, 0, 0);
+        assertThat(newest().healthy()).as("two collections").isTrue();
     }
 }

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import javax.management.NotificationEmitter;
 
-/// Warns while the heap is almost full, or the store is too large for it. After an `OutOfMemoryError`, the JVM exits without running any
+/// Warns while the heap is almost full, or the store outgrows it. After an `OutOfMemoryError`, the JVM exits without running any
 /// Java code, so this is the last chance to tell the other members.
 final class HeapWarning {
     /// Includes garbage. [CollectionTrigger] keeps the old generation below this share unless 70 % of the heap is live.
@@ -36,9 +36,14 @@ final class HeapWarning {
         // a small heap can fill up in a fraction of a second, so polling alone would be too slow
         Semaphore exceeded = new Semaphore(0);
         ((NotificationEmitter) ManagementFactory.getMemoryMXBean()).addNotificationListener((_, _) -> exceeded.release(), null, null);
+        long largestBytes = 0;
         try {
             while (true) {
-                Optional<String> warning = warning(heapBytes, old.getUsage().getUsed() >= old.getUsageThreshold(), storeBytes.getAsLong());
+                long bytes = storeBytes.getAsLong();
+                // a store that has fitted so far is no reason to expect a failure
+                Optional<String> warning = warning(heapBytes, old.getUsage().getUsed() >= old.getUsageThreshold(),
+                        bytes > largestBytes ? bytes : 0);
+                largestBytes = Math.max(largestBytes, bytes);
                 warning.ifPresent(warn);
                 exceeded.tryAcquire(warning.isPresent() ? TimeUnit.SECONDS.toMillis(REPEAT_SECONDS) : CHECK_MILLIS, TimeUnit.MILLISECONDS);
             }
@@ -47,6 +52,7 @@ final class HeapWarning {
         }
     }
 
+    /// @param storeBytes size of the store; 0 if it has been that large before
     static Optional<String> warning(long heapBytes, boolean isAlmostFull, long storeBytes) {
         String heap = "its heap of " + (heapBytes >> 20) + " MiB";
         if (storeBytes > heapBytes / 100 * STORE_PERCENT) {

@@ -213,8 +213,9 @@ public final class Raftd {
             scheduleHashChecks(replica);
             scheduleIncidentTasks(replica.inspection());
             timer.scheduleWithFixedDelay(
-                    new RepeatedTask("the connection check", () -> clients.reportConnectionLimit(replica.instruments().alarms())), 1, 1,
-                    TimeUnit.SECONDS);
+                    new RepeatedTask("the connection check",
+                            () -> clients.reportConnectionLimit(replica.instruments().alarms(), System.nanoTime())),
+                    1, 1, TimeUnit.SECONDS);
             CollectionTrigger.forThisProcess().ifPresent(Raftd::triggerCollections);
             HeapWarning.start(() -> storeBytes(replica), sentence -> notifyPeers(CauseCode.MEMORY_SHORT.toString(), sentence));
             opened.keep();

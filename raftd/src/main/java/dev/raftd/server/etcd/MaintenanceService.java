@@ -103,7 +103,9 @@ final class MaintenanceService {
 
     /// Lists the member's own alarms, the alarms that clients raised, and an error if there is no leader.
     private static List<String> errors(StatusResponse s, List<StoreAlarm> raised) {
-        List<String> errors = new ArrayList<>(s.alarms().stream().map(Alarm::detail).toList());
+        List<String> errors = new ArrayList<>(s.alarms().stream()
+                // tools restart or remove a member that reports errors, but this alarm is caused by clients
+                .filter(alarm -> !alarm.code().equals(ErrorCode.TOO_MANY_CONNECTIONS.toString())).map(Alarm::detail).toList());
         raised.stream().map(MaintenanceService::toProto)
                 .forEach(alarm -> errors
                         .add("memberID:" + Long.toUnsignedString(alarm.getMemberID()) + " alarm:" + alarm.getAlarm() + " "));

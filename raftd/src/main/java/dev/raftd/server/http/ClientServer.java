@@ -30,9 +30,11 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +46,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
     private static final int BACKLOG = 1_024;
     private static final long QUIET_NANOS = 300_000_000;
     private static final int TICK_MILLIS = 100;
+    private static final Duration LIMIT_ALARM = Duration.ofSeconds(10);
 
     /// The services that the port offers in addition to the `/v1` API.
     ///
@@ -61,6 +64,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
     private final GrpcForwarder forwarder;
     private final GrpcRouter grpc;
     private final List<Channel> listening = new ArrayList<>();
+    private long limitReachedNanos;
     private volatile boolean hasClients;
 
     /// @param registry exported at `/metrics`; the port's own metrics are added to it
@@ -100,13 +104,16 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         context.connectionLimits().requestMemory().resultBytes().expire(config.limits().times().requestMillis());
     }
 
-    /// Raises an alarm while new clients are rejected, and clears it afterwards.
-    public void reportConnectionLimit(Alarms alarms) {
+    /// Raises an alarm while new clients are rejected. Clears it later, so that it does not flap. Only one thread may call this.
+    public void reportConnectionLimit(Alarms alarms, long nowNanos) {
         ErrorCode code = ErrorCode.TOO_MANY_CONNECTIONS;
-        context.connectionLimits().reachedLimit().ifPresentOrElse(
-                error -> alarms.raise(new Alarm(code.toString(),
-                        MemberIds.member(config.id()) + " rejects new clients: " + error, code.next())),
-                () -> alarms.clear(code.toString()));
+        Optional<String> error = context.connectionLimits().reachedLimit();
+        if (error.isPresent()) {
+            limitReachedNanos = nowNanos;
+            alarms.raise(new Alarm(code.toString(), MemberIds.member(config.id()) + " rejects new clients: " + error.get(), code.next()));
+        } else if (nowNanos - limitReachedNanos >= LIMIT_ALARM.toNanos()) {
+            alarms.clear(code.toString());
+        }
     }
 
     /// Listens for clients at the configured address.

@@ -10,6 +10,7 @@ import dev.raftd.server.http.HttpConfig.RequestCounts;
 import dev.raftd.server.http.HttpConfig.RequestSizes;
 import dev.raftd.server.http.HttpConfig.StreamCounts;
 import dev.raftd.server.http.HttpConfig.Times;
+import dev.raftd.server.inspect.Alarms;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
@@ -130,6 +131,32 @@ class LimitsTest extends ServerTest {
             client.send(new byte[64 << 20]);
         }
         assertThat(requests.calls.size()).isBetween(1, 5);
+    }
+
+    @Test
+    @Timeout(60)
+    void anAlarmIsActiveUntilTenSecondsAfterTheLimitWasLastReached() throws Exception {
+        serve(new Times(new ClientTimeouts(5_000, WAIT, WAIT, WAIT), WAIT, WAIT, 1));
+        Alarms alarms = new Alarms();
+        List<RawClient> clients = reachTheLimit();
+        try {
+            server.reportConnectionLimit(alarms, 0);
+            assertThat(alarms.list()).singleElement().asString().contains("rejects new clients: 127.0.0.1 already has 10 connections");
+        } finally {
+            answers.forEach(Runnable::run);
+            close(clients);
+        }
+        // the server notices the closed connections a moment later
+        Alarms probe;
+        do {
+            TimeUnit.MILLISECONDS.sleep(10);
+            probe = new Alarms();
+            server.reportConnectionLimit(probe, 0);
+        } while (!probe.list().isEmpty());
+        server.reportConnectionLimit(alarms, TimeUnit.SECONDS.toNanos(9));
+        assertThat(alarms.list()).hasSize(1);
+        server.reportConnectionLimit(alarms, TimeUnit.SECONDS.toNanos(10));
+        assertThat(alarms.list()).isEmpty();
     }
 
     @Test
