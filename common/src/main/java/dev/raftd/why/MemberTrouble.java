@@ -110,8 +110,10 @@ final class MemberTrouble {
         lines.add(line);
         // a member announces its client URL through the log, so it has taken part
         if (observer.members().stream().anyMatch(m -> m.id() == foreign.id() && m.clientUrl() != null)) {
-            return Cause.of(CauseCode.LOST_DATA, foreign.id(),
-                    name + " has taken part in this cluster, but now runs with a new data directory and a different " + option, lines);
+            return new Cause(CauseCode.PEERS_DIFFER, foreign.id(),
+                    name + " has taken part in this cluster, but now runs with a new data directory and a different " + option,
+                    "stop that member and start it with its original data directory; if that is lost, see 'raftctl why --explain lost_data'",
+                    lines, 0);
         }
         return Cause.of(CauseCode.PEERS_DIFFER, foreign.id(),
                 name + " was started with a different " + option + " than " + MemberIds.member(observer.id()),

@@ -240,13 +240,13 @@ class MemberTroubleTest extends ThreeMembers {
     }
 
     @Test
-    void aFormerVoterWithANewDirectoryAndAnotherTokenHasLostItsData() {
+    void aFormerVoterWithANewDirectoryAndAnotherTokenNeedsItsOriginalDirectory() {
         three.clusterId = "c2";
         three.lead = 0;
         three.lastTerm = 1;
         one.match(3, 0).lastHeard(3, 60_000);
-        assertThat(newest().first().code()).isEqualTo(CauseCode.LOST_DATA);
-        assertThat(newest().first().next()).doesNotContain("nothing to lose");
+        assertThat(newest().first().code()).isEqualTo(CauseCode.PEERS_DIFFER);
+        assertThat(newest().first().next()).contains("its original data directory").doesNotContain("nothing to lose");
     }
 
     @Test
