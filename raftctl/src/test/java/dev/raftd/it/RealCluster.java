@@ -1,5 +1,7 @@
 package dev.raftd.it;
 
+import dev.raftd.api.MembersResponse;
+import dev.raftd.api.Paths;
 import dev.raftd.api.StatusResponse;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,6 +25,8 @@ public final class RealCluster implements AutoCloseable {
         boolean holds() throws IOException, InterruptedException;
     }
 
+    /// Starts the members, and waits until they serve requests and know each other's client URLs.
+    ///
     /// @param options further options of `raftd start` for all members
     public RealCluster(Path dir, int size, String... options) throws IOException {
         this.dir = dir;
@@ -41,9 +45,19 @@ public final class RealCluster implements AutoCloseable {
                 member.start();
             }
             awaitLeader();
+            awaitAnnouncements();
         } catch (IOException | AssertionError e) {
             close();
             throw e;
+        }
+    }
+
+    /// Two members are enough to elect a leader, so the third may still be starting.
+    private void awaitAnnouncements() {
+        for (Member member : members) {
+            member.awaitStartOrExit();
+            await("member " + member.id + " to know all client URLs",
+                    () -> member.get(Paths.MEMBERS, MembersResponse.class).members().stream().allMatch(m -> m.clientUrl() != null));
         }
     }
 
