@@ -172,17 +172,11 @@ public final class SegmentedLog implements Storage, AutoCloseable {
     }
 
     /// Creates a spare segment in advance. May run concurrently with the log writer. Returns false if the disk is full.
-    public boolean prepareSpare() {
-        return prepareSpare(Pacer.none());
-    }
-
-    /// Like [#prepareSpare()], but pauses between small steps while half a segment is still free.
+    ///
+    /// @param pause called between steps while at least half of the current segment is free
     public boolean prepareSpare(Runnable pause) {
-        return prepareSpare(new Pacer(files.segmentBytes(), pause, () -> tail.freeBytes() < files.segmentBytes() / 2));
-    }
-
-    private boolean prepareSpare(Pacer pacer) {
         requireUsable();
+        Pacer pacer = new Pacer(files.segmentBytes(), pause, () -> tail.freeBytes() < files.segmentBytes() / 2);
         try {
             files.makeSpare(pacer);
             return true;

@@ -274,14 +274,10 @@ public final class SnapshotStore {
 
     /// Keeps the `count` newest snapshots up to an index, and deletes older ones. Open files stay readable.
     ///
-    /// @param upTo index of the newest snapshot recorded in the log; later snapshots came from a leader and may never be installed, so
-    ///             they do not count
+    /// @param upTo  index of the newest snapshot recorded in the log; later snapshots came from a leader and may never be installed, so
+    ///              they do not count
+    /// @param pacer divides the work into steps, because freeing a large file at once can stall the whole disk
     /// @throws StorageException IO
-    public void retain(int count, long upTo) {
-        retain(count, upTo, Pacer.none());
-    }
-
-    /// Like [#retain(int, long)], but frees the space in the pacer's steps. Freeing a large file at once can stall the whole disk.
     public void retain(int count, long upTo, Pacer pacer) {
         List<DiskFile> deleted = new ArrayList<>();
         try {

@@ -113,7 +113,7 @@ class ConcurrentReadTest {
     private static void makeSpares(SegmentedLog log, AtomicBoolean done) {
         while (!done.get()) {
             if (log.needsSpare()) {
-                assertThat(log.prepareSpare()).isTrue();
+                assertThat(log.prepareSpare(() -> {})).isTrue();
             }
             Thread.onSpinWait();
         }

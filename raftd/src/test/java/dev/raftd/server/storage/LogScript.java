@@ -65,7 +65,7 @@ final class LogScript {
             sync();
             node.log().writeSyncMark();
         } else {
-            node.log().prepareSpare();
+            node.log().prepareSpare(() -> {});
             if (node.log().needsReserve()) {
                 node.log().prepareReserve();
             }
@@ -109,7 +109,7 @@ final class LogScript {
         written.snapshot = index;
         node.log().markSnapshot(metadata);
         sync();
-        node.snapshots().retain(2, index);
+        node.snapshots().retain(2, index, Pacer.none());
     }
 
     private void receiveSnapshot() {
@@ -127,7 +127,7 @@ final class LogScript {
         node.log().installSnapshot(metadata);
         node.log().append(state, List.of());
         sync();
-        node.snapshots().retain(2, index);
+        node.snapshots().retain(2, index, Pacer.none());
     }
 
     /// The content of a snapshot file that another node wrote.

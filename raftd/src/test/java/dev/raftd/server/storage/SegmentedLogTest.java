@@ -408,7 +408,7 @@ class SegmentedLogTest {
     @Test
     void aNodeStartsOnADiskWithoutFreeSpace() {
         StorageNode node = open(2048);
-        node.log().prepareSpare();
+        node.log().prepareSpare(() -> {});
         SimDisk full = disk.copy();
         full.bytesMax(SimDisks.usedBytes(full));
         int last = fill(StorageNode.open(full, StorageNode.config(2048)));
@@ -461,7 +461,7 @@ class SegmentedLogTest {
     void spareSegmentsArePreparedInAdvanceAndUsed() {
         StorageNode node = open(2560);
         assertThat(node.log().needsSpare()).isTrue();
-        assertThat(node.log().prepareSpare()).isTrue();
+        assertThat(node.log().prepareSpare(() -> {})).isTrue();
         assertThat(node.log().needsSpare()).isFalse();
         StorageNode again = reopen(node, 2560);
         assertThat(again.log().needsSpare()).isFalse();
@@ -471,7 +471,7 @@ class SegmentedLogTest {
         again.log().sync();
         assertThat(again.log().needsSpare()).isTrue();
         disk.bytesMax(0);
-        assertThat(again.log().prepareSpare()).isFalse();
+        assertThat(again.log().prepareSpare(() -> {})).isFalse();
         assertThat(again.all()).isEqualTo(entries(1, 1, 40));
     }
 
@@ -488,7 +488,7 @@ class SegmentedLogTest {
     @Test
     void sparesOfAnotherSegmentSizeAreDeleted() {
         StorageNode node = open(2560);
-        assertThat(node.log().prepareSpare()).isTrue();
+        assertThat(node.log().prepareSpare(() -> {})).isTrue();
         assertThat(reopen(node, 4096).log().needsSpare()).isTrue();
         assertThat(disk.subdirectory("wal").contents().keySet()).noneMatch(name -> name.endsWith(".spare"));
     }

@@ -83,7 +83,7 @@ class SnapshotStoreTest {
         opened.set(store);
         write(store, 1, bytes(10));
         write(store, 2, bytes(10));
-        store.retain(1, 2);
+        store.retain(1, 2, Pacer.none());
         assertThat(store.list()).hasSize(1);
     }
 
@@ -168,7 +168,7 @@ class SnapshotStoreTest {
             write(store, index, bytes(100 * index));
         }
         try (SnapshotReader reader = store.open(metadata(1))) {
-            store.retain(2, 4);
+            store.retain(2, 4, Pacer.none());
             assertThat(Oracle.readAll(reader)).isEqualTo(bytes(100));
         }
         assertThat(store.list()).extracting(i -> i.metadata().index()).containsExactly(4L, 3L);
@@ -181,7 +181,7 @@ class SnapshotStoreTest {
         for (int index = 1; index <= 5; index++) {
             write(store, index, bytes(100 * index));
         }
-        store.retain(2, 3);
+        store.retain(2, 3, Pacer.none());
         assertThat(store.list()).extracting(i -> i.metadata().index()).containsExactly(5L, 4L, 3L, 2L);
     }
 
@@ -253,7 +253,7 @@ class SnapshotStoreTest {
             for (int index = 1; index <= 9; index++) {
                 write(store, index, bytes(100 + index));
                 committed = index;
-                store.retain(2, index);
+                store.retain(2, index, Pacer.none());
             }
         } catch (SimDisk.Crash expected) {
             // the caller checks the disk
@@ -287,7 +287,7 @@ class SnapshotStoreTest {
         disk.file(disk.list().getFirst().name()).flipBit(0);
         SnapshotStore again = open(disk);
         assertThat(again.unreadable()).hasSize(1);
-        again.retain(2, 4);
+        again.retain(2, 4, Pacer.none());
         assertThat(disk.list()).hasSize(2);
     }
 
@@ -391,7 +391,7 @@ class SnapshotStoreTest {
         write(store, 2, bytes(10));
         scrub[0] = new SnapshotScrub(store);
         scrub[0].rewind();
-        store.retain(1, 2);
+        store.retain(1, 2, Pacer.none());
         assertThat(scrubbedBytes).singleElement().matches(bytes -> bytes > 0);
     }
 }

@@ -90,7 +90,7 @@ class SpaceReserveTest {
     void theReserveIsNotCreatedAgainFromTheSpaceItReleased() {
         StorageNode node = open(disk);
         assertThat(node.log().prepareReserve()).isTrue();
-        assertThat(node.log().prepareSpare()).isTrue();
+        assertThat(node.log().prepareSpare(() -> {})).isTrue();
         disk.bytesMax(disk.usedBytes());
         fill(node);
         assertThat(node.log().stats().spares()).isEqualTo(1);
@@ -145,7 +145,7 @@ class SpaceReserveTest {
         assertThat(node.log().stats().reserveBytes()).isZero();
         assertThat(disk.freeBytes()).isEqualTo(RESERVE_BYTES).isGreaterThan(SEGMENT_BYTES);
         assertFull(node);
-        assertThat(node.log().prepareSpare()).as("spare segments do not use it either").isFalse();
+        assertThat(node.log().prepareSpare(() -> {})).as("spare segments do not use it either").isFalse();
         disk.bytesMax(disk.usedBytes() + RESERVE_BYTES + SEGMENT_BYTES);
         node.log().sync();
         assertThat(node.log().needsReserve()).isFalse();
@@ -380,7 +380,7 @@ class SpaceReserveTest {
             switch (random.nextInt(7)) {
                 case 0 -> disk.bytesMax(disk.usedBytes() + random.nextInt(4000));
                 case 1 -> disk.bytesMax(random.nextBoolean() ? Long.MAX_VALUE : disk.usedBytes() + 3L * RESERVE_BYTES);
-                case 2 -> node.log().prepareSpare();
+                case 2 -> node.log().prepareSpare(() -> {});
                 case 3 -> node.log().prepareReserve();
                 case 4 -> vote();
                 default -> append();
