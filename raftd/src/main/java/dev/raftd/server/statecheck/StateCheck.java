@@ -25,7 +25,8 @@ public final class StateCheck {
     /// Enough requests to search the whole history, even if entries are removed from it meanwhile.
     private static final int ROUNDS_MAX = 8;
 
-    private record FirstDifference(long index, boolean isExact) {}
+    /// @param wasInterrupted whether the search ended because the member did not respond
+    private record FirstDifference(long index, boolean isExact, boolean wasInterrupted) {}
 
     private final LocalState self;
     private final PeerHashes peers;
@@ -91,7 +92,8 @@ public final class StateCheck {
         if (localHash != null) {
             hashes.put(group.id(), localHash);
         }
-        differingNow.forEach(id -> differing.computeIfAbsent(id, other -> firstDifference(group, newest.get(other))));
+        differingNow.forEach(id -> differing.compute(id,
+                (_, known) -> known == null || known.wasInterrupted ? firstDifference(group, newest.get(id)) : known));
         FirstDifference first = differingNow.stream().map(differing::get).min(Comparator.comparingLong(FirstDifference::index))
                 .orElseThrow();
         return new StateDifference(first.index, first.isExact, HashGroups.of(hashes, group));
@@ -118,12 +120,12 @@ public final class StateCheck {
         for (int round = 0; round < ROUNDS_MAX && request != null; round++) {
             HashResponse response = ask(group, newest.member(), request);
             if (response == null) {
-                break;
+                return new FirstDifference(search.index(), search.isExact(), true);
             }
             search.narrow(request, response);
             request = search.next();
         }
-        return new FirstDifference(search.index(), search.isExact());
+        return new FirstDifference(search.index(), search.isExact(), false);
     }
 
     /// Returns null if there is no comparable response.

@@ -119,6 +119,27 @@ class StateCheckTest {
     }
 
     @Test
+    void anInterruptedSearchForTheFirstIndexIsRepeated() {
+        same(1, 0, 1_000);
+        same(2, 0, 1_000);
+        member(3, 0, 1_000, 321);
+        HashRing third = rings.get("member3");
+        modification = answer -> {
+            if (answer.member() == 3) {
+                rings.remove("member3");
+            }
+            return answer;
+        };
+        check.run();
+        assertThat(found().isExact()).isFalse();
+        modification = answer -> answer;
+        rings.put("member3", third);
+        check.run();
+        assertThat(differences.getLast().index()).isEqualTo(321);
+        assertThat(differences.getLast().isExact()).isTrue();
+    }
+
+    @Test
     void aMemberDetectsThatItsOwnStoreIsDifferent() {
         member(1, 0, 1_000, 500);
         same(2, 0, 1_200);
