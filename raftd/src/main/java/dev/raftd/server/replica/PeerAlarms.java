@@ -58,8 +58,9 @@ final class PeerAlarms {
         // a leader's commit index never exceeds what this member has acknowledged in the same term, which must be durable
         if (m.type() == MessageType.MSG_HEARTBEAT && m.commit() > lastIndex) {
             raise(self, tick, new Alarm(ENTRIES_MISSING, MemberIds.member(m.from()) + " is the leader of term "
-                    + m.term() + " and has an acknowledgement from this member for index " + m.commit() + ", but this member's log ends at "
-                    + lastIndex + "; durable entries were lost", "stop this member and replace it: raftctl members replace"));
+                    + m.term() + " and has an acknowledgement for index " + m.commit() + " from " + MemberIds.member(self)
+                    + ", whose log ends at " + lastIndex + "; durable entries were lost",
+                    "stop " + MemberIds.member(self) + " and replace it: raftctl members replace"));
         } else {
             raise(m.from(), tick, new Alarm(INVALID_MESSAGE,
                     MemberIds.member(m.from()) + " sent a " + m.type() + " that a correct member never sends: " + reason,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import dev.raftd.api.Alarm;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
@@ -509,6 +510,14 @@ final class EtcdServicesTest {
 
     private int hash() throws InterruptedException {
         return call("etcdserverpb.Maintenance/Hash", EtcdApi.HashRequest.newBuilder(), EtcdApi.HashResponse.class).getHash();
+    }
+
+    @Test
+    void statusOmitsTheConnectionLimitAlarm() throws InterruptedException {
+        requests.replaceAlarms(new Alarm("too_many_connections", "it rejects new clients", "close some"),
+                new Alarm("no_space", "the disk is full", "free space"));
+        assertThat(call("etcdserverpb.Maintenance/Status", EtcdApi.StatusRequest.newBuilder(), EtcdApi.StatusResponse.class)
+                .getErrorsList()).containsExactly("the disk is full");
     }
 
     @Test

@@ -212,10 +212,10 @@ class ApiTest extends ServerTest {
         assertHealth(503, "false", "RAFT NO LEADER");
         assertThat(ask("GET /health?serializable=true").status()).isEqualTo(200);
         requests.leader = 1;
-        requests.alarms = List.of(new Alarm("store_full", "no room", "delete keys"));
+        requests.replaceAlarms(new Alarm("store_full", "no room", "delete keys"));
         assertHealth(503, "false", "ALARM NOSPACE");
         assertThat(ask("GET /health?exclude=NOSPACE&exclude=CORRUPT").status()).isEqualTo(200);
-        requests.alarms = List.of();
+        requests.replaceAlarms();
         requests.write(new Command.SetAlarm(new StoreAlarm(5, StoreAlarm.AlarmCause.CORRUPT), true), null, result -> {});
         assertHealth(503, "false", "ALARM CORRUPT");
         assertThat(ask("GET /readyz/data_corruption").body()).isEqualTo("[-]data_corruption failed: alarm activated: CORRUPT\n");

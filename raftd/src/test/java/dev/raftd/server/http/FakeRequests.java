@@ -102,7 +102,7 @@ public final class FakeRequests implements Requests, Inspection {
     volatile @Nullable RuntimeException bug;
     public volatile @Nullable Failure notServingReason;
     volatile boolean quiet;
-    volatile List<Alarm> alarms = List.of();
+    private volatile List<Alarm> alarms = List.of();
     volatile List<String> clientUrls = List.of("http://127.0.0.1:2379");
     volatile String dataDir = "/data";
     public volatile long leader = 1;
@@ -195,6 +195,10 @@ public final class FakeRequests implements Requests, Inspection {
     @Override
     public Inspection inspection() {
         return this;
+    }
+
+    public void replaceAlarms(Alarm... raised) {
+        alarms = List.of(raised);
     }
 
     @Override

@@ -83,6 +83,8 @@ class BadMessagesTest {
     void aCommitIndexBeyondTheLogRaisesAnAlarmForMissingEntries() {
         assertHarmless(fromLeader(MessageType.MSG_HEARTBEAT).commit(last + 1_000).build());
         assertThat(alarms(follower)).containsExactly("entries_missing");
+        assertThat(cluster.status(follower).alarms().getFirst().next()).as("'raftctl why' shows it next to the leader's id")
+                .startsWith("stop member " + follower + " ");
         assertThat(cluster.replica(follower).instruments().counters().invalidMessages.sum()).isEqualTo(1);
     }
 
