@@ -243,8 +243,9 @@ final class ElectionReasons {
         return followers.entrySet().stream().filter(f -> state.member(f.getKey()) == null).findFirst()
                 .map(f -> troubles.containsKey(f.getKey())
                         ? troubles.get(f.getKey())
-                        : Cause.of(CauseCode.CLIENT_PORT_SILENT, f.getKey(), "members " + MemberIds.list(f.getValue()) + " follow "
-                                + MemberIds.member(f.getKey()) + ", which does not answer", memberLines()));
+                        : trouble.shortage(f.getKey()).orElseGet(() -> Cause.of(CauseCode.CLIENT_PORT_SILENT, f.getKey(), "members "
+                                + MemberIds.list(f.getValue()) + " follow " + MemberIds.member(f.getKey()) + ", which does not answer",
+                                memberLines())));
     }
 
     VoterReason voter(long id) {

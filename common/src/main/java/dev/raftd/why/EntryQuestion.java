@@ -133,7 +133,7 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
     }
 
     private boolean isUnavailable(long id) {
-        return state.member(id) == null && !trouble.isRunning(leader.evidence(), id);
+        return state.member(id) == null && !trouble.isRunning(leader.evidence(), id) && trouble.shortage(id).isEmpty();
     }
 
     // Committed.

@@ -18,6 +18,8 @@ record Instability(ClusterState state) {
     private static final int REPEATED_MIN = 5;
     /// A process or connection that has lasted this long counts as stable again.
     private static final long STABLE_MILLIS = 20_000;
+    /// A longer outage is no longer attributed to flapping.
+    private static final long FLAP_OUTAGE_MILLIS_MAX = 5_000;
     /// Causes that are normal for a short time. Repeated failures are listed before them.
     private static final Set<CauseCode> MOMENTARY = Set.of(CauseCode.SPLIT_VOTE, CauseCode.PRE_VOTE_REJECTED, CauseCode.LEASE_HELD,
             CauseCode.ELECTION_RUNNING, CauseCode.IN_FLIGHT, CauseCode.NOTHING_WAITS);
@@ -43,8 +45,19 @@ record Instability(ClusterState state) {
         return (RESTART_SYMPTOMS.contains(cause.code()) || state.isPlannedStop(cause)) && affects(crashLoops(), cause.member());
     }
 
-    private static boolean affects(List<Cause> loops, long id) {
-        return loops.stream().anyMatch(loop -> loop.member() == id);
+    /// Whether the cause is just the latest outage of a flapping connection to the leader.
+    boolean isSymptomOfUnstableLink(Cause cause) {
+        long id = cause.member();
+        SilentMember silent = state.silent(id);
+        boolean isOutage = cause.code() == CauseCode.PARTITION
+                || cause.code() == CauseCode.UNREACHABLE && silent != null && silent.how() == SilentMember.FailureKind.UNREACHABLE;
+        Evidence leader = state.leader();
+        return isOutage && leader != null && affects(links(crashLoops()), id) && state.heardAgoMillis(leader, id)
+                .filter(ago -> ago > ClusterState.SILENT_TICKS * leader.tickMillis() && ago < FLAP_OUTAGE_MILLIS_MAX).isPresent();
+    }
+
+    private static boolean affects(List<Cause> causes, long id) {
+        return causes.stream().anyMatch(cause -> cause.member() == id);
     }
 
     private List<Cause> crashLoops() {

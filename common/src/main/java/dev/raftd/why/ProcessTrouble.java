@@ -105,7 +105,7 @@ final class ProcessTrouble {
     }
 
     /// Evidence that the member's machine is short of CPU time or memory.
-    private static List<String> machineLines(Evidence e) {
+    static List<String> machineLines(Evidence e) {
         List<String> lines = new ArrayList<>();
         if (e.cpu().pressurePercent() > 0) {
             lines.add(MemberIds.member(e.id()) + "'s machine: processes waited for a CPU " + e.cpu().pressurePercent()
@@ -167,7 +167,9 @@ final class ProcessTrouble {
     /// A disk that stalls repeatedly, even if it works right now.
     static Optional<Cause> stallingDisk(Evidence e) {
         long stallMillis = e.writer().syncs().repeatedMillis();
-        if (stallMillis < e.electionMillis() || 2 * longestPauseMillis(e) >= stallMillis) {
+        // a pause shorter than an election timeout is not noticed while the raft loop is busy
+        boolean mayBePause = stallMillis < e.electionMillis() && e.cpu().collectionMillis() + e.cpu().throttledMillis() >= stallMillis;
+        if (stallMillis < e.electionMillis() / STALLED_DIVISOR || mayBePause || 2 * longestPauseMillis(e) >= stallMillis) {
             return Optional.empty();
         }
         String name = MemberIds.member(e.id());
@@ -219,8 +221,9 @@ final class ProcessTrouble {
         }
         return e.status().alarms().stream().filter(alarm -> !alarm.code().equals(ErrorCode.NO_SPACE.toString())).map(alarm -> {
             CauseCode code = alarm.code().equals(ErrorCode.STORE_FULL.toString()) ? CauseCode.STORE_FULL : CauseCode.ALARM;
-            // the cause names no member, so identical alarms from several members are merged into one cause
-            return new Cause(code, 0, alarm.code() + ": " + alarm.detail(), alarm.next(), List.of(), 0);
+            // several members can have the same alarm; if it names no member, the duplicates are merged
+            long member = alarm.code().equals(ErrorCode.TOO_MANY_CONNECTIONS.toString()) ? e.id() : 0;
+            return new Cause(code, member, alarm.code() + ": " + alarm.detail(), alarm.next(), List.of(), 0);
         }).toList();
     }
 }

@@ -9,6 +9,7 @@ import dev.raftd.api.StatusResponse.PeerStatus;
 import dev.raftd.api.StatusResponse.RaftLogStatus;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.why.ClusterEvidence.SilentMember;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,10 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
     private static final long UNAPPLIED_ENTRIES_MAX = 10_000;
     /// A sync is slow if it takes a quarter of the election timeout. Other programs on the machine can cause shorter delays.
     private static final int SLOW_SYNC_DIVISOR = 4;
+    /// Minimum backlog that suggests a heavy write load.
+    private static final long HEAVY_BACKLOG_BYTES_MIN = 8 << 20;
+    /// A machine is busy if its processes wait for a CPU at least this percentage of the time.
+    private static final int BUSY_PERCENT_MIN = 50;
 
     Optional<PeerStatus> progress(long id) {
         return status.peers().stream().filter(p -> p.id() == id).findFirst();
@@ -94,10 +99,10 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
         if (2 * ProcessTrouble.longestPauseMillis(e) >= slowestMillis) {
             return ProcessTrouble.pauseInSyncWindow(e).or(() -> Optional.of(normal));
         }
-        return Optional.of(Cause.of(CauseCode.LOG_WRITER_QUEUE, e.id(),
+        return ProcessTrouble.stallingDisk(e).or(() -> Optional.of(Cause.of(CauseCode.LOG_WRITER_QUEUE, e.id(),
                 name + "'s disk delays entries by up to " + Phrases.time(slowestMillis) + ": "
                         + (log.lastIndex() - log.stable().stableIndex()) + " are not durable yet",
-                line).withDelay(slowestMillis));
+                line).withDelay(slowestMillis)));
     }
 
     private Optional<Lag> lag(long id) {
@@ -114,12 +119,39 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
         if (link == null || p == null || !isDurable || ProcessTrouble.longestPauseMillis(e) >= e.electionMillis() / 2) {
             return Optional.empty();
         }
-        return lag(e.id()).filter(l -> l.millis() > e.electionMillis() * 3 / 2 && l.millis() + e.electionMillis() < link.sinceMillis())
-                .map(l -> new Cause(CauseCode.SLOW_NETWORK, e.id(),
-                        "entries take more than " + Phrases.time(l.millis()) + " to reach " + MemberIds.member(e.id())
-                                + ", which is behind by " + amount(l),
-                        "check the bandwidth to that member, or write less data",
-                        List.of(progressLine(p), trouble.links().line(leader, e.id())), l.millis()));
+        // a short lag points to the network only if neither member is busy
+        long lagMillisMin = isResponsive(leader) && isResponsive(e) ? e.electionMillis() / 2 : e.electionMillis() * 3 / 2;
+        return lag(e.id()).filter(l -> l.millis() > lagMillisMin && l.millis() + e.electionMillis() < link.sinceMillis())
+                .map(l -> isOverloaded(e, link, Math.max(l.bytes(), p.inflightBytes())) ? overload(e, p, l) : lowBandwidth(p, l));
+    }
+
+    /// Whether the member's raft loop has no backlog, and neither its process nor its disk was delayed recently.
+    private static boolean isResponsive(Evidence e) {
+        long lostMillis = e.cpu().lateMillis() + e.cpu().throttledMillis() + e.cpu().collectionMillis();
+        long syncMillis = e.status() == null ? 0 : e.status().activity().disk().syncNanosMaxRecent() / 1_000_000;
+        return e.loop().queued() == 0 && Math.max(lostMillis, syncMillis) + ProcessTrouble.longestPauseMillis(e) < e.electionMillis() / 2;
+    }
+
+    /// Whether clients write a lot of data and the member's machine is busy, while the network shows no sign of congestion.
+    private boolean isOverloaded(Evidence e, Link link, long backlogBytes) {
+        return backlogBytes >= HEAVY_BACKLOG_BYTES_MIN && e.cpu().pressurePercent() >= BUSY_PERCENT_MIN && LinkTrouble.isFast(leader, link);
+    }
+
+    private Cause overload(Evidence e, PeerStatus p, Lag lag) {
+        List<String> lines = new ArrayList<>(ProcessTrouble.machineLines(e));
+        lines.addAll(List.of(progressLine(p), trouble.links().line(leader, e.id())));
+        return new Cause(CauseCode.CPU_STARVED, e.id(),
+                MemberIds.member(e.id()) + " probably has too little CPU for the write load: it is behind by " + amount(lag),
+                "write less data, or give its machine more CPU; if that does not help, check the bandwidth to that member", lines,
+                lag.millis());
+    }
+
+    private Cause lowBandwidth(PeerStatus p, Lag lag) {
+        return new Cause(CauseCode.SLOW_NETWORK, p.id(),
+                "entries take more than " + Phrases.time(lag.millis()) + " to reach " + MemberIds.member(p.id()) + ", which is behind by "
+                        + amount(lag),
+                "check the bandwidth to that member, or write less data", List.of(progressLine(p), trouble.links().line(leader, p.id())),
+                lag.millis());
     }
 
     /// The member neither keeps up with the leader nor answers raftctl in time, although its machine accepts connections at once. A member

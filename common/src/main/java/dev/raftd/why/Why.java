@@ -52,6 +52,8 @@ public final class Why {
         demote(causes, state::isPlannedStop, concernsLearner.negate().and(cause -> SLOW.contains(cause.code())));
         // a member in a crash loop is down or still connecting most of the time
         demote(causes, new Instability(state)::isSymptomOfCrashLoop, cause -> cause.code() == CauseCode.CRASH_LOOP);
+        // a flapping connection looks like a partition while it is down
+        demote(causes, new Instability(state)::isSymptomOfUnstableLink, cause -> cause.code() == CauseCode.LINK_UNSTABLE);
         // a member catches up by itself, and its lag often has another cause
         demote(causes, cause -> CATCHING_UP.contains(cause.code()),
                 concernsLearner.negate().and(cause -> cause.code().compareTo(CauseCode.LEADER_UNSTABLE) <= 0));

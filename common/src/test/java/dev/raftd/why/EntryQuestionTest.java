@@ -130,4 +130,28 @@ class EntryQuestionTest extends ThreeMembers {
         one.lags = List.of(new Evidence.Lag(3, 119, 9_000, false, 3_000));
         assertThat(newest().first().code()).as("it fell behind while it was connected").isEqualTo(CauseCode.SLOW_NETWORK);
     }
+
+    @Test
+    void aShortLagIsBlamedOnTheNetworkOnlyIfNeitherMemberIsBusy() {
+        one.match(3, 100).lags = List.of(new Evidence.Lag(3, 20, 3_000_000, false, 1_000));
+        three.last = three.applied = 100;
+        assertThat(newest().first().code()).isEqualTo(CauseCode.SLOW_NETWORK);
+        one.slowSyncMillis = 480;
+        one.cpu = new Evidence.Cpu(1, 100, 0, 0, 100, 0, 0, 0);
+        assertThat(newest().first().code()).as("the leader was delayed").isEqualTo(CauseCode.BEHIND);
+        one.slowSyncMillis = 3;
+        three.loop = new Evidence.Loop(20, false, 10, 0, 0, -1);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.BEHIND);
+    }
+
+    @Test
+    void aFloodOfWritesOnABusyMachineIsNotBlamedOnTheNetwork() {
+        one.match(3, 100).lags = List.of(new Evidence.Lag(3, 20, 16_000_000, true, 2_000));
+        three.last = three.applied = 100;
+        assertThat(newest().first().code()).as("idle machines").isEqualTo(CauseCode.SLOW_NETWORK);
+        three.cpu = new Evidence.Cpu(0, 0, 0, 0, 0, 90, 0, 0);
+        assertThat(newest().first().sentence()).startsWith("member 3 probably has too little CPU for the write load");
+        one.lags = List.of(new Evidence.Lag(3, 20, 1_000_000, false, 2_000));
+        assertThat(newest().first().code()).as("little data").isEqualTo(CauseCode.SLOW_NETWORK);
+    }
 }

@@ -45,6 +45,34 @@ class InstabilityTest extends ThreeMembers {
     }
 
     @Test
+    void aFlappingConnectionIsReportedFirstWhileItIsBrieflyDown() {
+        one.breaks = 6;
+        one.link(3, "", "").lastHeard(3, 1_100);
+        three.lastHeard(1, 1_100);
+        assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.LINK_UNSTABLE, CauseCode.PARTITION);
+        one.lastHeard(3, 5_000);
+        three.lastHeard(1, 5_000);
+        assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.PARTITION, CauseCode.LINK_UNSTABLE);
+    }
+
+    @Test
+    void aFlappingCableIsReportedFirstWhileTheMemberIsUnreachable() {
+        one.breaks = 6;
+        one.link(3, "no_answer", "").match(3, 100).lastHeard(3, 2_000);
+        assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, FailureKind.UNREACHABLE)), one, two).causes()).extracting(Cause::code)
+                .containsExactly(CauseCode.LINK_UNSTABLE, CauseCode.UNREACHABLE);
+    }
+
+    @Test
+    void aPartitionBetweenFollowersIsNotAttributedToAFlappingLinkToTheLeader() {
+        one.breaks = 6;
+        one.link(3, "", "");
+        two.link(3, "no_answer", "");
+        three.link(2, "no_answer", "");
+        assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.PARTITION, CauseCode.LINK_UNSTABLE);
+    }
+
+    @Test
     void connectionsThatBreakBecauseAMemberRestartsAreNotBlamedOnTheNetwork() {
         one.breaks = two.breaks = 8;
         one.link(3, "", "");

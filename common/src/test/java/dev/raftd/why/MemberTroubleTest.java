@@ -96,6 +96,28 @@ class MemberTroubleTest extends ThreeMembers {
     }
 
     @Test
+    void aVoterThatReportedAShortageCountsAsRunning() {
+        one.committed = 100;
+        one.exit = new Exit(0, "stopped", "it received a signal to stop", 7_000);
+        one.match(2, 100).lastHeard(2, 7_000).link(2, "connection_refused", "");
+        one.exit = null;
+        one.shortage = new Shortage("cpu_starved", "it waited for a processor for 3000 ms of the last 10 s", 800);
+        one.match(3, 100).lastHeard(3, 800).link(3, "", "");
+        List<SilentMember> silent = List.of(silent(2, SilentMember.FailureKind.REFUSED), silent(3, SilentMember.FailureKind.NO_ANSWER));
+        assertThat(why(new WhyQuestion.Newest(), silent, one).causes()).extracting(Cause::code).startsWith(CauseCode.CPU_STARVED)
+                .doesNotContain(CauseCode.QUORUM_LOST);
+    }
+
+    @Test
+    void aLeaderWithLateHeartbeatsIsReportedWithItsShortage() {
+        two.shortage = new Shortage("cpu_starved", "it waited for a processor for 3000 ms of the last 10 s", 800);
+        two.lastHeard(1, 700).link(1, "", "");
+        three.lastHeard(1, 700);
+        Cause cause = why(new WhyQuestion.Newest(), List.of(silent(1, SilentMember.FailureKind.NO_ANSWER)), two, three).first();
+        assertThat(cause).extracting(Cause::code, Cause::member).containsExactly(CauseCode.CPU_STARVED, 1L);
+    }
+
+    @Test
     void aSlowNetworkExplainsWhyAMemberDoesNotAnswer() {
         one.lossPercent = 50;
         one.link(3, "", "").lastHeard(3, 900);

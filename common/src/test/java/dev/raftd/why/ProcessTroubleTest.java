@@ -115,11 +115,11 @@ class ProcessTroubleTest extends ThreeMembers {
         two.slowSyncMillis = three.slowSyncMillis = 240;
         assertThat(newest().healthy()).as("a busy machine").isTrue();
         two.slowSyncMillis = 260;
-        three.slowSyncMillis = 900;
+        three.slowSyncMillis = 450;
         Diagnosis slow = newest();
         assertThat(slow.healthy()).isFalse();
         assertThat(slow.causes()).as("the slower disk first").extracting(Cause::member).containsExactly(3L, 2L);
-        assertThat(slow.first().sentence()).isEqualTo("member 3's disk delays entries by up to 900 ms: 10 are not durable yet");
+        assertThat(slow.first().sentence()).isEqualTo("member 3's disk delays entries by up to 450 ms: 10 are not durable yet");
     }
 
     /// A pause during a sync makes the measured sync longer.
@@ -129,7 +129,7 @@ class ProcessTroubleTest extends ThreeMembers {
         one.match(3, 110);
         three.stable = 110;
         three.slowSyncMillis = 5_000;
-        assertThat(newest().first().code()).isEqualTo(CauseCode.LOG_WRITER_QUEUE);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.DISK_STALLED);
         three.loop = new Loop(0, false, 0, 0, 5_000, 4_000);
         assertThat(newest().first().code()).isEqualTo(CauseCode.PAUSED);
         assertThat(newest().first().sentence()).isEqualTo("member 3 was paused for 5.0 s and resumed 4.0 s ago");
@@ -185,10 +185,12 @@ class ProcessTroubleTest extends ThreeMembers {
 
     @Test
     void repeatedDiskStallsAreReportedBetweenTwoStalls() {
-        three.slowSyncMillis = 999;
+        three.slowSyncMillis = 499;
         assertThat(newest().healthy()).isTrue();
-        three.slowSyncMillis = 2_000;
-        assertThat(newest().first().sentence()).isEqualTo("member 3's disk stalls repeatedly for 2.0 s");
+        three.slowSyncMillis = 750;
+        assertThat(newest().first().sentence()).isEqualTo("member 3's disk stalls repeatedly for 750 ms");
+        three.cpu = new Evidence.Cpu(0, 0, 0, 1_500, 0, 0, 0, 0);
+        assertThat(newest().healthy()).as("garbage collections during two syncs").isTrue();
     }
 
     @Test

@@ -27,6 +27,13 @@ class WhyTest extends ThreeMembers {
     }
 
     @Test
+    void aConnectionAlarmNamesItsMember() {
+        two.alarms = List.of(new Alarm("too_many_connections", "member 2 rejects new clients", "close unused connections"));
+        assertThat(newest().first().code()).isEqualTo(CauseCode.ALARM);
+        assertThat(newest().first().member()).isEqualTo(2);
+    }
+
+    @Test
     void anAlarmOfSeveralMembersIsOneCause() {
         one.alarms = two.alarms = three.alarms = List.of(new Alarm("store_full", "the store is full", "delete keys"));
         assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.STORE_FULL);
@@ -41,7 +48,7 @@ class WhyTest extends ThreeMembers {
         one.link(2, "", "");
         three.stable = 110;
         three.slowSyncMillis = 900;
-        assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.LOG_WRITER_QUEUE, CauseCode.SLOW_NETWORK);
+        assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.DISK_STALLED, CauseCode.SLOW_NETWORK);
         three.slowSyncMillis = 300;
         one.connectMillis = 400;
         one.link(2, "", "");

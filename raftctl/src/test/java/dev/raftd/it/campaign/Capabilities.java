@@ -65,6 +65,6 @@ record Capabilities(@Nullable Path library, @Nullable String noLibrary, @Nullabl
     }
 
     Environment environment(Workspace workspace, Network network, Environment.Volumes volumes, Path logs) {
-        return new Environment(workspace, network, volumes, library, noTracer == null, logs);
+        return new Environment(workspace, network, volumes, library, noTracer == null, logs, "");
     }
 }

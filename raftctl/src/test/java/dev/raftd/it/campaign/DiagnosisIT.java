@@ -51,6 +51,8 @@ final class DiagnosisIT {
     private static final int BLAMED_MAX = IS_COMPLETE ? 0 : 2;
     /// A few faults do not prove a percentage, so one more wrong diagnosis must not fail the build.
     private static final int WRONG_PERCENT_MAX = IS_COMPLETE ? 4 : 12;
+    /// Members restart so often that the optimizing compiler would use a fifth of the CPU time.
+    private static final String NO_OPTIMIZING_COMPILER = "-XX:TieredStopAtLevel=1";
     private static final Path LOGS = Path.of(System.getProperty("top.dir"), "raftctl/target/campaign/diagnosis");
 
     private final List<DiagnosisSite> sites = new ArrayList<>();
@@ -59,6 +61,8 @@ final class DiagnosisIT {
     private final Map<String, Future<Void>> tests = new HashMap<>();
     private Workspace workspace;
     private MachineLoad load;
+    /// Its members have no faults, and run with the default JVM options.
+    private DiagnosisSite healthySite;
 
     @BeforeAll
     void start() throws IOException {
@@ -70,9 +74,11 @@ final class DiagnosisIT {
         assumeTrue(noCompiler == null, "the library that injects faults: " + noCompiler);
         Path library = Preload.compile(workspace);
         for (int i = 1; i <= SITES; i++) {
-            sites.add(new DiagnosisSite(library, LOGS.resolve("site-" + i), load));
+            sites.add(new DiagnosisSite(library, LOGS.resolve("site-" + i), load, NO_OPTIMIZING_COMPILER));
         }
         idle.addAll(sites);
+        healthySite = new DiagnosisSite(library, LOGS.resolve("healthy"), load, "");
+        sites.add(healthySite);
     }
 
     @AfterAll
@@ -91,7 +97,12 @@ final class DiagnosisIT {
     @Test
     @Order(1)
     void healthyMembersAreNotBlamed() throws IOException {
-        CampaignCluster cluster = sites.getFirst().awaitHealthyCluster("healthy");
+        try (DiagnosisSite site = healthySite) {
+            requireNoProblems(site.awaitHealthyCluster("healthy"));
+        }
+    }
+
+    private void requireNoProblems(CampaignCluster cluster) throws IOException {
         List<String> explained = new ArrayList<>();
         Map<String, String> problems = problems(cluster, explained);
         assertThat(problems).as("idle").isEmpty();
@@ -192,10 +203,12 @@ final class DiagnosisIT {
 
     private Void test(OperatorFault fault) throws IOException, InterruptedException {
         DiagnosisSite site = idle.take();
+        long startNanos = System.nanoTime();
         try {
             site.test(fault);
         } finally {
             idle.add(site);
+            System.out.println("'" + fault.name() + "' took " + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos) + " s");
         }
         return null;
     }

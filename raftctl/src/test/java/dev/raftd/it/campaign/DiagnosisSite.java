@@ -50,13 +50,16 @@ final class DiagnosisSite implements AutoCloseable {
     private final Path library;
     private final Path logs;
     private final MachineLoad load;
+    private final String javaOptions;
     private final List<Workspace> workspaces = new ArrayList<>();
     private final List<FirstDiagnosis> firstDiagnoses = new ArrayList<>();
     private @Nullable Installation current;
 
-    /// @param library the preloaded library that injects faults
-    /// @param logs    directory for the members' output
-    DiagnosisSite(Path library, Path logs, MachineLoad load) throws IOException {
+    /// @param library     the preloaded library that injects faults
+    /// @param logs        directory for the members' output
+    /// @param javaOptions additional JVM options for the members
+    DiagnosisSite(Path library, Path logs, MachineLoad load, String javaOptions) throws IOException {
+        this.javaOptions = javaOptions;
         this.library = library;
         this.logs = Files.createDirectories(logs);
         this.load = load;
@@ -67,7 +70,7 @@ final class DiagnosisSite implements AutoCloseable {
             Workspace workspace = new Workspace();
             workspaces.add(workspace);
             Namespaces network = new Namespaces(workspace);
-            Environment environment = new Environment(workspace, network, PlainVolume::new, library, false, logs);
+            Environment environment = new Environment(workspace, network, PlainVolume::new, library, false, logs, javaOptions);
             current = new Installation(workspace, network, environment,
                     new CampaignCluster(environment, 3, List.of("--segment-size", "256KiB")));
         }
@@ -212,8 +215,11 @@ final class DiagnosisSite implements AutoCloseable {
             }
             boolean isHealthy = isHealthy(diagnosis);
             JsonNode first = first(diagnosis, Set.of());
-            if (!isHealthy && reported.add(name(first))) {
-                System.out.println("waiting: " + first);
+            if (!isHealthy) {
+                if (reported.add(name(first))) {
+                    System.out.println("waiting: " + first);
+                }
+                LockSupport.parkNanos(PAUSE_NANOS);
             }
             return isHealthy;
         });

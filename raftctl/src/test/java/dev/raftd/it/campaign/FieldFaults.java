@@ -58,7 +58,7 @@ final class FieldFaults {
         return List.of(
                 quick("the leader's disk is full", Victim.LEADER, Set.of(CauseCode.DISK_FULL),
                         scene -> disk(scene.victim(), DiskFault.Kind.FULL, 0)),
-                slow("the disks of all members fill up at the same time", Victim.CLUSTER, Set.of(CauseCode.DISK_FULL),
+                quick("the disks of all members fill up at the same time", Victim.CLUSTER, Set.of(CauseCode.DISK_FULL),
                         scene -> allDisks(scene, DiskFault.Kind.FULL, 0)),
                 quick("the leader's disk fails", Victim.LEADER, Set.of(CauseCode.EXITED),
                         scene -> both(disk(scene.victim(), DiskFault.Kind.FAIL_SYNC, 0), () -> killed(List.of(scene.victim())).end())),

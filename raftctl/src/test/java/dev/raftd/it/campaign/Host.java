@@ -66,6 +66,9 @@ final class Host implements AutoCloseable {
         command.addAll(options);
         Map<String, String> variables = preload == null ? new HashMap<>() : preload.environment(data);
         variables.put(Workspace.OWNER_VARIABLE, environment.workspace().owner());
+        if (!environment.javaOptions().isEmpty()) {
+            variables.put("RAFTD_JAVA_OPTS", environment.javaOptions());
+        }
         variables.putAll(GermanLocale.VARIABLES);
         member = new Member(id, location.clientUrl(), log, command, variables);
     }

@@ -59,7 +59,7 @@ final class IncidentFaults {
         return List.of(
                 slow("the other members keep a stale ARP entry for a follower", Victim.FOLLOWER,
                         Set.of(CauseCode.PARTITION, CauseCode.ONE_WAY), IncidentFaults::staleArpEntries),
-                slow("a follower loses its IP address when its DHCP lease expires", Victim.FOLLOWER, Set.of(CauseCode.UNREACHABLE),
+                quick("a follower loses its IP address when its DHCP lease expires", Victim.FOLLOWER, Set.of(CauseCode.UNREACHABLE),
                         scene -> {
                             String address = scene.network().address(scene.victim().id) + "/24";
                             runOn(scene.victim(), "ip", "addr", "del", address, "dev", "eth0");
@@ -67,7 +67,7 @@ final class IncidentFaults {
                         }),
                 slow("an egress policy rejects the leader's outgoing peer connections", Victim.LEADER, Set.of(CauseCode.ONE_WAY),
                         scene -> nftRule(scene.victim(), "filter hook output priority 0", "reject with tcp reset")),
-                slow("a stale NAT rule forwards a follower's peer port to a closed port", Victim.FOLLOWER,
+                quick("a stale NAT rule forwards a follower's peer port to a closed port", Victim.FOLLOWER,
                         Set.of(CauseCode.PEER_PORT_SILENT), scene -> {
                             ActiveFault rule = nftRule(scene.victim(), "nat hook prerouting priority -100", "redirect to :" + CLOSED_PORT);
                             scene.network().resetPeerConnections(scene.victim().id);
@@ -81,7 +81,7 @@ final class IncidentFaults {
                 slow("an inspecting firewall resets peer connections to a follower after 300 kB", Victim.FOLLOWER,
                         Set.of(CauseCode.LINK_UNSTABLE), scene -> firewall(scene, List.of(scene.victim()),
                                 "tcp dport " + Namespaces.PEER_PORT + " ct bytes > 300000 reject with tcp reset")),
-                slow("the switch of a rack with two members fails", Victim.CLUSTER, Set.of(CauseCode.ISOLATED),
+                quick("the switch of a rack with two members fails", Victim.CLUSTER, Set.of(CauseCode.ISOLATED),
                         scene -> both(unplugged(scene), unplugged(scene.withVictim(scene.other(), scene.victim())))));
     }
 
@@ -353,7 +353,7 @@ final class IncidentFaults {
                             scene.victim().kill();
                             return both(cable, both(scene.victim()::start, scene.other()::start));
                         }),
-                slow("both followers share an overloaded storage array", Victim.CLUSTER, SLOW_DISK,
+                quick("both followers share an overloaded storage array", Victim.CLUSTER, SLOW_DISK,
                         scene -> both(disk(scene.others().getFirst(), DiskFault.Kind.SLOW_SYNC, 250),
                                 disk(scene.others().getLast(), DiskFault.Kind.SLOW_SYNC, 350))));
     }

@@ -16,6 +16,7 @@ import static dev.raftd.it.campaign.OperatorFaults.data;
 import static dev.raftd.it.campaign.OperatorFaults.degrade;
 import static dev.raftd.it.campaign.OperatorFaults.disk;
 import static dev.raftd.it.campaign.OperatorFaults.limited;
+import static dev.raftd.it.campaign.OperatorFaults.quick;
 import static dev.raftd.it.campaign.OperatorFaults.slow;
 import static dev.raftd.it.campaign.SiteFaults.NONE;
 import static dev.raftd.it.campaign.SiteFaults.SLOW_DISK;
@@ -67,7 +68,7 @@ final class OnCallFaults {
 
     private static List<OperatorFault> networks() {
         return List.of(
-                slow("a VPN client removes the leader's routes to the other members", Victim.LEADER,
+                quick("a VPN client removes the leader's routes to the other members", Victim.LEADER,
                         Set.of(CauseCode.PARTITION, CauseCode.ONE_WAY), OnCallFaults::routesLost),
                 slow("another machine keeps claiming a follower's IP address", Victim.FOLLOWER, Set.of(CauseCode.LINK_UNSTABLE),
                         OnCallFaults::duplicateAddress),
@@ -270,7 +271,6 @@ final class OnCallFaults {
                             leader.kill();
                             leader.startFully();
                             scene.cluster().awaitLeader();
-                            Thread.sleep(Duration.ofSeconds(2));
                         })));
     }
 
@@ -348,6 +348,7 @@ final class OnCallFaults {
     static ActiveFault joinedWith(Scene scene, Host joining, String name, String value) throws IOException {
         Member wrong = joining.member.withCommand(command -> with(command, name, value), Map.of());
         wrong.start();
+        wrong.awaitStartOrExit();
         scene.endpoints().add(joining.location.clientUrl());
         return both(wrong::close, removal(scene, joining));
     }

@@ -146,24 +146,24 @@ final class OperatorFaults {
                         scene -> port(scene, Namespaces.PEER_PORT, Rule.DROP)),
                 quick("a firewall refuses connections to a follower's peer port", Victim.FOLLOWER, Set.of(CauseCode.PEER_PORT_SILENT),
                         scene -> port(scene, Namespaces.PEER_PORT, Rule.RESET)),
-                slow("a firewall drops packets to the leader's peer port", Victim.LEADER,
+                quick("a firewall drops packets to the leader's peer port", Victim.LEADER,
                         Set.of(CauseCode.PEER_PORT_SILENT, CauseCode.ONE_WAY),
                         scene -> port(scene, Namespaces.PEER_PORT, Rule.DROP)),
                 quick("a follower is cut off from the others", Victim.FOLLOWER, CauseCode.PARTITION,
                         scene -> cut(scene, scene.others(), true, true)),
                 quick("the leader is cut off from the others", Victim.LEADER, CauseCode.PARTITION,
                         scene -> cut(scene, scene.others(), true, true)),
-                slow("all messages from a follower are lost", Victim.FOLLOWER, Set.of(CauseCode.PARTITION, CauseCode.ONE_WAY),
+                quick("all messages from a follower are lost", Victim.FOLLOWER, Set.of(CauseCode.PARTITION, CauseCode.ONE_WAY),
                         scene -> cut(scene, scene.others(), true, false)),
-                slow("all messages to a follower are lost", Victim.FOLLOWER, Set.of(CauseCode.PARTITION, CauseCode.ONE_WAY),
+                quick("all messages to a follower are lost", Victim.FOLLOWER, Set.of(CauseCode.PARTITION, CauseCode.ONE_WAY),
                         scene -> cut(scene, scene.others(), false, true)),
-                slow("two followers are cut off from one another", Victim.CLUSTER, Set.of(CauseCode.PARTITION), scene -> {
+                quick("two followers are cut off from one another", Victim.CLUSTER, Set.of(CauseCode.PARTITION), scene -> {
                     Scene followers = scene.withVictim(scene.other, scene.victim);
                     Host third = scene.others().stream().filter(h -> h != scene.other).findFirst().orElseThrow();
                     Host leader = scene.cluster.awaitLeader();
                     return cut(followers, List.of(third == leader ? scene.victim : third), true, true);
                 }),
-                slow("all members are cut off from one another", Victim.CLUSTER, Set.of(CauseCode.PARTITION), scene -> {
+                quick("all members are cut off from one another", Victim.CLUSTER, Set.of(CauseCode.PARTITION), scene -> {
                     Scene second = scene.withVictim(scene.other, scene.victim);
                     ActiveFault first = cut(scene, scene.others(), true, true);
                     ActiveFault rest = cut(second, second.others(), true, true);
@@ -172,7 +172,7 @@ final class OperatorFaults {
                         rest.end();
                     };
                 }),
-                slow("packets of a follower are delayed by 150 ms", Victim.FOLLOWER, Set.of(CauseCode.SLOW_NETWORK),
+                quick("packets of a follower are delayed by 150 ms", Victim.FOLLOWER, Set.of(CauseCode.SLOW_NETWORK),
                         scene -> degrade(scene, List.of(scene.victim), 150, 0)),
                 slow("packets of the leader are delayed by 120 ms", Victim.LEADER, Set.of(CauseCode.SLOW_NETWORK),
                         scene -> degrade(scene, List.of(scene.victim), 120, 0)),
@@ -218,7 +218,7 @@ final class OperatorFaults {
                         scene -> disk(scene.victim, DiskFault.Kind.SLOW_SYNC, 700)),
                 quick("a follower's disk takes 80 ms for a sync", Victim.FOLLOWER, slowDisk,
                         scene -> disk(scene.victim, DiskFault.Kind.SLOW_SYNC, 80)),
-                slow("the leader's disk takes 400 ms for a sync", Victim.LEADER, slowDisk,
+                quick("the leader's disk takes 400 ms for a sync", Victim.LEADER, slowDisk,
                         scene -> disk(scene.victim, DiskFault.Kind.SLOW_SYNC, 400)),
                 quick("a follower's disk is full", Victim.FOLLOWER, CauseCode.DISK_FULL,
                         scene -> disk(scene.victim, DiskFault.Kind.FULL, 0)),

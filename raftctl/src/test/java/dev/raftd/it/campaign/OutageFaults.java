@@ -149,8 +149,10 @@ final class OutageFaults {
                             Path core = mountPoint.resolve("core");
                             scene.victim().kill();
                             // it fails after it has allocated all free blocks
-                            Machine.execute("", List.of("fallocate", "-l", "2G", core.toString()));
+                            List<String> fill = List.of("fallocate", "-l", "2G", core.toString());
+                            Machine.execute("", fill);
                             scene.victim().startFully();
+                            Machine.execute("", fill); // a start may delete log segments that earlier faults left behind
                             return () -> Files.delete(core);
                         })),
                 slow("a cron job compresses the leader's older log segments before a reboot", Victim.LEADER,

@@ -4,6 +4,7 @@ import static dev.raftd.it.campaign.OperatorFaults.cut;
 import static dev.raftd.it.campaign.OperatorFaults.disk;
 import static dev.raftd.it.campaign.OperatorFaults.killed;
 import static dev.raftd.it.campaign.OperatorFaults.paused;
+import static dev.raftd.it.campaign.OperatorFaults.quick;
 import static dev.raftd.it.campaign.OperatorFaults.slow;
 import static dev.raftd.it.campaign.SiteFaults.NONE;
 import static dev.raftd.it.campaign.SiteFaults.SLOW_DISK;
@@ -55,9 +56,9 @@ final class ProductionFaults {
 
     private static List<OperatorFault> networks() {
         return List.of(
-                slow("only the link between the leader and one follower is cut", Victim.FOLLOWER, Set.of(CauseCode.PARTITION),
+                quick("only the link between the leader and one follower is cut", Victim.FOLLOWER, Set.of(CauseCode.PARTITION),
                         scene -> cut(scene, List.of(scene.cluster().awaitLeader()), true, true)),
-                slow("a new firewall policy rejects the peer port on all members", Victim.CLUSTER,
+                quick("a new firewall policy rejects the peer port on all members", Victim.CLUSTER,
                         Set.of(CauseCode.PARTITION, CauseCode.PEER_PORT_SILENT),
                         scene -> firewall(scene, scene.cluster().hosts(), "tcp dport " + Namespaces.PEER_PORT + " reject with tcp reset")),
                 // like a full connection tracking table; replication continues over the existing connections
@@ -111,7 +112,7 @@ final class ProductionFaults {
 
     private static List<OperatorFault> operations() {
         return List.of(
-                slow("a client raises a NOSPACE alarm and does not disarm it", Victim.CLUSTER,
+                quick("a client raises a NOSPACE alarm and does not disarm it", Victim.CLUSTER,
                         Set.of(CauseCode.ALARM, CauseCode.STORE_FULL), scene -> {
                             noSpaceAlarm(scene.victim(), "ACTIVATE");
                             return () -> noSpaceAlarm(scene.victim(), "DEACTIVATE");

@@ -77,8 +77,8 @@ final class SiteFaults {
     private static List<OperatorFault> networks() {
         return List.of(
                 quick("the network cable of a follower is unplugged", Victim.FOLLOWER, CauseCode.UNREACHABLE, SiteFaults::unplugged),
-                slow("the network cable of the leader is unplugged", Victim.LEADER, Set.of(CauseCode.UNREACHABLE), SiteFaults::unplugged),
-                slow("a firewall drops what a follower sends to the leader's peer port", Victim.CLUSTER,
+                quick("the network cable of the leader is unplugged", Victim.LEADER, Set.of(CauseCode.UNREACHABLE), SiteFaults::unplugged),
+                quick("a firewall drops what a follower sends to the leader's peer port", Victim.CLUSTER,
                         Set.of(CauseCode.PEER_PORT_SILENT, CauseCode.ONE_WAY),
                         scene -> firewall(scene, List.of(scene.victim()), "ip saddr " + scene.network().address(scene.other().id)
                                 + " tcp dport " + Namespaces.PEER_PORT + " drop")),
@@ -94,9 +94,9 @@ final class SiteFaults {
                             scene.network().limitInboundRate(scene.victim().id, 256);
                             return () -> scene.network().limitInboundRate(scene.victim().id, 0);
                         }),
-                slow("the operator's machine reaches one member only", Victim.CLUSTER, Set.of(CauseCode.CLIENT_PORT_SILENT),
+                quick("the operator's machine reaches one member only", Victim.CLUSTER, Set.of(CauseCode.CLIENT_PORT_SILENT),
                         scene -> firewall(scene, scene.others(), "ip saddr " + scene.network().ownAddress() + " drop")),
-                slow("the operator's machine reaches only a member that is cut off", Victim.CLUSTER, Set.of(CauseCode.ISOLATED), scene -> {
+                quick("the operator's machine reaches only a member that is cut off", Victim.CLUSTER, Set.of(CauseCode.ISOLATED), scene -> {
                     scene.endpoints().removeIf(url -> !url.equals(scene.victim().location.clientUrl()));
                     return both(firewall(scene, scene.others(), "ip saddr " + scene.network().ownAddress() + " drop"),
                             OperatorFaults.cut(scene, scene.others(), true, true));
@@ -163,7 +163,7 @@ final class SiteFaults {
         return List.of(
                 slow("a follower's disk hangs", Victim.FOLLOWER, Set.of(CauseCode.DISK_STALLED),
                         scene -> disk(scene.victim(), DiskFault.Kind.SLOW_SYNC, 15_000)),
-                slow("all disks take 400 ms for a sync", Victim.CLUSTER, SLOW_DISK, scene -> {
+                quick("all disks take 400 ms for a sync", Victim.CLUSTER, SLOW_DISK, scene -> {
                     for (Host host : scene.cluster().hosts()) {
                         disk(host, DiskFault.Kind.SLOW_SYNC, 400);
                     }
@@ -196,7 +196,7 @@ final class SiteFaults {
 
     private static List<OperatorFault> clients() {
         return List.of(
-                quick("idle connections use up a follower's connection limit", Victim.CLUSTER, Set.of(CauseCode.ALARM), scene -> {
+                quick("idle connections use up a follower's connection limit", Victim.FOLLOWER, Set.of(CauseCode.ALARM), scene -> {
                     ActiveFault few = StartFaults.option(scene, "--max-connections", "20");
                     scene.cluster().awaitServing("few-connections");
                     return both(connected(scene.victim(), 40, ""), few);
@@ -212,7 +212,7 @@ final class SiteFaults {
                     scene.endpoints().add(location.clientUrl());
                     return foreign::close;
                 }),
-                slow("one endpoint is wrong", Victim.CLUSTER, NONE, scene -> {
+                quick("one endpoint is wrong", Victim.CLUSTER, NONE, scene -> {
                     scene.endpoints().add(scene.victim().location.clientUrl().replace(":" + Namespaces.CLIENT_PORT, ":2399"));
                     return () -> {};
                 }));
