@@ -181,6 +181,7 @@ final class BadInputIT {
         List<Integer> ports = Dist.freePorts(2);
         Member node = new Member(1, "http://127.0.0.1:" + ports.get(0), ports.get(1), dir, "--peers", "1=http://127.0.0.1:2380");
         node.start();
+        node.awaitStartOrExit();
         RealCluster.await("node 1 to accept a write", () -> {
             try {
                 return node.put("kept", "value", "kept").statusCode() == 200;

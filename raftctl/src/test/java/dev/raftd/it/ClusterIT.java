@@ -51,7 +51,7 @@ final class ClusterIT {
             for (Future<Void> writer : writers) {
                 writer.get();
             }
-            assertThat(acknowledged).hasSize(CLIENTS * WRITES_EACH);
+            assertThat(acknowledged).hasSize(CLIENTS * WRITES_EACH + 2);
             checkEveryMember(cluster);
             checkJourney(cluster);
 
@@ -117,8 +117,7 @@ final class ClusterIT {
         cluster.await(writes + " writes", () -> acknowledged.size() >= writes);
         Member leader = cluster.awaitLeader();
         leader.kill();
-        int before = acknowledged.size();
-        cluster.await("writes without the old leader", () -> acknowledged.size() > before);
+        write(cluster, "after-kill-" + writes, "value");
         leader.start();
     }
 
@@ -153,12 +152,11 @@ final class ClusterIT {
             lastIndex.accumulateAndGet(written.index(), Math::max);
             cluster.awaitApplied(written.index());
             seen[0] = leader.get(Paths.JOURNEY_CLUSTER + "?index=" + written.index(), Journey.class);
-            return seen[0].leader() == leader.id && seen[0].term() == written.term();
+            return seen[0].leader() == leader.id && seen[0].term() == written.term() && seen[0].missing().isEmpty();
         });
         acknowledged.put("journey", "v");
         Journey journey = seen[0];
         assertThat(journey.text()).isEqualTo("put \"journey\" \"v\"");
-        assertThat(journey.missing()).isEmpty();
         assertThat(journey.quorum().acknowledged()).hasSizeGreaterThanOrEqualTo(2).contains(journey.quorum().closedBy());
         assertThat(journey.critical()).extracting(step -> step.to().stage())
                 .contains("forwarded", "proposal-received", "committed", "answered");
@@ -226,6 +224,7 @@ final class ClusterIT {
         assertThat(members.note()).startsWith("the member is not running yet; start it with: ");
         joining.start();
         checkEnded(old);
+        cluster.awaitApplied(cluster.awaitLeader().status().log().committed());
         assertThat(joining.get(Paths.MEMBERS, MembersResponse.class).members()).noneMatch(dev.raftd.api.Member::learner)
                 .extracting(dev.raftd.api.Member::id).containsExactly(3L, 4L, id);
     }

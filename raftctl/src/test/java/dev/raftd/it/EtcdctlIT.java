@@ -267,7 +267,7 @@ final class EtcdctlIT {
         assertThat(etcdctl("member", "list").lines()).hasSize(3).allMatch(line -> line.matches(".*, started, member-[123], .*, false"));
         String url = "http://127.0.0.1:" + Dist.freePorts(1).getFirst();
         String id = etcdctl("member", "add", "new", "--learner", "--peer-urls=" + url).split(" +")[1];
-        assertThat(etcdctl("member", "list")).contains(id + ", unstarted, , " + url + ", , true");
+        assertThat(members()).contains(id + ", unstarted, , " + url + ", , true");
         assertThat(refusal("member", "add", "other", "--peer-urls=" + url)).contains("etcdserver: Peer URLs already exists");
         assertThat(refusal("member", "update", Long.toHexString(next.id), "--peer-urls=" + url))
                 .contains("etcdserver: Peer URLs already exists");
@@ -277,9 +277,16 @@ final class EtcdctlIT {
         assertThat(etcdctl("member", "remove", id)).contains("removed from cluster");
         assertThat(refusal("member", "remove", id)).contains("etcdserver: member not found");
         String voter = etcdctl("member", "add", "voter", "--peer-urls=" + url).split(" +")[1];
-        assertThat(etcdctl("member", "list")).as("it needs no promotion by the client")
+        assertThat(members()).as("it needs no promotion by the client")
                 .contains(voter + ", unstarted, , " + url + ", , false");
         etcdctl("member", "remove", voter);
+        assertThat(members().lines()).hasSize(3);
+    }
+
+    /// etcdctl reads the list from any member, which may not have applied the last change yet.
+    private String members() throws IOException, InterruptedException {
+        cluster.awaitApplied(cluster.awaitLeader().status().log().committed());
+        return etcdctl("member", "list");
     }
 
     @Test

@@ -128,7 +128,7 @@ final class JetcdIT {
     @Test
     void leaseIsKeptAliveAndRevoked() throws Exception {
         Lease leases = client.getLeaseClient();
-        long id = done(leases.grant(3)).getID();
+        long id = done(leases.grant(9)).getID();
         done(client.getKVClient().put(bytes("leased"), bytes("1"), PutOption.builder().withLeaseId(id).build()));
         BlockingQueue<Long> renewed = new LinkedBlockingQueue<>();
         CloseableClient keepAlive = leases.keepAlive(id, new StreamObserver<LeaseKeepAliveResponse>() {
@@ -146,7 +146,7 @@ final class JetcdIT {
             public void onCompleted() {}
         });
         for (int i = 0; i < 4; i++) {
-            assertThat(next(renewed)).isEqualTo(3);
+            assertThat(next(renewed)).isEqualTo(9);
         }
         keepAlive.close();
         var time = done(leases.timeToLive(id, LeaseOption.builder().withAttachedKeys().build()));

@@ -130,6 +130,7 @@ final class KeysIT {
             Member leader = cluster.awaitLeader();
             leader.kill();
             leader.start();
+            leader.awaitStartOrExit();
             cluster.awaitLeader();
             first.signal("TERM");
             second.awaitErr("reject its late writes");

@@ -92,6 +92,7 @@ final class LogIT {
         String peerUrl = "http://127.0.0.1:" + ports.get(0);
         Member node = new Member(1, peerUrl, ports.get(1), dir, "--peers", "1=" + peerUrl);
         node.start();
+        node.awaitStartOrExit();
         for (int i = 0; i < WRITES; i++) {
             String key = "key-" + i;
             RealCluster.await("the write of " + key, () -> put(node, key), node::output);

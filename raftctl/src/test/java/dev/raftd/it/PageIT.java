@@ -3,9 +3,6 @@ package dev.raftd.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.raftd.api.Member;
-import dev.raftd.api.MembersResponse;
-import dev.raftd.api.Paths;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -62,9 +59,6 @@ final class PageIT {
     @Timeout(900)
     void pageWorksInARealBrowser() throws Exception {
         try (RealCluster cluster = new RealCluster(dir, 3)) {
-            for (dev.raftd.it.Member member : cluster.members) {
-                cluster.await("member " + member.id + " to know all client URLs", () -> knowsAll(member));
-            }
             String urls = cluster.members.stream().map(m -> m.id + "=" + m.clientUrl).collect(Collectors.joining(","));
             Process script = new ProcessBuilder(node.toString(), WORK.resolve("page.mjs").toString(), browser.toString(), urls,
                     WORK.toString()).redirectErrorStream(true).start();
@@ -78,11 +72,6 @@ final class PageIT {
         }
     }
 
-    private static boolean knowsAll(dev.raftd.it.Member member) throws IOException, InterruptedException {
-        List<Member> members = member.get(Paths.MEMBERS, MembersResponse.class).members();
-        return members.size() == 3 && members.stream().allMatch(m -> m.clientUrl() != null);
-    }
-
     /// Carries out the script's commands until it ends, and returns its output.
     private static List<String> run(Process script, RealCluster cluster) throws IOException {
         List<String> output = new ArrayList<>();
@@ -92,7 +81,7 @@ final class PageIT {
                 if (!line.startsWith("@")) {
                     continue;
                 }
-                dev.raftd.it.Member member = cluster.members.get(Integer.parseInt(line.split(" ")[1]) - 1);
+                Member member = cluster.members.get(Integer.parseInt(line.split(" ")[1]) - 1);
                 if (line.startsWith("@kill")) {
                     member.kill();
                 } else {

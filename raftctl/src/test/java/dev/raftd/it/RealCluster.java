@@ -56,8 +56,8 @@ public final class RealCluster implements AutoCloseable {
     private void awaitAnnouncements() {
         for (Member member : members) {
             member.awaitStartOrExit();
-            await("member " + member.id + " to know all client URLs",
-                    () -> member.get(Paths.MEMBERS, MembersResponse.class).members().stream().allMatch(m -> m.clientUrl() != null));
+            await("member " + member.id + " to know all client URLs", () -> member.get(Paths.MEMBERS, MembersResponse.class).members()
+                    .stream().filter(m -> m.clientUrl() != null).count() == members.size());
         }
     }
 

@@ -72,9 +72,11 @@ final class StateDiffersIT {
         opened.close();
     }
 
+    /// If a member answers late, the first alarm knows neither the majority nor the exact index.
     private static boolean isRaised(Member member) throws InterruptedException {
         try {
-            return !alarms(member).isEmpty();
+            return alarms(member).stream().map(Alarm::detail)
+                    .anyMatch(detail -> detail.startsWith("since index") && detail.contains("differs from that of the majority"));
         } catch (IOException e) {
             return false; // it does not listen yet
         }

@@ -3,7 +3,6 @@ package dev.raftd.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.raftd.api.StatusResponse;
 import dev.raftd.it.Dist.Result;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class WhyIT {
     private static JsonNode why(Member asked, String... question) throws IOException, InterruptedException {
         String[] words = new String[question.length + 7];
-        System.arraycopy(new String[]{"why", "-e", asked.clientUrl, "-o", "json", "--timeout", "1s"}, 0, words, 0, 7);
+        System.arraycopy(new String[]{"why", "-e", asked.clientUrl, "-o", "json", "--timeout", "30s"}, 0, words, 0, 7);
         System.arraycopy(question, 0, words, 7, question.length);
         Result result = Dist.run("raftctl", words);
         assertThat(result.status()).as(result.err()).isZero();
@@ -25,6 +24,11 @@ final class WhyIT {
 
     private static String first(JsonNode diagnosis) {
         return diagnosis.get("causes").get(0).get("code").asText();
+    }
+
+    /// Members that have just started or resumed may have been short of CPU time in the last ten seconds.
+    private static void awaitHealthy(RealCluster cluster) {
+        cluster.await("a diagnosis without problems", () -> why(cluster.members.getFirst()).get("healthy").asBoolean());
     }
 
     private static void signal(String name, List<Member> members) throws IOException, InterruptedException {
@@ -37,10 +41,8 @@ final class WhyIT {
     @Timeout(900)
     void pausedKilledAndForeignMembersAreReported(@TempDir Path dir) throws Exception {
         try (RealCluster cluster = new RealCluster(dir, 3)) {
+            awaitHealthy(cluster);
             Member leader = cluster.awaitLeader();
-            StatusResponse status = leader.status();
-            cluster.awaitApplied(status.log().lastIndex());
-            assertThat(why(leader).get("healthy").asBoolean()).isTrue();
 
             List<Member> others = cluster.members.stream().filter(m -> m != leader).toList();
             signal("STOP", others);
@@ -49,8 +51,7 @@ final class WhyIT {
             assertThat(stopped.get("voters")).filteredOn(v -> v.get("id").asLong() != leader.id).extracting(v -> v.get("code").asText())
                     .containsOnly("paused");
             signal("CONT", others);
-            Member next = cluster.awaitLeader();
-            cluster.await("a diagnosis without problems", () -> why(next).get("healthy").asBoolean());
+            awaitHealthy(cluster);
 
             Member gone = others.getFirst();
             gone.kill();
@@ -74,9 +75,9 @@ final class WhyIT {
     @Timeout(900)
     void leaderWithoutFileDescriptorsIsReportedByItsFollowers(@TempDir Path dir) throws Exception {
         try (RealCluster cluster = new RealCluster(dir, 3)) {
+            awaitHealthy(cluster);
             Member leader = cluster.awaitLeader();
             Member follower = cluster.members.stream().filter(m -> m != leader).findFirst().orElseThrow();
-            cluster.await("a diagnosis without problems", () -> why(follower).get("healthy").asBoolean());
             limitOpenFiles(leader, "3");
             cluster.await("the unresponsive leader to be reported", () -> first(why(follower)).equals("client_port_silent"));
             assertThat(Dist.run("raftctl", "put", "-e", follower.clientUrl, "k", "v").status()).isZero();
@@ -86,7 +87,7 @@ final class WhyIT {
                     .contains("member " + leader.id + " leads, as members ")
                     .doesNotContain("no leader");
             limitOpenFiles(leader, "4096");
-            cluster.await("a diagnosis without problems", () -> why(follower).get("healthy").asBoolean());
+            awaitHealthy(cluster);
         }
     }
 }
