@@ -63,8 +63,17 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param transferMillis    time since the current leadership transfer started
     /// @param rejections        the last append that each member rejected
     /// @param lags              members that are missing entries
+    /// @param writes            null if the member's version does not report them
     public record LeaderEvidence(@JsonUnwrapped UncommittedData uncommitted, int inflightsMax, long pendingChange, long firstIndexOfTerm,
-            int readsUnconfirmed, int readsEarly, long transferMillis, List<Rejection> rejections, List<Lag> lags) {}
+            int readsUnconfirmed, int readsEarly, long transferMillis, List<Rejection> rejections, List<Lag> lags,
+            @Nullable RecentWrites writes) {}
+
+    /// A leader's write load, averaged over the last five seconds.
+    ///
+    /// @param commitMillis time from appending a batch of entries to their commit
+    public record RecentWrites(long entriesPerSecond, long bytesPerSecond, long commitMillis) {
+        public static final RecentWrites NONE = new RecentWrites(0, 0, 0);
+    }
 
     /// The size of a leader's uncommitted entries, and the limit on that size.
     ///

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class MemberTrouble {
     /// An election or a few pauses cause fewer gaps in ten seconds.
     private static final int GAPS_MIN = 4;
+    /// A member that is silent for longer may have stopped completely.
+    private static final long RARE_SILENCE_MILLIS_MAX = 5_000;
     /// The term of the entries that a member writes before its cluster has elected a leader.
     private static final long BOOTSTRAP_TERM = 1;
 
@@ -177,6 +179,10 @@ final class MemberTrouble {
         boolean hangs = silent.how() == SilentMember.FailureKind.NO_URL
                 ? LinkTrouble.acceptsWithoutResponse(link)
                 : silent.how() == SilentMember.FailureKind.NO_ANSWER && !LinkTrouble.isRefused(link);
+        if (hangs && sendsRarely(observer, link)) {
+            return Cause.of(CauseCode.CPU_STARVED, id,
+                    name + " probably gets too little CPU: it does not respond in time, but still sends a message now and then", lines);
+        }
         if (hangs) {
             return Cause.of(CauseCode.PAUSED, id, name + " accepts connections, but does not respond" + lastHeard(observer, id), lines);
         }
@@ -187,6 +193,13 @@ final class MemberTrouble {
         }
         String outage = LinkTrouble.isDown(link) ? " has been unreachable" + LinkTrouble.since(link) : " is unreachable";
         return Cause.of(CauseCode.UNREACHABLE, id, name + outage, lines);
+    }
+
+    /// Whether the member sent a message well after it had stopped answering new connections. A paused process cannot do that.
+    private boolean sendsRarely(@Nullable Evidence observer, @Nullable Link link) {
+        return observer != null && link != null && LinkTrouble.isDown(link) && LinkTrouble.acceptsWithoutResponse(link)
+                && state.heardAgoMillis(observer, link.peer()).filter(ago -> ago > ClusterState.SILENT_TICKS * observer.tickMillis())
+                        .filter(ago -> ago <= RARE_SILENCE_MILLIS_MAX && ago + observer.electionMillis() < link.sinceMillis()).isPresent();
     }
 
     /// Whether the member has never sent a message or announced a client URL.

@@ -105,7 +105,7 @@ final class ProcessTrouble {
     }
 
     /// Evidence that the member's machine is short of CPU time or memory.
-    static List<String> machineLines(Evidence e) {
+    private static List<String> machineLines(Evidence e) {
         List<String> lines = new ArrayList<>();
         if (e.cpu().pressurePercent() > 0) {
             lines.add(MemberIds.member(e.id()) + "'s machine: processes waited for a CPU " + e.cpu().pressurePercent()

@@ -9,7 +9,6 @@ import dev.raftd.api.StatusResponse.PeerStatus;
 import dev.raftd.api.StatusResponse.RaftLogStatus;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.why.ClusterEvidence.SilentMember;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +21,11 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
     private static final long UNAPPLIED_ENTRIES_MAX = 10_000;
     /// A sync is slow if it takes a quarter of the election timeout. Other programs on the machine can cause shorter delays.
     private static final int SLOW_SYNC_DIVISOR = 4;
-    /// Minimum backlog that suggests a heavy write load.
-    private static final long HEAVY_BACKLOG_BYTES_MIN = 8 << 20;
-    /// A machine is busy if its processes wait for a CPU at least this percentage of the time.
-    private static final int BUSY_PERCENT_MIN = 50;
+    /// The write load is heavy from either of these rates.
+    private static final long HEAVY_ENTRIES_PER_SECOND = 10_000;
+    private static final long HEAVY_BYTES_PER_SECOND = 10 << 20;
+    /// Faster commits are no problem, even if the heartbeat interval is shorter.
+    private static final long SLOW_COMMIT_MILLIS_MIN = 150;
 
     Optional<PeerStatus> progress(long id) {
         return status.peers().stream().filter(p -> p.id() == id).findFirst();
@@ -122,7 +122,18 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
         // a short lag points to the network only if neither member is busy
         long lagMillisMin = isResponsive(leader) && isResponsive(e) ? e.electionMillis() / 2 : e.electionMillis() * 3 / 2;
         return lag(e.id()).filter(l -> l.millis() > lagMillisMin && l.millis() + e.electionMillis() < link.sinceMillis())
-                .map(l -> isOverloaded(e, link, Math.max(l.bytes(), p.inflightBytes())) ? overload(e, p, l) : lowBandwidth(p, l));
+                .filter(_ -> tooManyWrites().isEmpty() || !LinkTrouble.isFast(leader, link)).map(l -> lowBandwidth(p, l));
+    }
+
+    /// A heavy write load with slow commits. A heartbeat interval is about one round trip, so the distance alone does not explain them.
+    Optional<Cause> tooManyWrites() {
+        return Optional.ofNullable(leading.writes())
+                .filter(w -> w.entriesPerSecond() >= HEAVY_ENTRIES_PER_SECOND || w.bytesPerSecond() >= HEAVY_BYTES_PER_SECOND)
+                .filter(w -> w.commitMillis() >= Math.max(SLOW_COMMIT_MILLIS_MIN, leader.tickMillis() * 3 / 2))
+                .map(w -> Cause.of(CauseCode.TOO_MANY_WRITES, 0,
+                        "clients write so much that a commit takes " + Phrases.time(w.commitMillis()) + " on average",
+                        MemberIds.member(leader.id()) + " in the last 5 s: " + w.entriesPerSecond() + " entries and "
+                                + (w.bytesPerSecond() >> 20) + " MiB per second").withDelay(w.commitMillis()));
     }
 
     /// Whether the member's raft loop has no backlog, and neither its process nor its disk was delayed recently.
@@ -130,20 +141,6 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
         long lostMillis = e.cpu().lateMillis() + e.cpu().throttledMillis() + e.cpu().collectionMillis();
         long syncMillis = e.status() == null ? 0 : e.status().activity().disk().syncNanosMaxRecent() / 1_000_000;
         return e.loop().queued() == 0 && Math.max(lostMillis, syncMillis) + ProcessTrouble.longestPauseMillis(e) < e.electionMillis() / 2;
-    }
-
-    /// Whether clients write a lot of data and the member's machine is busy, while the network shows no sign of congestion.
-    private boolean isOverloaded(Evidence e, Link link, long backlogBytes) {
-        return backlogBytes >= HEAVY_BACKLOG_BYTES_MIN && e.cpu().pressurePercent() >= BUSY_PERCENT_MIN && LinkTrouble.isFast(leader, link);
-    }
-
-    private Cause overload(Evidence e, PeerStatus p, Lag lag) {
-        List<String> lines = new ArrayList<>(ProcessTrouble.machineLines(e));
-        lines.addAll(List.of(progressLine(p), trouble.links().line(leader, e.id())));
-        return new Cause(CauseCode.CPU_STARVED, e.id(),
-                MemberIds.member(e.id()) + " probably has too little CPU for the write load: it is behind by " + amount(lag),
-                "write less data, or give its machine more CPU; if that does not help, check the bandwidth to that member", lines,
-                lag.millis());
     }
 
     private Cause lowBandwidth(PeerStatus p, Lag lag) {
@@ -247,9 +244,10 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
         // under load, a healthy member lacks thousands of entries, but only for milliseconds
         boolean isBehind = lag(p.id()).filter(l -> l.millis() >= 0).map(l -> l.millis() > 0).orElse(missingCount >= BEHIND_ENTRIES);
         String name = MemberIds.member(p.id());
+        String activity = p.id() == leader.id() ? " are being stored by " : " are being sent to ";
         return isBehind
                 ? Cause.of(CauseCode.BEHIND, p.id(), name + " is behind by " + amount, progressLine(p))
-                : Cause.of(CauseCode.IN_FLIGHT, p.id(), "the entries after " + p.match() + " are being sent to " + name, progressLine(p));
+                : Cause.of(CauseCode.IN_FLIGHT, p.id(), "the entries after " + p.match() + activity + name, progressLine(p));
     }
 
     private static String amount(Lag lag) {

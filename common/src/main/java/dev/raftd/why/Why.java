@@ -54,6 +54,10 @@ public final class Why {
         demote(causes, new Instability(state)::isSymptomOfCrashLoop, cause -> cause.code() == CauseCode.CRASH_LOOP);
         // a flapping connection looks like a partition while it is down
         demote(causes, new Instability(state)::isSymptomOfUnstableLink, cause -> cause.code() == CauseCode.LINK_UNSTABLE);
+        // a heavy load also strains the members, but that may account for only a small part of the delay
+        long queueMillis = causes.stream().filter(c -> c.code() == CauseCode.TOO_MANY_WRITES).mapToLong(Cause::delayMillis).sum();
+        demote(causes, cause -> SLOW.contains(cause.code()) && cause.delayMillis() > 0 && cause.delayMillis() < queueMillis / 4,
+                cause -> cause.code() == CauseCode.TOO_MANY_WRITES);
         // a member catches up by itself, and its lag often has another cause
         demote(causes, cause -> CATCHING_UP.contains(cause.code()),
                 concernsLearner.negate().and(cause -> cause.code().compareTo(CauseCode.LEADER_UNSTABLE) <= 0));

@@ -145,13 +145,34 @@ class EntryQuestionTest extends ThreeMembers {
     }
 
     @Test
-    void aFloodOfWritesOnABusyMachineIsNotBlamedOnTheNetwork() {
+    void aHeavyWriteLoadIsReportedOnlyIfCommitsAreSlow() {
+        one.writes = new Evidence.RecentWrites(50_000, 100 << 20, 149);
+        assertThat(newest().healthy()).as("fast commits").isTrue();
+        one.writes = new Evidence.RecentWrites(500, 1 << 20, 400);
+        assertThat(newest().healthy()).as("a light load").isTrue();
+        one.writes = new Evidence.RecentWrites(10_000, 1 << 20, 220);
+        assertThat(newest().first().sentence()).isEqualTo("clients write so much that a commit takes 220 ms on average");
+        one.tickMillis = two.tickMillis = three.tickMillis = 200;
+        assertThat(newest().healthy()).as("distant members").isTrue();
+    }
+
+    @Test
+    void lagUnderAHeavyWriteLoadIsNotBlamedOnAFastNetwork() {
         one.match(3, 100).lags = List.of(new Evidence.Lag(3, 20, 16_000_000, true, 2_000));
         three.last = three.applied = 100;
-        assertThat(newest().first().code()).as("idle machines").isEqualTo(CauseCode.SLOW_NETWORK);
-        three.cpu = new Evidence.Cpu(0, 0, 0, 0, 0, 90, 0, 0);
-        assertThat(newest().first().sentence()).startsWith("member 3 probably has too little CPU for the write load");
-        one.lags = List.of(new Evidence.Lag(3, 20, 1_000_000, false, 2_000));
-        assertThat(newest().first().code()).as("little data").isEqualTo(CauseCode.SLOW_NETWORK);
+        one.writes = new Evidence.RecentWrites(70, 35 << 20, 220);
+        assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.TOO_MANY_WRITES, CauseCode.BEHIND);
+        one.connectMillis = 200;
+        one.link(3, "", "");
+        assertThat(newest().first().code()).as("a congested network").isEqualTo(CauseCode.SLOW_NETWORK);
+    }
+
+    @Test
+    void aHeavyWriteLoadIsReportedBeforeItsSideEffects() {
+        one.writes = new Evidence.RecentWrites(59, 25 << 20, 513);
+        one.cpu = new Evidence.Cpu(0, 0, 0, 2_000, 0, 89, 0, 70);
+        assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.TOO_MANY_WRITES, CauseCode.MEMORY_SHORT);
+        one.cpu = new Evidence.Cpu(4, 2_000, 0, 2_000, 600, 89, 0, 70);
+        assertThat(newest().first().code()).as("long collections").isEqualTo(CauseCode.MEMORY_SHORT);
     }
 }

@@ -76,6 +76,7 @@ final class EvidenceBuilder {
     long lastTerm = 5;
     long steadySyncMillis;
     List<Evidence.Lag> lags = List.of();
+    Evidence.RecentWrites writes = Evidence.RecentWrites.NONE;
     List<Long> learners = List.of();
     long tickMillis = 100;
     long uptimeMillis = 100_000;
@@ -141,7 +142,7 @@ final class EvidenceBuilder {
                 loopAnswers ? new Election(0, 1_500, lead != 0, true, false, lastTerm, List.of(), List.of()) : null,
                 loopAnswers && leads()
                         ? new LeaderEvidence(new UncommittedData(0, 1 << 20, limitHitAgoMillis), 256, 0, firstIndexOfTerm, 0, 0, -1,
-                                List.of(), lags)
+                                List.of(), lags, writes)
                         : null,
                 loopAnswers ? waiting : null, entry, loop, cpu, diskWriter(), heard, List.copyOf(links.values()));
     }

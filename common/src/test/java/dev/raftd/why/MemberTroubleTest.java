@@ -96,6 +96,17 @@ class MemberTroubleTest extends ThreeMembers {
     }
 
     @Test
+    void aMemberThatStillSendsMessagesIsNotPaused() {
+        List<SilentMember> silent = List.of(silent(3, SilentMember.FailureKind.NO_ANSWER));
+        one.linkSinceMillis = 3_000;
+        one.match(3, 0).lastHeard(3, 4_500).link(3, "no_answer", "timeout");
+        assertThat(why(new WhyQuestion.Newest(), silent, one, two).first().code()).isEqualTo(CauseCode.PAUSED);
+        one.linkSinceMillis = 7_900;
+        one.lastHeard(3, 2_700).link(3, "no_answer", "timeout");
+        assertThat(why(new WhyQuestion.Newest(), silent, one, two).first().code()).isEqualTo(CauseCode.CPU_STARVED);
+    }
+
+    @Test
     void aVoterThatReportedAShortageCountsAsRunning() {
         one.committed = 100;
         one.exit = new Exit(0, "stopped", "it received a signal to stop", 7_000);

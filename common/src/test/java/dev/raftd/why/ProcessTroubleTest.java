@@ -134,7 +134,7 @@ class ProcessTroubleTest extends ThreeMembers {
         assertThat(newest().first().code()).isEqualTo(CauseCode.PAUSED);
         assertThat(newest().first().sentence()).isEqualTo("member 3 was paused for 5.0 s and resumed 4.0 s ago");
         three.loop = new Loop(0, false, 0, 0, 2_000, 4_000);
-        assertThat(newest().first().code()).as("the disk is slow, too").isEqualTo(CauseCode.LOG_WRITER_QUEUE);
+        assertThat(newest().first().code()).as("the disk is slow, too").isEqualTo(CauseCode.DISK_STALLED);
         three.slowSyncMillis = 400;
         three.loop = new Loop(0, false, 0, 0, 0, -1);
         three.cpu = new Cpu(1, 300, 0, 0, 300, 0, 0, 0);

@@ -74,7 +74,7 @@ public final class Samples {
         return new Evidence(status.self().id(), status.self().clusterId(), 100, 10, null, status.raft().role(), status.raft().term(),
                 status.raft().lead(), 0, 0, List.of(members),
                 status, new Election(0, 1_500, true, true, false, 3, List.of(), List.of()),
-                leads ? new LeaderEvidence(new UncommittedData(0, 1 << 20, -1), 256, 0, 1, 0, 0, -1, List.of(), List.of()) : null,
+                leads ? new LeaderEvidence(new UncommittedData(0, 1 << 20, -1), 256, 0, 1, 0, 0, -1, List.of(), List.of(), null) : null,
                 new WaitingRequests(0, 0, new WaitingReads(0, 0, 0, -1, 0, 0)), null, new Loop(0, false, 0, 0, 0, -1), Evidence.Cpu.IDLE,
                 new Writer(false, 1 << 30, 0, 0, new Evidence.RecentSyncs(3, 3, 0)),
                 heard,

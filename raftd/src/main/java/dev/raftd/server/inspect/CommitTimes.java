@@ -3,6 +3,7 @@ package dev.raftd.server.inspect;
 import dev.raftd.api.StatusResponse.LastCommit;
 import io.prometheus.metrics.core.metrics.Histogram;
 import java.util.ArrayDeque;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /// Measures the time from a leader's append to the commit. The raft loop writes, any thread reads.
@@ -14,6 +15,8 @@ public final class CommitTimes {
             "Time from appending a batch of entries to the leader's log to their commit");
     private final ArrayDeque<AppendedBatch> uncommitted = new ArrayDeque<>();
     private volatile @Nullable LastCommit last;
+    final LongAdder count = new LongAdder();
+    final LongAdder totalNanos = new LongAdder();
 
     private record AppendedBatch(long lastIndex, long atNanos) {}
 
@@ -30,6 +33,8 @@ public final class CommitTimes {
             uncommitted.remove();
             long nanos = nowNanos - first.atNanos;
             seconds.observe(nanos / 1e9);
+            count.increment();
+            totalNanos.add(nanos);
             last = new LastCommit(first.lastIndex, nanos);
         }
     }

@@ -46,17 +46,19 @@ final class DiagnosticsReporter {
     private final LogReader log;
     private final LeaderChanges leaderChanges;
     private final LogProgress progress;
+    private final WriteRates writeRates;
     private final LongSupplier nanoTime;
     private final IntSupplier recentStarts;
 
     DiagnosticsReporter(Inspector.MemberSettings settings, Counters counters, LogReader log, LeaderChanges leaderChanges,
-            LogProgress progress, LongSupplier nanoTime, IntSupplier recentStarts) {
+            LogProgress progress, WriteRates writeRates, LongSupplier nanoTime, IntSupplier recentStarts) {
         this.settings = settings;
         tickMillis = settings.tickMillis();
         this.counters = counters;
         this.log = log;
         this.leaderChanges = leaderChanges;
         this.progress = progress;
+        this.writeRates = writeRates;
         this.nanoTime = nanoTime;
         this.recentStarts = recentStarts;
     }
@@ -142,7 +144,7 @@ final class DiagnosticsReporter {
         return new LeaderEvidence(new UncommittedData(l.uncommittedBytes(), settings.uncommittedBytesMax(), millisAgo(d, l.limitHitTick())),
                 settings.inflightsMax(),
                 l.pendingConfIndex(), l.firstIndexOfTerm(), l.readsUnconfirmed(), l.readsEarly(), millisAgo(d, l.transferTick()),
-                rejections, lags);
+                rejections, lags, writeRates.recent());
     }
 
     private long millisAgo(Diagnostics diagnostics, long tick) {

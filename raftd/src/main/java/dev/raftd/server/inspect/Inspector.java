@@ -60,6 +60,7 @@ public final class Inspector implements Inspection {
     private final LocalDiagnosis diagnosis = new LocalDiagnosis(incidents);
     private final LeaderChanges leaderChanges = new LeaderChanges();
     private final LogProgress progress = new LogProgress();
+    private final WriteRates writeRates = new WriteRates();
     private final SampleLog samples = new SampleLog(progress);
     /// The status at the last sample, for metrics.
     private volatile @Nullable StatusResponse lastStatus;
@@ -80,7 +81,7 @@ public final class Inspector implements Inspection {
         this.nanoTime = nanoTime;
         watch = new IncidentWatch(settings, incidents);
         statusReporter = new StatusReporter(self, instruments, this.log, nanoTime);
-        diagnostics = new DiagnosticsReporter(settings, instruments.counters(), this.log, leaderChanges, progress, nanoTime,
+        diagnostics = new DiagnosticsReporter(settings, instruments.counters(), this.log, leaderChanges, progress, writeRates, nanoTime,
                 this::recentStarts);
         live = new LiveView(instruments.traffic(), clock);
     }
@@ -119,6 +120,9 @@ public final class Inspector implements Inspection {
             Observation now = member.observe();
             StatusResponse status = statusReporter.status(raft, now);
             progress.add(nowNanos, status.log().lastIndex(), now.disk().log().syncedBytes());
+            Counters counters = instruments.counters();
+            writeRates.add(new WriteRates.Totals(nowNanos, counters.appended.sum(), now.disk().log().syncedBytes(),
+                    counters.commits.count.sum(), counters.commits.totalNanos.sum()));
             lastStatus = status;
             lastEvidence = diagnostics.sampledEvidence(raft, now, status, member.waiting());
         });

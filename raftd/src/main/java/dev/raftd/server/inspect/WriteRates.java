@@ -1,0 +1,34 @@
+package dev.raftd.server.inspect;
+
+import dev.raftd.api.Evidence.RecentWrites;
+import java.util.ArrayDeque;
+
+/// How much was written to the log in the last five seconds, and how long the commits took. Thread-safe.
+final class WriteRates {
+    private static final int SECONDS = 5;
+
+    /// Totals since the member started.
+    record Totals(long atNanos, long entries, long bytes, long commits, long commitNanos) {}
+
+    private final ArrayDeque<Totals> samples = new ArrayDeque<>();
+
+    /// Called once a second.
+    synchronized void add(Totals now) {
+        samples.addLast(now);
+        if (samples.size() > SECONDS + 1) {
+            samples.removeFirst();
+        }
+    }
+
+    /// All values are 0 until there are samples of five seconds.
+    synchronized RecentWrites recent() {
+        if (samples.size() <= SECONDS) {
+            return RecentWrites.NONE;
+        }
+        Totals from = samples.getFirst();
+        Totals to = samples.getLast();
+        long millis = Math.max(1, (to.atNanos - from.atNanos) / 1_000_000);
+        return new RecentWrites((to.entries - from.entries) * 1_000 / millis, (to.bytes - from.bytes) * 1_000 / millis,
+                (to.commitNanos - from.commitNanos) / Math.max(1, to.commits - from.commits) / 1_000_000);
+    }
+}
