@@ -63,7 +63,7 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param transferMillis    time since the current leadership transfer started
     /// @param rejections        the last append that each member rejected
     /// @param lags              members that are missing entries
-    /// @param writes            null if the member's version does not report them
+    /// @param writes            recent write load; null if the member runs an older version
     public record LeaderEvidence(@JsonUnwrapped UncommittedData uncommitted, int inflightsMax, long pendingChange, long firstIndexOfTerm,
             int readsUnconfirmed, int readsEarly, long transferMillis, List<Rejection> rejections, List<Lag> lags,
             @Nullable RecentWrites writes) {}

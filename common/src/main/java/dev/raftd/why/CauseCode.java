@@ -53,7 +53,7 @@ public enum CauseCode {
     SLOW_NETWORK(
             "check the network to that member for delay and packet loss; if it is meant to be slow, raise --heartbeat and --election on all members"),
     LOG_WRITER_QUEUE("wait; if it persists, that member's disk is too slow for the load"),
-    TOO_MANY_WRITES("find the client that writes the most ('raftctl log' shows the latest keys), and slow it down"),
+    TOO_MANY_WRITES("find the client that writes the most ('raftctl log' shows the most recently written keys), and slow it down"),
     CRASH_LOOP(
             "look for the reason in 'raftctl why --since 10m' and in that member's log file; "
                     + "if there is none, another program is killing it"),

@@ -178,9 +178,9 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
                 .map(trouble::clientPortSilent).flatMap(Optional::stream).forEach(causes::add);
         state.members().stream().map(ProcessTrouble::alarms).flatMap(List::stream).forEach(causes::add);
         causes.addAll(disconnectedFollowers());
-        reasons.tooManyWrites().ifPresent(causes::add);
         state.members().stream().map(ProcessTrouble::nearlyFullDisk).flatMap(Optional::stream).forEach(causes::add);
         state.foreignMembers().stream().map(this::foreignMember).forEach(causes::add);
+        reasons.tooManyWrites().ifPresent(causes::add);
         return causes;
     }
 

@@ -20,7 +20,7 @@ final class MemberTrouble {
     /// An election or a few pauses cause fewer gaps in ten seconds.
     private static final int GAPS_MIN = 4;
     /// A member that is silent for longer may have stopped completely.
-    private static final long RARE_SILENCE_MILLIS_MAX = 5_000;
+    private static final long STARVED_SILENCE_MILLIS_MAX = 5_000;
     /// The term of the entries that a member writes before its cluster has elected a leader.
     private static final long BOOTSTRAP_TERM = 1;
 
@@ -40,7 +40,12 @@ final class MemberTrouble {
     Cause noMajorityCause(Majority half, LongPredicate isRunning, List<String> evidence) {
         String arithmetic = half.arithmetic(isRunning);
         if (!half.isReached(id -> isRunning.test(id) || !isDown(id))) {
-            return Cause.of(CauseCode.QUORUM_LOST, 0, "too few voters are running: " + arithmetic, evidence);
+            // a firewall on this machine that rejects connections looks the same
+            boolean isUnconfirmed = state.members().size() == 1 && half.voters().stream().allMatch(id -> state.exit(id).isEmpty());
+            return new Cause(CauseCode.QUORUM_LOST, 0, "too few voters are running: " + arithmetic,
+                    (isUnconfirmed ? "only one member answered, so confirm this on the other machines; then " : "")
+                            + CauseCode.QUORUM_LOST.next(),
+                    evidence, 0);
         }
         List<Long> unknown = half.voters().stream().filter(id -> !isRunning.test(id) && !isDown(id)).toList();
         if (!half.isReached(unknown::contains)) {
@@ -179,9 +184,10 @@ final class MemberTrouble {
         boolean hangs = silent.how() == SilentMember.FailureKind.NO_URL
                 ? LinkTrouble.acceptsWithoutResponse(link)
                 : silent.how() == SilentMember.FailureKind.NO_ANSWER && !LinkTrouble.isRefused(link);
-        if (hangs && sendsRarely(observer, link)) {
-            return Cause.of(CauseCode.CPU_STARVED, id,
-                    name + " probably gets too little CPU: it does not respond in time, but still sends a message now and then", lines);
+        if (hangs && stillSendsMessages(observer, link)) {
+            return new Cause(CauseCode.CPU_STARVED, id,
+                    name + " probably gets too little CPU: it does not respond in time, but occasionally sends a message",
+                    "check its CPU limit and the load of its machine; if they are fine, check its open files and any proxy", lines, 0);
         }
         if (hangs) {
             return Cause.of(CauseCode.PAUSED, id, name + " accepts connections, but does not respond" + lastHeard(observer, id), lines);
@@ -196,10 +202,11 @@ final class MemberTrouble {
     }
 
     /// Whether the member sent a message well after it had stopped answering new connections. A paused process cannot do that.
-    private boolean sendsRarely(@Nullable Evidence observer, @Nullable Link link) {
+    private boolean stillSendsMessages(@Nullable Evidence observer, @Nullable Link link) {
         return observer != null && link != null && LinkTrouble.isDown(link) && LinkTrouble.acceptsWithoutResponse(link)
                 && state.heardAgoMillis(observer, link.peer()).filter(ago -> ago > ClusterState.SILENT_TICKS * observer.tickMillis())
-                        .filter(ago -> ago <= RARE_SILENCE_MILLIS_MAX && ago + observer.electionMillis() < link.sinceMillis()).isPresent();
+                        .filter(ago -> ago <= STARVED_SILENCE_MILLIS_MAX && ago + observer.electionMillis() < link.sinceMillis())
+                        .isPresent();
     }
 
     /// Whether the member has never sent a message or announced a client URL.

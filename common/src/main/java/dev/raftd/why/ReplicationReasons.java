@@ -21,10 +21,10 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
     private static final long UNAPPLIED_ENTRIES_MAX = 10_000;
     /// A sync is slow if it takes a quarter of the election timeout. Other programs on the machine can cause shorter delays.
     private static final int SLOW_SYNC_DIVISOR = 4;
-    /// The write load is heavy from either of these rates.
+    /// A write load is heavy if it reaches either rate.
     private static final long HEAVY_ENTRIES_PER_SECOND = 10_000;
     private static final long HEAVY_BYTES_PER_SECOND = 10 << 20;
-    /// Faster commits are no problem, even if the heartbeat interval is shorter.
+    /// Faster commits are never reported, even with a short heartbeat interval.
     private static final long SLOW_COMMIT_MILLIS_MIN = 150;
 
     Optional<PeerStatus> progress(long id) {
@@ -119,21 +119,29 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
         if (link == null || p == null || !isDurable || ProcessTrouble.longestPauseMillis(e) >= e.electionMillis() / 2) {
             return Optional.empty();
         }
-        // a short lag points to the network only if neither member is busy
-        long lagMillisMin = isResponsive(leader) && isResponsive(e) ? e.electionMillis() / 2 : e.electionMillis() * 3 / 2;
+        // a short lag points to the network only if neither member is busy and the load is light
+        long lagMillisMin = isResponsive(leader) && isResponsive(e) && heavyWrites().isEmpty()
+                ? e.electionMillis() / 2
+                : e.electionMillis() * 3 / 2;
         return lag(e.id()).filter(l -> l.millis() > lagMillisMin && l.millis() + e.electionMillis() < link.sinceMillis())
                 .filter(_ -> tooManyWrites().isEmpty() || !LinkTrouble.isFast(leader, link)).map(l -> lowBandwidth(p, l));
     }
 
-    /// A heavy write load with slow commits. A heartbeat interval is about one round trip, so the distance alone does not explain them.
-    Optional<Cause> tooManyWrites() {
+    private Optional<Evidence.RecentWrites> heavyWrites() {
         return Optional.ofNullable(leading.writes())
-                .filter(w -> w.entriesPerSecond() >= HEAVY_ENTRIES_PER_SECOND || w.bytesPerSecond() >= HEAVY_BYTES_PER_SECOND)
+                .filter(w -> w.entriesPerSecond() >= HEAVY_ENTRIES_PER_SECOND || w.bytesPerSecond() >= HEAVY_BYTES_PER_SECOND);
+    }
+
+    /// A heavy write load with slow commits. The threshold grows with the heartbeat interval, so that network latency alone does not
+    /// reach it.
+    Optional<Cause> tooManyWrites() {
+        return heavyWrites()
                 .filter(w -> w.commitMillis() >= Math.max(SLOW_COMMIT_MILLIS_MIN, leader.tickMillis() * 3 / 2))
                 .map(w -> Cause.of(CauseCode.TOO_MANY_WRITES, 0,
-                        "clients write so much that a commit takes " + Phrases.time(w.commitMillis()) + " on average",
+                        "the write load is so high that commits take " + Phrases.time(w.commitMillis()) + " on average",
                         MemberIds.member(leader.id()) + " in the last 5 s: " + w.entriesPerSecond() + " entries and "
-                                + (w.bytesPerSecond() >> 20) + " MiB per second").withDelay(w.commitMillis()));
+                                + (w.bytesPerSecond() >> 20) + " MiB per second")
+                        .withDelay(w.commitMillis()));
     }
 
     /// Whether the member's raft loop has no backlog, and neither its process nor its disk was delayed recently.
@@ -244,10 +252,11 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
         // under load, a healthy member lacks thousands of entries, but only for milliseconds
         boolean isBehind = lag(p.id()).filter(l -> l.millis() >= 0).map(l -> l.millis() > 0).orElse(missingCount >= BEHIND_ENTRIES);
         String name = MemberIds.member(p.id());
-        String activity = p.id() == leader.id() ? " are being stored by " : " are being sent to ";
+        String entries = "the entries after " + p.match();
+        String activity = p.id() == leader.id() ? name + " is storing " + entries : entries + " are being sent to " + name;
         return isBehind
                 ? Cause.of(CauseCode.BEHIND, p.id(), name + " is behind by " + amount, progressLine(p))
-                : Cause.of(CauseCode.IN_FLIGHT, p.id(), "the entries after " + p.match() + activity + name, progressLine(p));
+                : Cause.of(CauseCode.IN_FLIGHT, p.id(), activity, progressLine(p));
     }
 
     private static String amount(Lag lag) {

@@ -47,16 +47,16 @@ public final class Why {
         List<Cause> causes = new ArrayList<>(diagnosis.causes());
         // a learner never delays writes
         Predicate<Cause> concernsLearner = cause -> cause.member() != 0 && !state.voters().contains(cause.member());
-        demote(causes, concernsLearner, concernsLearner.negate().and(cause -> cause.code().compareTo(CauseCode.LOG_WRITER_QUEUE) <= 0));
+        demote(causes, concernsLearner, concernsLearner.negate().and(cause -> cause.code().compareTo(CauseCode.TOO_MANY_WRITES) <= 0));
         // the operator knows about a planned stop, but not that the writes now wait for a slow voter
         demote(causes, state::isPlannedStop, concernsLearner.negate().and(cause -> SLOW.contains(cause.code())));
         // a member in a crash loop is down or still connecting most of the time
         demote(causes, new Instability(state)::isSymptomOfCrashLoop, cause -> cause.code() == CauseCode.CRASH_LOOP);
         // a flapping connection looks like a partition while it is down
         demote(causes, new Instability(state)::isSymptomOfUnstableLink, cause -> cause.code() == CauseCode.LINK_UNSTABLE);
-        // a heavy load also strains the members, but that may account for only a small part of the delay
-        long queueMillis = causes.stream().filter(c -> c.code() == CauseCode.TOO_MANY_WRITES).mapToLong(Cause::delayMillis).sum();
-        demote(causes, cause -> SLOW.contains(cause.code()) && cause.delayMillis() > 0 && cause.delayMillis() < queueMillis / 4,
+        // a heavy write load causes garbage collections, which may explain only a small part of the commit time
+        long commitMillis = causes.stream().filter(c -> c.code() == CauseCode.TOO_MANY_WRITES).mapToLong(Cause::delayMillis).sum();
+        demote(causes, cause -> cause.code() == CauseCode.MEMORY_SHORT && cause.delayMillis() < commitMillis / 10,
                 cause -> cause.code() == CauseCode.TOO_MANY_WRITES);
         // a member catches up by itself, and its lag often has another cause
         demote(causes, cause -> CATCHING_UP.contains(cause.code()),

@@ -45,9 +45,10 @@ class ElectionReasonsTest extends ThreeMembers {
             assertThat(diagnosis.answer()).isEqualTo("the members that answered do not know of a leader");
         }
         three.link(1, "connection_refused", "").link(2, "connection_refused", "");
-        assertThat(why(new WhyQuestion.Newest(),
-                List.of(silent(1, SilentMember.FailureKind.REFUSED), silent(2, SilentMember.FailureKind.REFUSED)), three)
-                .first().code()).isEqualTo(CauseCode.QUORUM_LOST);
+        Cause refused = why(new WhyQuestion.Newest(),
+                List.of(silent(1, SilentMember.FailureKind.REFUSED), silent(2, SilentMember.FailureKind.REFUSED)), three).first();
+        assertThat(refused.code()).isEqualTo(CauseCode.QUORUM_LOST);
+        assertThat(refused.next()).startsWith("only one member answered, so confirm this on the other machines");
     }
 
     /// A member that accepts connections without answering may run, and only lack file descriptors.

@@ -151,7 +151,7 @@ class EntryQuestionTest extends ThreeMembers {
         one.writes = new Evidence.RecentWrites(500, 1 << 20, 400);
         assertThat(newest().healthy()).as("a light load").isTrue();
         one.writes = new Evidence.RecentWrites(10_000, 1 << 20, 220);
-        assertThat(newest().first().sentence()).isEqualTo("clients write so much that a commit takes 220 ms on average");
+        assertThat(newest().first().sentence()).isEqualTo("the write load is so high that commits take 220 ms on average");
         one.tickMillis = two.tickMillis = three.tickMillis = 200;
         assertThat(newest().healthy()).as("distant members").isTrue();
     }

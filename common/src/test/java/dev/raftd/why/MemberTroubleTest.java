@@ -11,6 +11,8 @@ import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.Why.WhyQuestion;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Members that do not answer raftctl, or that belong to another cluster.
 class MemberTroubleTest extends ThreeMembers {
@@ -80,6 +82,16 @@ class MemberTroubleTest extends ThreeMembers {
         two.exit = null;
         assertThat(why(new WhyQuestion.Newest(), silent, one, two.link(3, "connection_refused", "")).first().code())
                 .isEqualTo(CauseCode.UNREACHABLE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"io, check its disk", "disk_stalled, check its disk", "no_space, free space", "no_permission, make its data directory",
+            "address_in_use, stop the program", "other_cluster, correct its options", "unknown, fix what made the member exit"})
+    void theNextStepDependsOnTheReasonOfTheExit(String code, String step) {
+        one.exit = new Exit(77, code, "details", 5_000);
+        one.match(3, 0).lastHeard(3, 60_000).link(3, "connection_refused", "");
+        assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.REFUSED)), one, two).first().next())
+                .startsWith(step).endsWith("before you start it again");
     }
 
     @Test

@@ -51,7 +51,7 @@ final class ClusterIT {
             for (Future<Void> writer : writers) {
                 writer.get();
             }
-            assertThat(acknowledged).hasSize(CLIENTS * WRITES_EACH + 2);
+            assertThat(acknowledged).hasSize(CLIENTS * WRITES_EACH + 2); // one extra write after each kill
             checkEveryMember(cluster);
             checkJourney(cluster);
 

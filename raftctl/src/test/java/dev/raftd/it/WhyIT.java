@@ -3,6 +3,8 @@ package dev.raftd.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.raftd.api.Evidence;
+import dev.raftd.api.Paths;
 import dev.raftd.it.Dist.Result;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,8 +44,15 @@ final class WhyIT {
     void pausedKilledAndForeignMembersAreReported(@TempDir Path dir) throws Exception {
         try (RealCluster cluster = new RealCluster(dir, 3)) {
             awaitHealthy(cluster);
-            Member leader = cluster.awaitLeader();
+            cluster.await("the leader to report its write load", () -> {
+                Member leader = cluster.awaitLeader();
+                leader.put("load", "x".repeat(10_000), "load-" + System.nanoTime());
+                Evidence.LeaderEvidence leading = leader.get(Paths.WHY, Evidence.class).leading();
+                Evidence.RecentWrites writes = leading == null ? Evidence.RecentWrites.NONE : leading.writes();
+                return writes.entriesPerSecond() > 0 && writes.bytesPerSecond() > 5_000 * writes.entriesPerSecond();
+            });
 
+            Member leader = cluster.awaitLeader();
             List<Member> others = cluster.members.stream().filter(m -> m != leader).toList();
             signal("STOP", others);
             cluster.await("the lost quorum to be reported", () -> first(why(leader)).equals("quorum_lost"));

@@ -14,9 +14,19 @@ import org.jspecify.annotations.Nullable;
 /// Runs requests to several members at once, and returns their results in completion order. Each request must handle its expected
 /// failures itself. Confined to one thread.
 public final class ParallelRequests<T> implements AutoCloseable {
-    private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
-    private final CompletionService<T> results = new ExecutorCompletionService<>(executor);
+    private final ExecutorService executor;
+    private final CompletionService<T> results;
     private int pending;
+
+    /// Uses virtual threads, so an interrupt closes the connection of a request.
+    public ParallelRequests() {
+        this(Thread.ofVirtual());
+    }
+
+    public ParallelRequests(Thread.Builder threads) {
+        executor = Executors.newThreadPerTaskExecutor(threads.factory());
+        results = new ExecutorCompletionService<>(executor);
+    }
 
     /// Runs the requests and waits for all of them. An interrupt is passed to the requests, and the caller's interrupt flag stays set.
     public static void runAll(List<Runnable> requests) {

@@ -12,6 +12,7 @@ import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.command.CommandTree.Configured;
 import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.output.Printable;
 import dev.raftd.recording.Recording;
 import dev.raftd.recording.RecordingException;
 import dev.raftd.why.ClusterEvidence;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.zip.ZipEntry;
@@ -51,6 +53,7 @@ final class BundleCommand implements Callable<Integer>, Configured {
     private static final Duration INCIDENTS_PERIOD = Duration.ofDays(1);
 
     private final Invocation invocation;
+    private final List<String> skipped = new ArrayList<>();
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "FILE", description = "File to write.")
     private @Nullable Path file;
@@ -60,11 +63,13 @@ final class BundleCommand implements Callable<Integer>, Configured {
 
     /// @param members number of members that responded
     /// @param missing ids of the members whose data is not in the bundle
-    record SavedBundle(String file, int members, List<Long> missing, long sizeBytes) {
+    /// @param skipped files that could not be fetched from the members that responded, each with the reason
+    record SavedBundle(String file, int members, List<Long> missing, List<String> skipped, long sizeBytes) {
         void print(LineOutput out) {
             out.line(file + ": " + members + (members == 1 ? " member, " : " members, ") + sizeBytes
                     + " bytes; to view it: raftctl bundle open " + file);
             missing.forEach(id -> out.line(MemberIds.member(id) + " did not answer; its data is missing"));
+            skipped.forEach(line -> out.line(Printable.line("skipped " + line)));
         }
     }
 
@@ -83,6 +88,7 @@ final class BundleCommand implements Callable<Integer>, Configured {
         if (target == null) {
             throw CommandException.usage("usage", "no file was given", "run 'raftctl bundle FILE'");
         }
+        skipped.clear();
         Cluster cluster = invocation.cluster();
         ClusterSurvey members = new ClusterSurvey(cluster, 0);
         ClusterEvidence survey = members.collect();
@@ -95,6 +101,8 @@ final class BundleCommand implements Callable<Integer>, Configured {
                 Endpoint endpoint = members.endpointOf(evidence);
                 if (endpoint != null) {
                     addMemberFiles(zip, cluster.with(List.of(endpoint), TIMEOUT), evidence.id());
+                } else {
+                    skipped.add(directory(evidence.id()) + ": the member answers only through another member");
                 }
             }
             addJourney(zip, cluster);
@@ -105,39 +113,38 @@ final class BundleCommand implements Callable<Integer>, Configured {
         }
         List<Long> missing = survey.silent().stream().map(ClusterEvidence.SilentMember::id)
                 .filter(id -> survey.evidence().stream().noneMatch(evidence -> evidence.id() == id)).toList();
-        return invocation.show(new SavedBundle(target.toString(), survey.evidence().size(), missing, target.toFile().length()),
+        return invocation.show(
+                new SavedBundle(target.toString(), survey.evidence().size(), missing, List.copyOf(skipped), target.toFile().length()),
                 SavedBundle::print);
     }
 
     /// Fetches the contents of one file in the bundle from a member.
     private interface MemberFile {
-        byte @Nullable [] fetch(Cluster member) throws RequestException;
+        byte[] fetch(Cluster member) throws RequestException, RecordingException;
+    }
+
+    private static String directory(long id) {
+        return MEMBER + Long.toUnsignedString(id) + "/";
     }
 
     private void addMemberFiles(ZipOutputStream zip, Cluster member, long id) throws IOException {
-        String directory = MEMBER + Long.toUnsignedString(id) + "/";
+        String directory = directory(id);
         add(zip, directory + "metrics.txt", member, each -> each.metrics().getBytes(StandardCharsets.UTF_8));
         add(zip, directory + "log.txt", member, each -> each.processLog().getBytes(StandardCharsets.UTF_8));
         add(zip, directory + RECORDING, member, withValues ? Cluster::recordingBytes : BundleCommand::redactedRecording);
     }
 
-    private static byte @Nullable [] redactedRecording(Cluster member) throws RequestException {
-        try {
-            return Recording.parse(member.recordingBytes()).redacted();
-        } catch (RecordingException e) {
-            return null; // the member runs another version of raftd
-        }
+    private static byte[] redactedRecording(Cluster member) throws RequestException, RecordingException {
+        return Recording.parse(member.recordingBytes()).redacted();
     }
 
-    private static void add(ZipOutputStream zip, String name, Cluster member, MemberFile file) throws IOException {
-        byte @Nullable [] bytes;
+    private void add(ZipOutputStream zip, String name, Cluster member, MemberFile file) throws IOException {
         try {
-            bytes = file.fetch(member);
+            add(zip, name, file.fetch(member));
         } catch (RequestException e) {
-            bytes = null; // recording is off or the member has stopped; the evidence has the reason
-        }
-        if (bytes != null) {
-            add(zip, name, bytes);
+            skipped.add(name + ": " + e.problem().detail());
+        } catch (RecordingException e) {
+            skipped.add(name + ": " + e.getMessage());
         }
     }
 

@@ -79,7 +79,8 @@ final class ClusterSurvey {
         Map<Long, Evidence> answered = evidenceById();
         if (answered.isEmpty()) {
             throw new CommandException(ExitCode.UNREACHABLE, "unreachable", "no endpoint answered: " + reasons(),
-                    "check that the members are running, or use -e to choose other endpoints");
+                    "check that the members are running, or use -e to choose other endpoints; "
+                            + "if a member has exited, 'raftd log ls --data-dir DIR' shows why");
         }
         List<SilentMember> silent = members().values().stream().filter(member -> !answered.containsKey(member.id())).map(this::silentMember)
                 .toList();
@@ -99,7 +100,8 @@ final class ClusterSurvey {
     }
 
     private void askAll() {
-        try (ParallelRequests<SurveyedMember> requests = new ParallelRequests<>()) {
+        // once a virtual thread has waited for a socket, the JVM takes 300 ms longer to exit
+        try (ParallelRequests<SurveyedMember> requests = new ParallelRequests<>(Thread.ofPlatform().daemon())) {
             ask(requests);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

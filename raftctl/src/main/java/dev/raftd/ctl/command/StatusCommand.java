@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
                 + "APPLIED is behind the leader's COMMITTED."})
 final class StatusCommand implements Callable<Integer> {
     /// Keeps the whole command, including JVM startup, under two seconds.
-    private static final Duration SURVEY_TIMEOUT = Duration.ofMillis(1_700);
+    private static final Duration SURVEY_TIMEOUT = Duration.ofMillis(1_600);
 
     private final Invocation invocation;
 

@@ -10,7 +10,7 @@
 ///
 /// Commands delegate HTTP to [dev.raftd.ctl.client] and keep no state outside [Session].
 ///
-/// Threads: a command runs on the thread that executes its line. `status`, `why` and `bench` send requests on virtual threads;
+/// Threads: a command runs on the thread that executes its line. `status`, `why` and `bench` send requests on other threads;
 /// `bench --grpc` uses an event loop.
 @NullMarked
 package dev.raftd.ctl.command;

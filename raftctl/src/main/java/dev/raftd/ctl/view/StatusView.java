@@ -42,8 +42,9 @@ public final class StatusView {
                     cells(member, leader == null ? -1 : leader.log().committed())));
         }
         for (UnreachableMember member : status.unreachable()) {
-            rows.put(member.id(), () -> table.row(Style.BAD, Long.toUnsignedString(member.id()), "unreachable", "-", "-", "-", "-", "-",
-                    "-", "-", "-", "-"));
+            rows.putIfAbsent(member.id(),
+                    () -> table.row(Style.BAD, Long.toUnsignedString(member.id()), "unreachable", "-", "-", "-", "-", "-",
+                            "-", "-", "-", "-"));
         }
         for (BusyMember member : status.busy()) {
             rows.put(member.id(),
@@ -57,6 +58,10 @@ public final class StatusView {
         for (UnreachableMember member : status.unreachable()) {
             out.line(Style.BAD, Printable.line(MemberIds.member(member.id()) + ": "
                     + (member.clientUrl() == null ? "" : member.clientUrl() + ": ") + member.reason()));
+            if (leader != null && leader.self().id() == member.id()) {
+                out.line(Style.BAD, MemberIds.member(member.id()) + " leads, but answers only through another member; "
+                        + CauseCode.CLIENT_PORT_SILENT.next());
+            }
         }
         alarms(status, out);
         MembersView.pendingRoles(status.pendingRoles(), out);

@@ -16,6 +16,8 @@ import java.util.Locale;
 /// A diagnosis: the answer, the first cause with its evidence and next step, a reason for each voter, and the other causes.
 public final class WhyView {
     private static final String CODE_COLUMN_FORMAT = "%-21s ";
+    /// Shorter delays are within the noise of the measurement.
+    private static final long DELAY_MILLIS_MIN = 10;
 
     private WhyView() {}
 
@@ -37,6 +39,9 @@ public final class WhyView {
         out.line(Style.HEADING, Printable.line("cause     " + cause.code() + ": " + cause.sentence()));
         for (int i = 0; i < cause.evidence().size(); i++) {
             out.line(Printable.line((i == 0 ? "evidence  " : "          ") + cause.evidence().get(i)));
+        }
+        if (cause.delayMillis() >= DELAY_MILLIS_MIN) {
+            out.line("delay     about " + cause.delayMillis() + " ms");
         }
         out.line(Printable.line("next      " + cause.next()));
     }

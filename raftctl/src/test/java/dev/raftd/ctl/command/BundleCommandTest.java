@@ -120,7 +120,9 @@ class BundleCommandTest {
                     Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, FakeMember.closedUrl(), true)));
             tunnel.text("GET /metrics", 200, "text/plain", "raftd_term 3\n");
             Path file = dir.resolve("tunnel.zip");
-            assertThat(Ctl.at(tunnel.url()).run("bundle", file.toString()).status()).isZero();
+            Run run = Ctl.at(tunnel.url()).run("bundle", file.toString());
+            assertThat(run.status()).isZero();
+            assertThat(run.out()).contains("\nskipped member-1/log.txt: ").doesNotContain("metrics.txt");
             try (ZipFile zip = new ZipFile(file.toFile())) {
                 assertThat(zip.getEntry("member-1/metrics.txt")).isNotNull();
             }
@@ -164,7 +166,7 @@ class BundleCommandTest {
             survivor.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, survivor.url(), true),
                     Samples.member(2, FakeMember.closedUrl(), false)));
             assertThat(Ctl.at(survivor.url()).run("bundle", dir.resolve("b.zip").toString()).out())
-                    .endsWith("\nmember 2 did not answer; its data is missing\n");
+                    .contains("\nmember 2 did not answer; its data is missing\n");
         }
     }
 }

@@ -75,7 +75,15 @@ class WhyCommandTest {
         two.on("GET /v1/why?index=0&leader=true", Samples.evidence(Samples.status(1, 1, 122, 122), leader, follower));
         assertThat(Ctl.at(two.url()).run("why").out()).startsWith("entry 122, the newest, is ")
                 .contains("client_port_silent: member 1 is running, but does not answer at " + closed);
-        assertThat(Ctl.at(two.url()).run("status").out()).contains("\nmember 1 leads term 3; its view of the peers:\n");
+        assertThat(Ctl.at(two.url()).run("status").out()).contains("\nmember 1 leads term 3; its view of the peers:\n", "\n1   Leader ",
+                "member 1 leads, but answers only through another member; send requests to the other members");
+    }
+
+    @Test
+    void theDelayOfTheFirstCauseIsShown() {
+        String evidence = FakeMember.json(Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, one.url(), true)));
+        one.text("GET /v1/why?index=0", 200, "application/json", evidence.replace("\"throttledMillis\":0", "\"throttledMillis\":8000"));
+        assertThat(Ctl.at(one.url()).run("why").out()).contains("cause     cpu_starved: ", "\ndelay     about 80 ms\nnext      ");
     }
 
     /// Member 2 accepts requests and does not answer them; packets to member 3 are dropped.

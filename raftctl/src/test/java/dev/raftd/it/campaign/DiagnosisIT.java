@@ -112,6 +112,9 @@ final class DiagnosisIT {
         System.out.println(
                 HEALTHY_CALLS + " diagnoses of healthy members named the problems " + problems.keySet() + ", and " + explained.size()
                         + " that the load of this machine explains: " + explained.stream().distinct().toList());
+        if (IS_COMPLETE) {
+            assertThat(explained).as("problems that the load of this machine explains").isEmpty();
+        }
         assertThat(problems.keySet()).as("under full load: %s", problems).hasSizeLessThanOrEqualTo(BLAMED_MAX);
     }
 
@@ -213,7 +216,7 @@ final class DiagnosisIT {
         return null;
     }
 
-    /// A wrong diagnosis counts unless the machine was busy. Even then, a later one must be right.
+    /// In a normal build, a wrong diagnosis does not count if the machine was busy. Even then, a later one must be right.
     @Test
     @Order(4)
     void mostFirstDiagnosesAreRight() {
@@ -221,7 +224,7 @@ final class DiagnosisIT {
         List<FirstDiagnosis> wrong = all.stream().filter(d -> !d.isRight()).toList();
         String summary = (all.size() - wrong.size()) + " of " + all.size() + " first diagnoses were right; wrong: " + wrong;
         System.out.println(summary);
-        assertThat(wrong.stream().filter(d -> d.load() == null).count()).as(summary)
+        assertThat(wrong.stream().filter(d -> IS_COMPLETE || d.load() == null).count()).as(summary)
                 .isLessThanOrEqualTo(all.size() * WRONG_PERCENT_MAX / 100);
     }
 }

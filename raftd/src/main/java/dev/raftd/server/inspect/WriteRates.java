@@ -8,19 +8,21 @@ final class WriteRates {
     private static final int SECONDS = 5;
 
     /// Totals since the member started.
-    record Totals(long atNanos, long entries, long bytes, long commits, long commitNanos) {}
+    record Totals(long term, long atNanos, long entries, long bytes, long commits, long commitNanos) {}
 
     private final ArrayDeque<Totals> samples = new ArrayDeque<>();
 
     /// Called once a second.
     synchronized void add(Totals now) {
+        // the first commits after an election are slow, whatever the load
+        samples.removeIf(sample -> sample.term != now.term);
         samples.addLast(now);
         if (samples.size() > SECONDS + 1) {
             samples.removeFirst();
         }
     }
 
-    /// All values are 0 until there are samples of five seconds.
+    /// Returns zeros during the first five seconds of a term.
     synchronized RecentWrites recent() {
         if (samples.size() <= SECONDS) {
             return RecentWrites.NONE;

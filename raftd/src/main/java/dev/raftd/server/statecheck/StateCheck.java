@@ -26,7 +26,12 @@ public final class StateCheck {
     private static final int ROUNDS_MAX = 8;
 
     /// @param wasInterrupted whether the search ended because the member did not respond
-    private record FirstDifference(long index, boolean isExact, boolean wasInterrupted) {}
+    private record FirstDifference(long index, boolean isExact, boolean wasInterrupted) {
+        /// A later search starts at a later index, so it may end with a worse result than the previous one.
+        FirstDifference orEarlier(@Nullable FirstDifference previous) {
+            return previous == null || index <= previous.index ? this : new FirstDifference(previous.index, false, wasInterrupted);
+        }
+    }
 
     private final LocalState self;
     private final PeerHashes peers;
@@ -93,7 +98,7 @@ public final class StateCheck {
             hashes.put(group.id(), localHash);
         }
         differingNow.forEach(id -> differing.compute(id,
-                (_, known) -> known == null || known.wasInterrupted ? firstDifference(group, newest.get(id)) : known));
+                (_, known) -> known == null || known.wasInterrupted ? firstDifference(group, newest.get(id)).orEarlier(known) : known));
         FirstDifference first = differingNow.stream().map(differing::get).min(Comparator.comparingLong(FirstDifference::index))
                 .orElseThrow();
         return new StateDifference(first.index, first.isExact, HashGroups.of(hashes, group));

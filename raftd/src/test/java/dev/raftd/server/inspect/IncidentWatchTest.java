@@ -25,6 +25,7 @@ class IncidentWatchTest {
     private Cpu cpu = Cpu.IDLE;
     private Loop loop = new Loop(0, false, 0, 0, 0, -1);
     private long syncMillis = 3;
+    private long leader = 2;
     private long nowMillis;
 
     private static Link link(String cause, long connectMillis, Exit exit) {
@@ -35,7 +36,7 @@ class IncidentWatchTest {
     /// Takes the next second's sample, and returns the incidents that it added.
     private List<String> sample() {
         nowMillis += 1_000;
-        MemberView view = new MemberView(null, null, null, 2, 5, StateType.FOLLOWER, false, Map.of());
+        MemberView view = new MemberView(null, null, null, leader, 5, StateType.FOLLOWER, false, Map.of());
         watch.sample(new Observation(view, null, 0, null, loop, cpu, null, new Observation.PeersView(List.of(), List.of(link))), List.of(),
                 syncMillis, nowMillis);
         return log.since(nowMillis).stream().map(incident -> incident.code() + " " + incident.member() + ": " + incident.detail()).toList();
@@ -76,5 +77,22 @@ class IncidentWatchTest {
         assertThat(sample()).isEmpty();
         syncMillis = 500;
         assertThat(sample()).containsExactly("log_writer_queue 1: a sync took 500 ms");
+    }
+
+    private List<String> loseLeader(long id) {
+        leader = id;
+        sample();
+        leader = 0;
+        return sample();
+    }
+
+    @Test
+    void theLossOfALeaderIsRecordedWithItsReason() {
+        assertThat(loseLeader(1)).contains("no_leader 0: no leader is known; this member was the leader and stepped down");
+        assertThat(loseLeader(2)).contains("no_leader 0: no leader is known; member 2 gave up its leadership");
+        link = link("connection_refused", -1, null);
+        assertThat(loseLeader(2)).contains("no_leader 0: no leader is known; member 2 is not connected: connection refused");
+        link = link("connection_refused", -1, new Exit(78, "corrupt", "the log is damaged", 0));
+        assertThat(loseLeader(2)).contains("no_leader 0: no leader is known; member 2 ended with status 78 (corrupt)");
     }
 }

@@ -12,7 +12,7 @@ final class WriteRatesTest {
 
     /// Each busy second has 100 entries, 2,000 bytes and five commits of 200 ms.
     private void sample(long second, long busySeconds) {
-        rates.add(new WriteRates.Totals(second * SECOND_NANOS, 100 * busySeconds, 2_000 * busySeconds, 5 * busySeconds,
+        rates.add(new WriteRates.Totals(1, second * SECOND_NANOS, 100 * busySeconds, 2_000 * busySeconds, 5 * busySeconds,
                 busySeconds * SECOND_NANOS));
     }
 
@@ -29,6 +29,15 @@ final class WriteRatesTest {
         for (int second = 7; second <= 10; second++) {
             sample(second, 5);
         }
+        assertThat(rates.recent()).isEqualTo(RecentWrites.NONE);
+    }
+
+    @Test
+    void aNewTermDiscardsTheSamples() {
+        for (int second = 0; second <= 5; second++) {
+            sample(second, second);
+        }
+        rates.add(new WriteRates.Totals(2, 6 * SECOND_NANOS, 600, 12_000, 30, 6 * SECOND_NANOS));
         assertThat(rates.recent()).isEqualTo(RecentWrites.NONE);
     }
 }

@@ -123,7 +123,6 @@ class StateCheckTest {
         same(1, 0, 1_000);
         same(2, 0, 1_000);
         member(3, 0, 1_000, 321);
-        HashRing third = rings.get("member3");
         modification = answer -> {
             if (answer.member() == 3) {
                 rings.remove("member3");
@@ -132,8 +131,12 @@ class StateCheckTest {
         };
         check.run();
         assertThat(found().isExact()).isFalse();
+        same(1, 0, 2_000);
+        member(3, 0, 2_000, 321);
+        check.run();
+        assertThat(differences.getLast().index()).as("interrupted again").isEqualTo(1_000);
         modification = answer -> answer;
-        rings.put("member3", third);
+        member(3, 0, 2_000, 321);
         check.run();
         assertThat(differences.getLast().index()).isEqualTo(321);
         assertThat(differences.getLast().isExact()).isTrue();

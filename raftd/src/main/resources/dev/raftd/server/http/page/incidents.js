@@ -61,7 +61,8 @@ export class Incidents {
     #draw(since) {
         const rows = merged([...this.#reports].flatMap(([id, incidents]) => withDurations(id, incidents)))
             .filter(incident => incident.at >= since);
-        text(byId('incidents-hint'), rows.length === 0 ? 'None.' : rows.length > ROWS_MAX ? `The last ${ROWS_MAX} of ${rows.length}.` : '');
+        const shortened = `The last ${ROWS_MAX} of ${rows.length}. To see all of them, run 'raftctl history'.`;
+        text(byId('incidents-hint'), rows.length === 0 ? 'None.' : rows.length > ROWS_MAX ? shortened : '');
         this.#list.replaceChildren(...rows.slice(0, ROWS_MAX).map(row));
         byId('peak-list').replaceChildren(...peaks(this.#samples, since));
     }
