@@ -187,7 +187,7 @@ final class MemberTrouble {
         if (hangs && stillSendsMessages(observer, link)) {
             return new Cause(CauseCode.CPU_STARVED, id,
                     name + " probably gets too little CPU: it does not respond in time, but occasionally sends a message",
-                    "check its CPU limit and the load of its machine; if they are fine, check its open files and any proxy", lines, 0);
+                    "check its CPU limit and the load on its machine; if both are fine, check its open-file limit and any proxy", lines, 0);
         }
         if (hangs) {
             return Cause.of(CauseCode.PAUSED, id, name + " accepts connections, but does not respond" + lastHeard(observer, id), lines);

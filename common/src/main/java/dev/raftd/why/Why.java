@@ -56,7 +56,8 @@ public final class Why {
         demote(causes, new Instability(state)::isSymptomOfUnstableLink, cause -> cause.code() == CauseCode.LINK_UNSTABLE);
         // a heavy write load causes garbage collections, which may explain only a small part of the commit time
         long commitMillis = causes.stream().filter(c -> c.code() == CauseCode.TOO_MANY_WRITES).mapToLong(Cause::delayMillis).sum();
-        demote(causes, cause -> cause.code() == CauseCode.MEMORY_SHORT && cause.delayMillis() < commitMillis / 10,
+        demote(causes,
+                cause -> cause.code() == CauseCode.MEMORY_SHORT && cause.delayMillis() > 0 && cause.delayMillis() < commitMillis / 10,
                 cause -> cause.code() == CauseCode.TOO_MANY_WRITES);
         // a member catches up by itself, and its lag often has another cause
         demote(causes, cause -> CATCHING_UP.contains(cause.code()),

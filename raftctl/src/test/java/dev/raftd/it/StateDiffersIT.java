@@ -72,7 +72,7 @@ final class StateDiffersIT {
         opened.close();
     }
 
-    /// If a member responds late, the first alarm may lack the majority or the exact index.
+    /// If a member responds late, the first alarm may not identify the majority or the exact index.
     private static boolean isRaised(Member member) throws InterruptedException {
         try {
             return alarms(member).stream().map(Alarm::detail)

@@ -43,7 +43,6 @@ final class WhyIT {
     @Timeout(900)
     void pausedKilledAndForeignMembersAreReported(@TempDir Path dir) throws Exception {
         try (RealCluster cluster = new RealCluster(dir, 3)) {
-            awaitHealthy(cluster);
             cluster.await("the leader to report its write load", () -> {
                 Member leader = cluster.awaitLeader();
                 leader.put("load", "x".repeat(10_000), "load-" + System.nanoTime());
@@ -51,6 +50,7 @@ final class WhyIT {
                 Evidence.RecentWrites writes = leading == null ? Evidence.RecentWrites.NONE : leading.writes();
                 return writes.entriesPerSecond() > 0 && writes.bytesPerSecond() > 5_000 * writes.entriesPerSecond();
             });
+            awaitHealthy(cluster);
 
             Member leader = cluster.awaitLeader();
             List<Member> others = cluster.members.stream().filter(m -> m != leader).toList();

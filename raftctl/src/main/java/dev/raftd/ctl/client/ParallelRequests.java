@@ -18,7 +18,7 @@ public final class ParallelRequests<T> implements AutoCloseable {
     private final CompletionService<T> results;
     private int pending;
 
-    /// Uses virtual threads, so an interrupt closes the connection of a request.
+    /// Uses virtual threads, so an interrupt closes the request's connection.
     public ParallelRequests() {
         this(Thread.ofVirtual());
     }

@@ -102,7 +102,7 @@ final class BundleCommand implements Callable<Integer>, Configured {
                 if (endpoint != null) {
                     addMemberFiles(zip, cluster.with(List.of(endpoint), TIMEOUT), evidence.id());
                 } else {
-                    skipped.add(directory(evidence.id()) + ": the member answers only through another member");
+                    skipped.add(directory(evidence.id()) + ": the member cannot be reached directly");
                 }
             }
             addJourney(zip, cluster);

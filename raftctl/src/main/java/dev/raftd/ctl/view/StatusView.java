@@ -59,7 +59,7 @@ public final class StatusView {
             out.line(Style.BAD, Printable.line(MemberIds.member(member.id()) + ": "
                     + (member.clientUrl() == null ? "" : member.clientUrl() + ": ") + member.reason()));
             if (leader != null && leader.self().id() == member.id()) {
-                out.line(Style.BAD, MemberIds.member(member.id()) + " leads, but answers only through another member; "
+                out.line(Style.BAD, MemberIds.member(member.id()) + " is the leader, but can be reached only through another member; "
                         + CauseCode.CLIENT_PORT_SILENT.next());
             }
         }

@@ -76,7 +76,7 @@ class WhyCommandTest {
         assertThat(Ctl.at(two.url()).run("why").out()).startsWith("entry 122, the newest, is ")
                 .contains("client_port_silent: member 1 is running, but does not answer at " + closed);
         assertThat(Ctl.at(two.url()).run("status").out()).contains("\nmember 1 leads term 3; its view of the peers:\n", "\n1   Leader ",
-                "member 1 leads, but answers only through another member; send requests to the other members");
+                "member 1 is the leader, but can be reached only through another member; send requests to the other members");
     }
 
     @Test

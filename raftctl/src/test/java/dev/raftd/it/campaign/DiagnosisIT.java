@@ -113,7 +113,7 @@ final class DiagnosisIT {
                 HEALTHY_CALLS + " diagnoses of healthy members named the problems " + problems.keySet() + ", and " + explained.size()
                         + " that the load of this machine explains: " + explained.stream().distinct().toList());
         if (IS_COMPLETE) {
-            assertThat(explained).as("problems that the load of this machine explains").isEmpty();
+            assertThat(explained).as("problems attributed to the load on this machine").isEmpty();
         }
         assertThat(problems.keySet()).as("under full load: %s", problems).hasSizeLessThanOrEqualTo(BLAMED_MAX);
     }
@@ -216,7 +216,8 @@ final class DiagnosisIT {
         return null;
     }
 
-    /// In a normal build, a wrong diagnosis does not count if the machine was busy. Even then, a later one must be right.
+    /// In a normal build, a wrong diagnosis does not count if the machine was busy. Even then, a later one must be right,
+    /// except for the one known miss.
     @Test
     @Order(4)
     void mostFirstDiagnosesAreRight() {

@@ -34,8 +34,8 @@ final class DiagnosisSite implements AutoCloseable {
     private static final Set<CauseCode> OF_EARLIER_FAULTS = Set.of(CauseCode.LEADER_UNSTABLE, CauseCode.LINK_UNSTABLE,
             CauseCode.CRASH_LOOP);
 
-    /// A member forgets the leader changes when it restarts, so this fault is recognized only if one member is never the leader. A wrong
-    /// first diagnosis counts as usual, but no later one has to be right.
+    /// A member forgets the leader changes when it restarts, so this fault is recognized only if some member never becomes leader. A wrong
+    /// first diagnosis counts as usual, but the test does not wait for a correct one.
     private static final String KNOWN_MISS = "a liveness probe keeps killing whichever member leads";
 
     /// The first diagnosis of a fault.

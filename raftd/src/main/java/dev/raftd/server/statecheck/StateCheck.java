@@ -27,7 +27,7 @@ public final class StateCheck {
 
     /// @param wasInterrupted whether the search ended because the member did not respond
     private record FirstDifference(long index, boolean isExact, boolean wasInterrupted) {
-        /// A later search starts at a later index, so it may end with a worse result than the previous one.
+        /// A later search starts at a later index, so it may miss the earlier difference.
         FirstDifference orEarlier(@Nullable FirstDifference previous) {
             return previous == null || index <= previous.index ? this : new FirstDifference(previous.index, false, wasInterrupted);
         }
