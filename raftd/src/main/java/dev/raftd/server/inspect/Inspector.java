@@ -122,7 +122,8 @@ public final class Inspector implements Inspection {
             progress.add(nowNanos, status.log().lastIndex(), now.disk().log().syncedBytes());
             Counters counters = instruments.counters();
             writeRates.add(
-                    new WriteRates.Totals(now.view().term(), nanoTime.getAsLong(), counters.appended.sum(), now.disk().log().syncedBytes(),
+                    now.view().term(),
+                    new WriteRates.WriteTotals(nanoTime.getAsLong(), counters.appended.sum(), now.disk().log().syncedBytes(),
                             counters.commits.count.sum(), counters.commits.totalNanos.sum()));
             lastStatus = status;
             lastEvidence = diagnostics.sampledEvidence(raft, now, status, member.waiting());

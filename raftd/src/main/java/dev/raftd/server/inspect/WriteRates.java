@@ -8,14 +8,18 @@ final class WriteRates {
     private static final int SECONDS = 5;
 
     /// Totals since the member started.
-    record Totals(long term, long atNanos, long entries, long bytes, long commits, long commitNanos) {}
+    record WriteTotals(long atNanos, long entries, long bytes, long commits, long commitNanos) {}
 
-    private final ArrayDeque<Totals> samples = new ArrayDeque<>();
+    private final ArrayDeque<WriteTotals> samples = new ArrayDeque<>();
+    private long sampledTerm;
 
     /// Called once a second.
-    synchronized void add(Totals now) {
+    synchronized void add(long term, WriteTotals now) {
         // the first commits after an election are slow, whatever the load
-        samples.removeIf(sample -> sample.term != now.term);
+        if (term != sampledTerm) {
+            samples.clear();
+            sampledTerm = term;
+        }
         samples.addLast(now);
         if (samples.size() > SECONDS + 1) {
             samples.removeFirst();
@@ -27,8 +31,8 @@ final class WriteRates {
         if (samples.size() <= SECONDS) {
             return RecentWrites.NONE;
         }
-        Totals from = samples.getFirst();
-        Totals to = samples.getLast();
+        WriteTotals from = samples.getFirst();
+        WriteTotals to = samples.getLast();
         long millis = Math.max(1, (to.atNanos - from.atNanos) / 1_000_000);
         return new RecentWrites((to.entries - from.entries) * 1_000 / millis, (to.bytes - from.bytes) * 1_000 / millis,
                 (to.commitNanos - from.commitNanos) / Math.max(1, to.commits - from.commits) / 1_000_000);

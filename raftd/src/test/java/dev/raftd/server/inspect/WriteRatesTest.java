@@ -12,7 +12,7 @@ final class WriteRatesTest {
 
     /// Each busy second has 100 entries, 2,000 bytes and five commits of 200 ms.
     private void sample(long second, long busySeconds) {
-        rates.add(new WriteRates.Totals(1, second * SECOND_NANOS, 100 * busySeconds, 2_000 * busySeconds, 5 * busySeconds,
+        rates.add(1, new WriteRates.WriteTotals(second * SECOND_NANOS, 100 * busySeconds, 2_000 * busySeconds, 5 * busySeconds,
                 busySeconds * SECOND_NANOS));
     }
 
@@ -37,7 +37,7 @@ final class WriteRatesTest {
         for (int second = 0; second <= 5; second++) {
             sample(second, second);
         }
-        rates.add(new WriteRates.Totals(2, 6 * SECOND_NANOS, 600, 12_000, 30, 6 * SECOND_NANOS));
+        rates.add(2, new WriteRates.WriteTotals(6 * SECOND_NANOS, 600, 12_000, 30, 6 * SECOND_NANOS));
         assertThat(rates.recent()).isEqualTo(RecentWrites.NONE);
     }
 }
