@@ -74,6 +74,8 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
         causes.addAll(writeBlockers());
         if (newest) {
             causes.addAll(otherProblems());
+        } else {
+            reasons.tooManyWrites().ifPresent(causes::add);
         }
         missing.stream().filter(c -> c.code() == CauseCode.IN_FLIGHT).forEach(causes::add);
         causes.addAll(formerLeaders(index));

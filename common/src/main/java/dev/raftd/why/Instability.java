@@ -32,7 +32,8 @@ record Instability(ClusterState state) {
         List<Cause> loops = crashLoops();
         List<Cause> repeated = new ArrayList<>(loops);
         repeated.addAll(links(loops));
-        int changes = state.members().stream().mapToInt(Evidence::leaderChanges).max().orElse(0);
+        crashingLeaders().ifPresent(repeated::addFirst);
+        int changes = leaderChanges();
         if (changes >= REPEATED_MIN) {
             repeated.add(Cause.of(CauseCode.LEADER_UNSTABLE, 0, "the leader changed " + changes + " times in the last minute",
                     state.members().stream().map(Instability::leaderChangesLine).toList()));
@@ -40,9 +41,32 @@ record Instability(ClusterState state) {
         return diagnosis.withProblems(repeated, code -> !MOMENTARY.contains(code));
     }
 
+    private int leaderChanges() {
+        return state.members().stream().mapToInt(Evidence::leaderChanges).max().orElse(0);
+    }
+
+    /// Each new leader crashes, so the restarts are spread over the members. A rolling restart starts each member only once.
+    private Optional<Cause> crashingLeaders() {
+        int starts = state.members().stream().mapToInt(Evidence::starts).sum();
+        long restarted = state.members().stream().filter(e -> e.starts() > 0).count();
+        boolean isOngoing = state.members().stream().anyMatch(e -> e.status() != null && e.status().uptimeMillis() < STABLE_MILLIS);
+        return leaderChanges() >= REPEATED_MIN && restarted > 1 && starts - restarted > 1 && isOngoing && crashLoops().isEmpty()
+                ? Optional.of(Cause.of(CauseCode.CRASH_LOOP, 0,
+                        "each new leader probably crashes: in the last minute, the leader changed " + leaderChanges()
+                                + " times and members started " + starts + " times",
+                        state.members().stream().map(e -> MemberIds.member(e.id()) + ": " + e.starts() + " starts").toList()))
+                : Optional.empty();
+    }
+
     /// Whether a crash loop explains the cause. An exit with an error is not such a symptom, because it explains the loop.
     boolean isSymptomOfCrashLoop(Cause cause) {
-        return (RESTART_SYMPTOMS.contains(cause.code()) || state.isPlannedStop(cause)) && affects(crashLoops(), cause.member());
+        return (RESTART_SYMPTOMS.contains(cause.code()) || state.isPlannedStop(cause))
+                && (affects(crashLoops(), cause.member()) || crashingLeaders().isPresent() && isRestarting(cause.member()));
+    }
+
+    private boolean isRestarting(long id) {
+        return id != 0 && state.members().stream().map(other -> ClusterState.link(other, id)).flatMap(Optional::stream)
+                .allMatch(link -> link.sinceMillis() < FLAP_OUTAGE_MILLIS_MAX);
     }
 
     /// Whether the cause is just the latest outage of a flapping connection to the leader.

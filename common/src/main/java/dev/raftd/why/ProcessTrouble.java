@@ -144,7 +144,8 @@ final class ProcessTrouble {
                 ? Optional.of(Cause.of(CauseCode.DISK_STALLED, e.id(),
                         name + "'s disk has been stalled for " + Phrases.time(disk.stalledMillis()),
                         name + ": a write is stuck, and " + disk.queued() + " more are queued behind it; the last sync took "
-                                + Phrases.time(disk.syncs().lastMillis())))
+                                + Phrases.time(disk.syncs().lastMillis()))
+                        .withDelay(disk.stalledMillis()))
                 : Optional.empty();
     }
 

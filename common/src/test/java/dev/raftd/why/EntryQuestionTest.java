@@ -175,4 +175,20 @@ class EntryQuestionTest extends ThreeMembers {
         one.cpu = new Evidence.Cpu(4, 2_000, 0, 2_000, 600, 89, 0, 70);
         assertThat(newest().first().code()).as("long collections").isEqualTo(CauseCode.MEMORY_SHORT);
     }
+
+    @Test
+    void aHeavyWriteLoadAlsoExplainsAGivenEntry() {
+        one.match(2, 100).match(3, 100);
+        one.committed = two.committed = three.committed = one.applied = two.applied = three.applied = 100;
+        one.writes = new Evidence.RecentWrites(59, 25 << 20, 513);
+        assertThat(why(new WhyQuestion.AboutEntry(105), List.of(), one, two, three).first().code()).isEqualTo(CauseCode.TOO_MANY_WRITES);
+    }
+
+    @Test
+    void ofTwoStalledDisksTheSlowerOneComesFirst() {
+        two.writer = new Evidence.Writer(false, 1 << 30, 4, 600, new Evidence.RecentSyncs(3, 3, 0));
+        three.writer = new Evidence.Writer(false, 1 << 30, 4, 9_000, new Evidence.RecentSyncs(3, 3, 0));
+        assertThat(newest().causes()).extracting(Cause::member).containsExactly(3L, 2L);
+        assertThat(newest().first().delayMillis()).isEqualTo(9_000);
+    }
 }

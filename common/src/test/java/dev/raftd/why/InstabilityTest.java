@@ -84,6 +84,24 @@ class InstabilityTest extends ThreeMembers {
         assertThat(newest().causes()).extracting(Cause::code, Cause::member).containsExactly(tuple(CauseCode.CRASH_LOOP, 3L));
     }
 
+    @Test
+    void restartsThatFollowTheLeadershipAreACrashLoop() {
+        two.leaderChanges = 6;
+        two.uptimeMillis = 4_000;
+        one.starts = two.starts = three.starts = 1;
+        assertThat(newest().causes()).extracting(Cause::code).as("a rolling restart").containsExactly(CauseCode.LEADER_UNSTABLE);
+        one.starts = two.starts = three.starts = 2;
+        assertThat(newest().causes()).extracting(Cause::code, Cause::member).containsExactly(tuple(CauseCode.CRASH_LOOP, 0L),
+                tuple(CauseCode.LEADER_UNSTABLE, 0L));
+        assertThat(newest().first().sentence())
+                .isEqualTo("each new leader probably crashes: in the last minute, the leader changed 6 times and members started 6 times");
+        one.linkSinceMillis = two.linkSinceMillis = 1_000;
+        two.link(3, "connection_refused", "");
+        assertThat(causesIfThreeIsDown()).extracting(Cause::code).as("the latest victim").startsWith(CauseCode.CRASH_LOOP);
+        one.linkSinceMillis = 9_000;
+        assertThat(causesIfThreeIsDown()).extracting(Cause::code).as("it stays down").startsWith(CauseCode.UNREACHABLE);
+    }
+
     private List<Cause> causesIfThreeIsDown() {
         one.link(3, "connection_refused", "").match(3, 100).lastHeard(3, 9_000);
         return why(new WhyQuestion.Newest(), List.of(silent(3, FailureKind.REFUSED)), one, two).causes();

@@ -288,7 +288,13 @@ public final class Raftd {
     }
 
     private void scheduleIncidentTasks(Inspector inspector) {
-        checks.scheduleWithFixedDelay(new RepeatedTask("the incident check", () -> sample(inspector)), 1, 1, TimeUnit.SECONDS);
+        // if each new leader crashes, no process lives until the next save of the incidents
+        HistoryFiles urgentFiles = new HistoryFiles(dir, inspector.urgentRecords());
+        urgentFiles.restore();
+        checks.scheduleWithFixedDelay(new RepeatedTask("the incident check", () -> {
+            sample(inspector);
+            urgentFiles.save();
+        }), 1, 1, TimeUnit.SECONDS);
         checks.scheduleWithFixedDelay(new RepeatedTask("saving the incidents", historyFiles::save), SAVE_SECONDS, SAVE_SECONDS,
                 TimeUnit.SECONDS);
     }

@@ -216,8 +216,7 @@ final class DiagnosisIT {
         return null;
     }
 
-    /// In a normal build, a wrong diagnosis does not count if the machine was busy. Even then, a later one must be right,
-    /// except for the one known miss.
+    /// In a normal build, a wrong diagnosis does not count if the machine was busy. Even then, a later one must be right.
     @Test
     @Order(4)
     void mostFirstDiagnosesAreRight() {

@@ -34,10 +34,6 @@ final class DiagnosisSite implements AutoCloseable {
     private static final Set<CauseCode> OF_EARLIER_FAULTS = Set.of(CauseCode.LEADER_UNSTABLE, CauseCode.LINK_UNSTABLE,
             CauseCode.CRASH_LOOP);
 
-    /// A member forgets the leader changes when it restarts, so this fault is recognized only if some member never becomes leader. A wrong
-    /// first diagnosis counts as usual, but the test does not wait for a correct one.
-    private static final String KNOWN_MISS = "a liveness probe keeps killing whichever member leads";
-
     /// The first diagnosis of a fault.
     ///
     /// @param load the load of the machine if it may explain a wrong diagnosis, otherwise null
@@ -156,9 +152,6 @@ final class DiagnosisSite implements AutoCloseable {
                 if (!isRight) {
                     System.out.println("wrong first diagnosis of '" + fault.name() + "': " + diagnosis.get("causes"));
                 }
-            }
-            if (fault.name().equals(KNOWN_MISS)) {
-                return diagnosis;
             }
             if (reported.isEmpty() || !reported.getLast().equals(cause)) {
                 reported.add(cause);

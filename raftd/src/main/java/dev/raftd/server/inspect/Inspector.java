@@ -110,7 +110,7 @@ public final class Inspector implements Inspection {
         long nowMillis = clock.millis();
         instruments.stalls().sample(nowNanos);
         Observation observed = member.observe();
-        leaderChanges.sample(observed.view().leader(), observed.view().term(), nowNanos);
+        leaderChanges.sample(observed.view().leader(), observed.view().term(), nowMillis);
         long syncMillis = instruments.counters().syncs.recentMaxNanos(nowNanos) / 1_000_000;
         watch.sample(observed, instruments.alarms().list(), syncMillis, nowMillis);
         samples.sample(observed.peers().links(), lastStatus, syncMillis, nowMillis);
@@ -152,6 +152,11 @@ public final class Inspector implements Inspection {
     /// The records that must survive a restart, by name.
     public Map<String, SavedRecords<?>> savedRecords() {
         return Map.of("incidents", incidents.records(), "samples", samples.records());
+    }
+
+    /// Like [#savedRecords], but small enough to be saved every second.
+    public Map<String, SavedRecords<?>> urgentRecords() {
+        return Map.of("leaders", leaderChanges.records());
     }
 
     @Override

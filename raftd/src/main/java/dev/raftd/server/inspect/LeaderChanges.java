@@ -1,32 +1,40 @@
 package dev.raftd.server.inspect;
 
-/// How often the leader changed in the last minute. One thread samples, any thread reads.
+import java.util.List;
+
+/// How often the leader changed in the last minute, including the changes that earlier processes saw. One thread samples, any thread
+/// reads.
 final class LeaderChanges {
     private static final int SECONDS = 60;
+    private static final long WINDOW_MILLIS = SECONDS * 1_000L;
     /// After this long, a leader is considered stable and earlier changes no longer count.
-    private static final long STABLE_NANOS = 20_000_000_000L;
+    private static final long STABLE_MILLIS = 20_000;
 
-    private final RecentValues changes = new RecentValues(Long::sum, SECONDS);
-    /// The term of the last known leader, 0 if none was known yet.
-    private long term;
-    private long changedNanos;
+    /// When this member first saw the leader of a term. Uses wall-clock time, which is comparable across restarts.
+    record SeenLeader(long atMillis, long term) {}
+
+    private final SavedRecords<SeenLeader> seen = new SavedRecords<>(SeenLeader.class, SECONDS + 1);
     private volatile int count;
 
     /// Called once a second. The same leader in another term counts as a change, because there was an election.
     ///
     /// @param leader 0 if none is known
-    void sample(long leader, long leaderTerm, long nowNanos) {
-        if (leader != 0 && leaderTerm != term) {
-            if (term != 0) {
-                changes.add(1, nowNanos);
-                changedNanos = nowNanos;
-            }
-            term = leaderTerm;
+    void sample(long leader, long term, long nowMillis) {
+        List<SeenLeader> earlier = seen.list();
+        if (leader != 0 && (earlier.isEmpty() || earlier.getLast().term != term)) {
+            seen.add(new SeenLeader(nowMillis, term));
         }
-        count = nowNanos - changedNanos < STABLE_NANOS ? (int) changes.at(nowNanos) : 0;
+        // the first leader is not a change; a negative age means that the clock was set back
+        List<Long> ages = seen.list().stream().skip(1).map(change -> nowMillis - change.atMillis)
+                .filter(age -> age >= 0 && age < WINDOW_MILLIS).toList();
+        count = ages.isEmpty() || ages.getLast() >= STABLE_MILLIS ? 0 : ages.size();
     }
 
     int count() {
         return count;
+    }
+
+    SavedRecords<SeenLeader> records() {
+        return seen;
     }
 }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///     exit        why the last process exited, for display; missing while a process is running
 ///     incidents   recent incidents of this member, for display
 ///     samples     this member's measurements from the last hour, for display
+///     leaders     when this member first saw each of the recent leaders, for display
 ///     removed     empty marker file: the member has been removed from the cluster and is no longer needed
 ///     reserve     space for essential writes on a full disk; see [SpaceReserve]
 ///     wal/        the segmented log
