@@ -35,7 +35,7 @@ public record IncidentsResponse(long id, List<Incident> incidents, List<LoadSamp
         }
     }
 
-    /// Measurements over ten seconds.
+    /// The highest measurements of ten seconds.
     ///
     /// @param syncMillis the longest log sync
     public record LoadSample(long atMillis, long syncMillis, List<LinkSample> links) {

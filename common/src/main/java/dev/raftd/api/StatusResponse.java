@@ -47,8 +47,9 @@ public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped 
 
     /// The last entry that this member committed as the leader.
     ///
-    /// @param nanos time from append to commit
-    public record LastCommit(long index, long nanos) {}
+    /// @param nanos     time from append to commit
+    /// @param agoMillis time since the commit
+    public record LastCommit(long index, long nanos, long agoMillis) {}
 
     /// What a member did since it started.
     ///

@@ -9,8 +9,10 @@ import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.Diagnosis.VoterReason;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Why an entry is not committed, or not applied everywhere.
 record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReasons reasons, Why.ActiveLeader leader,
@@ -146,6 +148,7 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
         if (newest) {
             causes.addAll(writeBlockers());
         }
+        int blockers = causes.size();
         lagging.stream().map(id -> reasons.whyNotApplied(id, index)).sorted(CauseOrder.BY_URGENCY).forEach(causes::add);
         formerLeaders(index).stream().filter(c -> !lagging.contains(c.member())).forEach(causes::add);
         if (newest) {
@@ -154,6 +157,7 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
             causes.addAll(outsiders());
             causes.addAll(otherProblems());
         }
+        sortDelays(causes.subList(blockers, causes.size()));
         causes.sort(Comparator.comparing(c -> c.code() == CauseCode.IN_FLIGHT));
         List<Cause> overwritten = overwritten(index);
         boolean isBlocked = causes.stream().anyMatch(c -> c.code() != CauseCode.IN_FLIGHT);
@@ -167,6 +171,14 @@ record EntryQuestion(ClusterState state, MemberTrouble trouble, ReplicationReaso
             causes.add(noProblem(index));
         }
         return diagnosis(index, answer, !isBlocked, List.of(), voters, causes);
+    }
+
+    /// Sorts the members' delays, longest first, and leaves all other causes in place. Whether a slow member has the newest entry right now
+    /// is a matter of chance.
+    private static void sortDelays(List<Cause> causes) {
+        Predicate<Cause> isDelay = cause -> cause.delayMillis() > 0 && cause.member() != 0;
+        Iterator<Cause> sorted = causes.stream().filter(isDelay).sorted(CauseOrder.BY_URGENCY).toList().iterator();
+        causes.replaceAll(cause -> isDelay.test(cause) ? sorted.next() : cause);
     }
 
     /// Problems that may not delay the newest entry, but that an operator must solve.

@@ -45,8 +45,11 @@ class ElectionReasonsTest extends ThreeMembers {
             assertThat(diagnosis.answer()).isEqualTo("the members that answered do not know of a leader");
         }
         three.link(1, "connection_refused", "").link(2, "connection_refused", "");
-        Cause refused = why(new WhyQuestion.Newest(),
-                List.of(silent(1, SilentMember.FailureKind.REFUSED), silent(2, SilentMember.FailureKind.REFUSED)), three).first();
+        Diagnosis unconfirmed = why(new WhyQuestion.Newest(),
+                List.of(silent(1, SilentMember.FailureKind.REFUSED), silent(2, SilentMember.FailureKind.REFUSED)), three);
+        assertThat(unconfirmed.answer()).startsWith("the only member that answered has no leader");
+        Cause refused = unconfirmed.first();
+        assertThat(refused.sentence()).startsWith("too few voters seem to be running");
         assertThat(refused.code()).isEqualTo(CauseCode.QUORUM_LOST);
         assertThat(refused.next()).startsWith("only one member answered, so confirm this on the other machines");
     }

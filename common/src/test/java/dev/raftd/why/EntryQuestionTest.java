@@ -191,4 +191,12 @@ class EntryQuestionTest extends ThreeMembers {
         assertThat(newest().causes()).extracting(Cause::member).containsExactly(3L, 2L);
         assertThat(newest().first().delayMillis()).isEqualTo(9_000);
     }
+
+    @Test
+    void theLongestDelayComesFirstEvenIfAllMembersHaveCaughtUp() {
+        one.connectMillis = 120;
+        one.link(2, "", "");
+        three.steadySyncMillis = 400;
+        assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.LOG_WRITER_QUEUE, CauseCode.SLOW_NETWORK);
+    }
 }

@@ -108,6 +108,38 @@ final class EtcdctlIT {
         }
     }
 
+    @Test
+    void whyExplainsTheWatchesLocksAndLeasesOfEtcdClients() throws Exception {
+        Member member = cluster.members.getFirst();
+        endpoints = member.clientUrl;
+        try (Running holder = new Running("lock", "why/lock")) {
+            holder.await("why/lock/");
+            String lease = holder.output().strip().substring("why/lock/".length());
+            assertThat(why("--lock", "why/lock")).startsWith("why/lock is held by ").contains(lease);
+            assertThat(why("--lease", lease)).contains("unless its client renews it");
+        }
+        try (Running watcher = new Running("watch", "why/key", "--rev", "1")) {
+            etcdctl("put", "why/key", "first");
+            watcher.await("first");
+            Dist.run("", List.of("kill", "-STOP", Long.toString(watcher.process.pid())));
+            try {
+                cluster.await("the slow watch to be reported", () -> {
+                    member.put("why/key", "x".repeat(500_000), "why-" + System.nanoTime());
+                    return why().contains("slow watches: 1;");
+                });
+                assertThat(why("--watches")).startsWith("1 watch is behind").contains("why/key");
+            } finally {
+                watcher.process.destroyForcibly();
+            }
+        }
+    }
+
+    private String why(String... question) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(Dist.command("raftctl", "why", "-e", endpoints, "--timeout", "30s"));
+        command.addAll(List.of(question));
+        return Dist.run("", command).out();
+    }
+
     private void keys(String key) throws IOException, InterruptedException {
         assertThat(etcdctl("put", key, "1")).isEqualTo("OK\n");
         assertThat(etcdctl("put", key, "2", "--prev-kv")).isEqualTo("OK\n" + key + "\n1\n");

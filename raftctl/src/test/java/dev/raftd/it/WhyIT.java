@@ -8,6 +8,8 @@ import dev.raftd.api.Paths;
 import dev.raftd.it.Dist.Result;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -72,6 +74,46 @@ final class WhyIT {
             assertThat(dir.resolve("foreign").toFile().mkdir()).isTrue();
             foreign.start();
             cluster.await("the foreign member to be reported", () -> first(why(asked)).equals("wrong_cluster"));
+        }
+    }
+
+    /// Measures the whole command, including JVM startup. The fastest of five runs counts, because other programs share the machine.
+    @Test
+    @Timeout(900)
+    void statusTakesAtMostTwoSecondsWhileAMemberHangs(@TempDir Path dir) throws Exception {
+        try (RealCluster cluster = new RealCluster(dir, 3)) {
+            awaitHealthy(cluster);
+            Member leader = cluster.awaitLeader();
+            Member hanging = cluster.members.stream().filter(m -> m != leader).findFirst().orElseThrow();
+            signal("STOP", List.of(hanging));
+            List<Duration> times = new ArrayList<>();
+            for (int i = 0; i < 5; i++) {
+                long startNanos = System.nanoTime();
+                String out = Dist.run("raftctl", "status", "-e", hanging.clientUrl + "," + leader.clientUrl).out();
+                if (out.contains("member " + hanging.id + ": " + hanging.clientUrl) && out.contains(" leads term ")) {
+                    times.add(Duration.ofNanos(System.nanoTime() - startNanos));
+                }
+            }
+            signal("CONT", List.of(hanging));
+            System.out.println("status with a hanging member took " + times);
+            assertThat(times).anyMatch(time -> time.toMillis() <= 2_000);
+        }
+    }
+
+    @Test
+    @Timeout(900)
+    void aFloodOfLargeWritesIsReported(@TempDir Path dir) throws Exception {
+        try (RealCluster cluster = new RealCluster(dir, 3)) {
+            Member leader = cluster.awaitLeader();
+            Process flood = new ProcessBuilder(Dist.command("raftctl", "bench", "put", "--grpc", "-e", leader.clientUrl, "--clients", "128",
+                    "--value-size", "512KiB", "--keys", "8", "--duration", "10m")).redirectErrorStream(true)
+                    .redirectOutput(dir.resolve("bench.txt").toFile()).start();
+            try {
+                cluster.await("the write load to be reported",
+                        () -> why(leader).get("causes").findValuesAsText("code").contains("too_many_writes"));
+            } finally {
+                flood.destroyForcibly().onExit().join();
+            }
         }
     }
 

@@ -80,7 +80,7 @@ final class ClusterSurvey {
         if (answered.isEmpty()) {
             throw new CommandException(ExitCode.UNREACHABLE, "unreachable", "no endpoint answered: " + reasons(),
                     "check that the members are running, or use -e to choose other endpoints; "
-                            + "if a member has exited, 'raftd log ls --data-dir DIR' shows why");
+                            + "if a member has exited, its log or 'raftd log ls --data-dir DIR' shows why");
         }
         List<SilentMember> silent = members().values().stream().filter(member -> !answered.containsKey(member.id())).map(this::silentMember)
                 .toList();

@@ -4,9 +4,11 @@ import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.view.CauseExplanation;
 import dev.raftd.ctl.view.ClusterStatus;
+import dev.raftd.ctl.view.StatusView;
 import dev.raftd.ctl.view.WatchReport;
 import dev.raftd.ctl.view.WhyView;
 import dev.raftd.why.CauseCode;
+import dev.raftd.why.ClusterEvidence;
 import dev.raftd.why.Why.WhyQuestion;
 import dev.raftd.why.Why;
 import java.time.LocalDateTime;
@@ -97,8 +99,11 @@ final class WhyCommand implements Callable<Integer> {
         if (follow) {
             return new DiagnosisWatcher(invocation, question).run();
         }
-        ClusterSurvey survey = new ClusterSurvey(invocation.cluster(), index == null ? 0 : index);
-        return invocation.show(Why.diagnose(survey.collect(), question), WhyView::print);
+        ClusterEvidence evidence = new ClusterSurvey(invocation.cluster(), index == null ? 0 : index).collect();
+        return invocation.show(Why.diagnose(evidence, question), (diagnosis, out) -> {
+            WhyView.print(diagnosis, out);
+            StatusView.slowWatches(ClusterStatus.of(evidence), out);
+        });
     }
 
     /// Each argument asks a different question. Only `--read` can be combined with `--follow`.

@@ -97,11 +97,16 @@ public final class StatusView {
         StoreStatus store = mostUpToDate.get().store();
         StoreSize size = store.size();
         int watches = status.members().stream().mapToInt(member -> member.store().watches().count()).sum();
-        int behind = status.members().stream().mapToInt(member -> member.store().watches().behind()).sum();
         out.line("");
         out.line("store: keys " + store.keys() + ", old versions " + size.oldVersions() + ", size " + ViewText.bytes(size.bytes())
                 + (size.quotaBytes() == 0 ? "" : " of " + ViewText.bytes(size.quotaBytes())) + ", leases " + store.leases() + ", watches "
                 + watches);
+        slowWatches(status, out);
+    }
+
+    /// Prints nothing if all watches are up to date.
+    public static void slowWatches(ClusterStatus status, LineOutput out) {
+        int behind = status.members().stream().mapToInt(member -> member.store().watches().behind()).sum();
         if (behind > 0) {
             out.line(Style.BAD, "slow watches: " + behind + "; 'raftctl why --watches' shows them");
         }
@@ -154,7 +159,7 @@ public final class StatusView {
         LastCommit commit = leader.activity().lastCommit();
         if (commit != null) {
             out.line("last commit: entry " + commit.index() + ", " + String.format(Locale.ROOT, "%.1f ms", commit.nanos() / 1e6)
-                    + " after the leader appended it");
+                    + " after the leader appended it, " + ViewText.duration(commit.agoMillis()) + " ago");
         }
         out.line("");
         out.line(Style.HEADING, MemberIds.member(leader.self().id()) + " leads term " + leader.raft().term()

@@ -11,6 +11,7 @@ import dev.raftd.why.CauseCode;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.Diagnosis.VoterReason;
 import dev.raftd.why.Diagnosis;
+import java.util.List;
 import java.util.Locale;
 
 /// A diagnosis: the answer, the first cause with its evidence and next step, a reason for each voter, and the other causes.
@@ -24,7 +25,9 @@ public final class WhyView {
     public static void print(Diagnosis diagnosis, LineOutput out) {
         out.line(diagnosis.healthy() ? Style.GOOD : Style.BAD, Printable.line(diagnosis.answer()));
         diagnosis.quorum().forEach(line -> out.line("  " + Printable.line(line)));
-        if (!diagnosis.healthy() || diagnosis.first().code() != CauseCode.NOTHING_WAITS) {
+        if (diagnosis.healthy() && diagnosis.first().code() == CauseCode.IN_FLIGHT) {
+            out.line(Style.GOOD, Printable.line("nothing is wrong: " + diagnosis.first().sentence()));
+        } else if (!diagnosis.healthy() || diagnosis.first().code() != CauseCode.NOTHING_WAITS) {
             printFirstCause(diagnosis.first(), out);
         }
         printVoters(diagnosis, out);
@@ -60,12 +63,14 @@ public final class WhyView {
     }
 
     private static void printOtherCauses(Diagnosis diagnosis, LineOutput out) {
-        if (diagnosis.causes().size() == 1) {
+        // the table of voters already shows the entries that are in flight
+        List<Cause> others = diagnosis.causes().stream().skip(1).filter(cause -> cause.code() != CauseCode.IN_FLIGHT).toList();
+        if (others.isEmpty()) {
             return;
         }
         out.line("");
         out.line(Style.HEADING, "other causes");
-        for (Cause cause : diagnosis.causes().subList(1, diagnosis.causes().size())) {
+        for (Cause cause : others) {
             out.line(Printable.line("  " + cause.code() + ": " + cause.sentence() + "; " + cause.next()));
         }
     }

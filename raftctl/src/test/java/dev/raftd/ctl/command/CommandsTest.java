@@ -347,7 +347,7 @@ class CommandsTest {
                     2   0.1.0    1 s     5.0 GiB
 
                     store: keys 2, old versions 5, size 3 MiB of 100 MiB, leases 1, watches 4
-                    last commit: entry 121, 7.8 ms after the leader appended it
+                    last commit: entry 121, 7.8 ms after the leader appended it, 4 s ago
 
                     member 2 leads term 3; its view of the peers:
                     ID  STATE           MATCH  NEXT  INFLIGHT   PAUSED  SNAPSHOT  ACTIVE  LEARNER

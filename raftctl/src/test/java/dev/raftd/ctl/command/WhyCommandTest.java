@@ -54,9 +54,8 @@ class WhyCommandTest {
         assertThat(two.requests()).hasSize(1);
         assertThat(run.out())
                 .startsWith(
-                        "entry 122, the newest, is not committed\n  needs 2 of {1,2}; has {1}\n\ncause     in_flight: member 2 is writing ")
-                .contains(
-                        "\nevidence  member 2: durable up to 120 of 122, 0 writes are queued; the last sync took 3 ms, the slowest in the last 10 s took 3 ms\n")
+                        "entry 122, the newest, is not committed\n  needs 2 of {1,2}; has {1}\nnothing is wrong: member 2 is writing ")
+                .doesNotContain("cause")
                 .contains(
                         "\nVOTER  DONE  REASON     DETAIL\n1      yes   -          it has the entry and is the leader\n2      no    in_flight  ")
                 .contains("member 3 did not answer: it has not announced a client URL");

@@ -195,7 +195,8 @@ final class HealthEndpoint {
     }
 
     void processLog(ClientRequest request, Exchange exchange) {
-        exchange.encode(TEXT, METRICS_BYTES, () -> RecentLogLines.ofThisProcess().getBytes(StandardCharsets.UTF_8));
+        RecentLogLines lines = RecentLogLines.ofThisProcess();
+        exchange.encode(TEXT, lines.length(), () -> lines.text().getBytes(StandardCharsets.UTF_8));
     }
 
     /// Ignores query parameters, which some scrapers add.

@@ -57,10 +57,17 @@ public final class RecentLogLines extends AppenderBase<ILoggingEvent> {
         }
     }
 
+    /// The length of [#text].
+    int length() {
+        synchronized (lastLines) {
+            return Stream.concat(firstLines.stream(), lastLines.stream()).mapToInt(line -> line.length() + 1).sum();
+        }
+    }
+
     /// The lines kept for this process; empty if this appender is not configured.
-    static String ofThisProcess() {
+    static RecentLogLines ofThisProcess() {
         ILoggerFactory factory = LoggerFactory.getILoggerFactory();
         return factory instanceof LoggerContext context
-                && context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender(NAME) instanceof RecentLogLines recent ? recent.text() : "";
+                && context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender(NAME) instanceof RecentLogLines recent ? recent : new RecentLogLines();
     }
 }

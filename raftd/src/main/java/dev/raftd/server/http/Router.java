@@ -21,7 +21,8 @@ final class Router {
     private static final Set<HttpMethod> METHODS = Set.of(HttpMethod.GET, HttpMethod.PUT, HttpMethod.POST, HttpMethod.DELETE);
 
     /// The routes that stay available after a connection limit is exceeded.
-    private static final Set<String> DIAGNOSTIC_ROUTES = Set.of("health", "metrics", "status", "why", "incidents", "members");
+    private static final Set<String> DIAGNOSTIC_ROUTES = Set.of("health", "metrics", "status", "why", "incidents", "members",
+            "process_log", "record");
 
     private final Map<String, List<Route>> routes = new HashMap<>();
 

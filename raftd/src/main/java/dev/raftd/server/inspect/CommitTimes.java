@@ -14,11 +14,13 @@ public final class CommitTimes {
     final Histogram seconds = Durations.histogram("raftd_commit_duration_seconds",
             "Time from appending a batch of entries to the leader's log to their commit");
     private final ArrayDeque<AppendedBatch> uncommitted = new ArrayDeque<>();
-    private volatile @Nullable LastCommit last;
+    private volatile @Nullable TimedCommit last;
     final LongAdder count = new LongAdder();
     final LongAdder totalNanos = new LongAdder();
 
     private record AppendedBatch(long lastIndex, long atNanos) {}
+
+    private record TimedCommit(long index, long tookNanos, long atNanos) {}
 
     /// Called when this member has appended entries as the leader.
     public void appended(long lastIndex, long nowNanos) {
@@ -35,7 +37,7 @@ public final class CommitTimes {
             seconds.observe(nanos / 1e9);
             count.increment();
             totalNanos.add(nanos);
-            last = new LastCommit(first.lastIndex, nanos);
+            last = new TimedCommit(first.lastIndex, nanos, nowNanos);
         }
     }
 
@@ -45,7 +47,8 @@ public final class CommitTimes {
     }
 
     @Nullable
-    LastCommit last() {
-        return last;
+    LastCommit last(long nowNanos) {
+        TimedCommit commit = last;
+        return commit == null ? null : new LastCommit(commit.index, commit.tookNanos, Math.max(0, nowNanos - commit.atNanos) / 1_000_000);
     }
 }

@@ -20,6 +20,7 @@ final class IncidentWatch {
     private static final String NO_LEADER = "no_leader";
     private static final String MEMORY_SHORT = "memory_short";
     private static final String CPU_STARVED = "cpu_starved";
+    private static final long SAMPLE_MILLIS = 1_000;
 
     private final long self;
     private final long tickMillis;
@@ -47,8 +48,8 @@ final class IncidentWatch {
         if (previous != null && (previous.view().leader() != now.view().leader() || previous.view().term() != now.view().term())) {
             recordLeaderChange(previous, now, nowMillis);
         }
-        lastObservation = now;
         updateIncidents(now, alarms, syncMillis, nowMillis);
+        lastObservation = now;
     }
 
     private void recordLeaderChange(Observation previous, Observation now, long nowMillis) {
@@ -100,6 +101,9 @@ final class IncidentWatch {
             } else if (!link.connected() && !link.cause().equals("connecting")) {
                 current.add(new Incident(nowMillis, "unreachable", link.peer(),
                         "no connection to " + MemberIds.member(link.peer()) + " at " + link.url() + ": " + codeAsText(link.cause())));
+            } else if (hasReconnected(link)) {
+                current.add(new Incident(nowMillis, "unreachable", link.peer(),
+                        "the connection to " + MemberIds.member(link.peer()) + " at " + link.url() + " broke briefly"));
             } else if (link.connectMillis() >= tickMillis) {
                 current.add(new Incident(nowMillis, "slow_network", link.peer(),
                         "connections to " + MemberIds.member(link.peer()) + " take " + link.connectMillis() + " ms"));
@@ -120,6 +124,12 @@ final class IncidentWatch {
         }
         alarms.forEach(alarm -> current.add(new Incident(nowMillis, alarm.code(), self, alarm.detail())));
         record(current, nowMillis);
+    }
+
+    /// Whether the connection broke and was restored between two samples.
+    private boolean hasReconnected(Link link) {
+        return link.connected() && link.breaks() > 0 && link.sinceMillis() < SAMPLE_MILLIS && lastObservation != null
+                && lastObservation.peers().links().stream().anyMatch(before -> before.peer() == link.peer() && before.connected());
     }
 
     /// The current shortage of memory or processor time, null if there is none.

@@ -5,6 +5,7 @@ import dev.raftd.api.IncidentsResponse.LinkSample;
 import dev.raftd.api.IncidentsResponse.LoadSample;
 import dev.raftd.api.StatusResponse.PeerStatus;
 import dev.raftd.api.StatusResponse;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -17,7 +18,8 @@ final class SampleLog {
 
     private final SavedRecords<LoadSample> samples = new SavedRecords<>(LoadSample.class, SAMPLES_MAX);
     private final LogProgress progress;
-    /// Accessed by one thread.
+    /// The highest values since the last sample, by peer. Like `seconds`, accessed by one thread.
+    private final Map<Long, LinkSample> peaks = new LinkedHashMap<>();
     private int seconds;
 
     SampleLog(LogProgress progress) {
@@ -29,13 +31,20 @@ final class SampleLog {
     /// @param status     null if the raft loop has not answered yet
     /// @param syncMillis the longest sync of the last ten seconds
     void sample(List<Link> links, @Nullable StatusResponse status, long syncMillis, long nowMillis) {
-        if (seconds++ % INTERVAL_SECONDS != 0) {
-            return;
-        }
         Map<Long, PeerStatus> peers = status == null
                 ? Map.of()
                 : status.peers().stream().collect(Collectors.toMap(PeerStatus::id, peer -> peer));
-        samples.add(new LoadSample(nowMillis, syncMillis, links.stream().map(link -> sample(link, peers.get(link.peer()))).toList()));
+        links.forEach(link -> peaks.merge(link.peer(), sample(link, peers.get(link.peer())), SampleLog::max));
+        if (seconds++ % INTERVAL_SECONDS == 0) {
+            samples.add(new LoadSample(nowMillis, syncMillis, List.copyOf(peaks.values())));
+            peaks.clear();
+        }
+    }
+
+    private static LinkSample max(LinkSample one, LinkSample other) {
+        return new LinkSample(one.peer(), Math.max(one.roundTripMillis(), other.roundTripMillis()),
+                Math.max(one.unacknowledgedBytes(), other.unacknowledgedBytes()),
+                Math.max(one.unacknowledgedMillis(), other.unacknowledgedMillis()));
     }
 
     /// @param peer null unless this member is the leader

@@ -76,6 +76,6 @@ final class StatusReporter {
                         c.syncs.recentMaxNanos(nowNanos)),
                 new MessageTotals(c.messagesSent.sum(), c.messagesReceived.sum()),
                 new Queues(seen.clients().writesWaiting(), seen.clients().readsWaiting(), seen.loop().queued(), seen.disk().queued()),
-                uncommittedBytes, c.commits.last());
+                uncommittedBytes, c.commits.last(nowNanos));
     }
 }

@@ -199,7 +199,8 @@ class LimitsTest extends ServerTest {
             for (int i = 0; i < 130; i++) {
                 clients.add(new RawClient(port));
             }
-            for (String path : List.of("/health", "/metrics", "/v1/status", "/v1/members", "/v1/why", "/v1/incidents?since=0")) {
+            for (String path : List.of("/health", "/metrics", "/v1/status", "/v1/members", "/v1/why", "/v1/incidents?since=0",
+                    "/v1/process-log")) {
                 RawClient.Response answer = ask("GET " + path);
                 assertThat(answer.status()).as(path).isEqualTo(200);
                 assertThat(answer.header("Connection")).isEqualTo("close");

@@ -35,6 +35,7 @@ class RecentLogLinesTest {
             log("event " + i);
         }
         log("two\nlines " + "x".repeat(5_000));
+        assertThat(recent.text()).hasSize(recent.length());
         List<String> lines = recent.text().lines().toList();
         assertThat(lines).hasSize(1_010);
         assertThat(lines.getFirst()).endsWith(" INFO Example: event 0");

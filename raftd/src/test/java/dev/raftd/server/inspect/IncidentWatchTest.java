@@ -55,6 +55,15 @@ class IncidentWatchTest {
     }
 
     @Test
+    void aConnectionThatBreaksBetweenTwoSamplesIsRecorded() {
+        sample();
+        link = new Link(2, "http://peer2", true, 400, 1, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null, 0);
+        assertThat(sample()).containsExactly("unreachable 2: the connection to member 2 at http://peer2 broke briefly");
+        link = link("", 1, null);
+        assertThat(sample()).containsExactly("unreachable 2: ended after 1 s");
+    }
+
+    @Test
     void aLackOfCpuOrMemoryIsRecorded() {
         cpu = new Cpu(0, 0, 4_000, 0, 0, 0, 0, 0);
         assertThat(sample()).containsExactly("cpu_starved 1: this member waited for a processor for 4000 ms of the last 10 s");

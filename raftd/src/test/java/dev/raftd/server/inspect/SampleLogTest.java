@@ -25,4 +25,15 @@ class SampleLogTest {
                 .isEqualTo(new LoadSample(HOUR_SECONDS * 1_000L, 12, List.of(new LinkSample(2, 7, 0, 0))));
         assertThat(log.since(0).getLast().atMillis()).isEqualTo((2 * HOUR_SECONDS - 10) * 1_000L);
     }
+
+    @Test
+    void aPeakBetweenTwoSamplesIsKept() {
+        SampleLog log = new SampleLog(new LogProgress());
+        for (int second = 0; second <= 20; second++) {
+            long connectMillis = second == 4 ? 900 : 7;
+            log.sample(List.of(new Link(2, "", true, 9_000, 0, "", "", 0, 100, -1, connectMillis, PacketLoss.NONE, null, null, null, 0)),
+                    null, 12, second * 1_000L);
+        }
+        assertThat(log.since(0)).extracting(sample -> sample.links().getFirst().roundTripMillis()).containsExactly(7L, 900L, 7L);
+    }
 }

@@ -197,8 +197,9 @@ class IncidentsTest {
         assertThat(write.answer()).isNull();
         cluster.holds = message -> false;
         cluster.settle();
-        assertThat(cluster.status(leader).activity().lastCommit())
-                .isEqualTo(new LastCommit(TestCluster.ok(write.answer()).index(), 3 * TestCluster.TICK_MILLIS * 1_000_000));
+        cluster.tick(2);
+        assertThat(cluster.status(leader).activity().lastCommit()).isEqualTo(new LastCommit(TestCluster.ok(write.answer()).index(),
+                3 * TestCluster.TICK_MILLIS * 1_000_000, 2 * TestCluster.TICK_MILLIS));
         assertThat(cluster.status(cluster.follower()).activity().lastCommit()).isNull();
     }
 }
