@@ -11,31 +11,38 @@ public enum CauseCode {
     JOINT_CONFIGURATION("restore the missing voters, or cancel the change: 'raftctl members' shows it"),
     QUORUM_LOST("restore a majority of the voters; the causes below give the next step for each voter"),
     ISOLATED("from another machine, run 'raftctl why -e URL' against the silent members; change nothing until then"),
-    PARTITION("repair the network between the voters' peer URLs"),
+    PARTITION("repair the network between the voters' peer URLs; check the routes and the firewalls"),
 
     // one member that does not participate
     PEERS_DIFFER(
-            "stop that member and start it with the --peers and --cluster-token of the others and a new data directory; it never took part, "
-                    + "so it has nothing to lose"),
+            "stop that member and start it with the --peers and --cluster-token of the others (--join if it was added later) "
+                    + "and a new data directory; it never took part, so it has nothing to lose"),
     WRONG_CLUSTER(
-            "compare that member's --peers and --cluster-token with those of the others: a member of another cluster listens at its URL"),
+            "compare that member's --peers and --cluster-token with those of the others; a new member needs --join, "
+                    + "and an existing one needs its original data directory"),
     REMOVED("stop that process; a removed member cannot rejoin"),
     LOST_DATA(
             "check its --data-dir; if the data is lost, replace the member (try 'raftctl members replace ID NEW=URL --dry-run' first)"),
-    HANDSHAKE_REFUSED("see the error code in the evidence, and correct that member's options"),
+    HANDSHAKE_REFUSED(
+            "compare that member's id and peer URL with its --id and --listen-peer, and check for NAT rules and proxies; "
+                    + "the evidence has the error code"),
     STATE_DIFFERS("replace the member: 'raftctl members replace'"),
     EXITED("fix what made the member exit before you start it again"),
     DISK_FULL("free space on the file system of its data directory"),
-    PAUSED("resume the process (kill -CONT PID) if it was stopped; otherwise check its machine for CPU limits and swapping"),
+    PAUSED(
+            "resume the process (kill -CONT PID) if it was stopped; "
+                    + "otherwise check for a frozen container, a debugger, CPU limits and swapping"),
     APPLY_STUCK("check that member's log file; restart it if it makes no progress"),
-    DISK_STALLED("check that member's disk"),
+    DISK_STALLED("check that member's disk and its file system"),
     MAILBOX_FULL("reduce the load, and find out what keeps that member's raft loop busy"),
     TERM_TOO_OLD("wait for it to follow the new leader, and send requests there"),
     PEER_PORT_SILENT(
-            "compare that URL with the member's --listen-peer, and check the firewalls for this port; "
+            "compare that URL with the member's --listen-peer, and check the firewalls, NAT rules and proxies for this port; "
                     + "the member is running, so do not restart it"),
-    ONE_WAY("repair the network: packets pass in one direction only; if only large packets are lost, correct the MTU"),
-    UNREACHABLE("check that its machine is up and reachable; start the member if it is not running"),
+    ONE_WAY(
+            "repair the network: packets pass in one direction only, so check the firewalls; "
+                    + "if only large packets are lost, correct the MTU"),
+    UNREACHABLE("check that its machine is up, and check the network and the firewalls; start the member if it is not running"),
 
     // options that differ between members
     TIMING_DIFFERS("restart that member with the --heartbeat and --election of the others"),
@@ -52,13 +59,15 @@ public enum CauseCode {
     CPU_STARVED("raise the CPU limit of that member, or move other work away from its machine"),
     SLOW_NETWORK(
             "check the network to that member for delay and packet loss; if it is meant to be slow, raise --heartbeat and --election on all members"),
-    LOG_WRITER_QUEUE("wait; if it persists, that member's disk is too slow for the load"),
+    LOG_WRITER_QUEUE("if it persists, check that member's disk: it is too slow for the load"),
     TOO_MANY_WRITES("find the client that writes the most ('raftctl log' shows the most recently written keys), and slow it down"),
     CRASH_LOOP(
             "look for the reason in 'raftctl why --since 10m' and in that member's log file; "
-                    + "if there is none, another program is killing it"),
-    LINK_UNSTABLE("check the network and the proxies between the two members; their logs show why each connection ended"),
-    LEADER_UNSTABLE("run 'raftctl why --since 10m' to see why each leader was lost"),
+                    + "if it did not fail by itself, stop the program that kills or restarts it"),
+    LINK_UNSTABLE("check the network, firewalls and proxies between the two members; their logs show why each connection ended"),
+    LEADER_UNSTABLE(
+            "run 'raftctl why --since 10m' to see why each leader was lost; "
+                    + "stop any program that kills leaders or transfers the leadership"),
     SNAPSHOT_PENDING("wait until the snapshot is installed; 'raftd start --snapshot-rate' limits its speed"),
     PROBING("wait for the next response; if it persists, compare 'raftctl log' of both members"),
     WINDOW_FULL("find out why that member does not acknowledge: check its disk and its network to the leader"),
@@ -66,7 +75,9 @@ public enum CauseCode {
     UNCOMMITTED_LIMIT("reduce the write rate until the followers have caught up"),
     APPLY_BEHIND("wait for that member to apply its entries"),
     BEHIND("wait for it to catch up"),
-    CLIENT_PORT_SILENT("send requests to the other members; check the network to that URL, and the member's open files and CPU"),
+    CLIENT_PORT_SILENT(
+            "send requests to the other members; check the network and the firewalls to that URL, "
+                    + "and the member's --listen-client, open-file limit and CPU"),
     NOT_A_VOTER("nothing: a quorum does not need this member"),
 
     // elections

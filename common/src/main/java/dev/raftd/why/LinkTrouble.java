@@ -81,7 +81,7 @@ final class LinkTrouble {
         return isReconnecting(one, other) && isReconnecting(other, one)
                 ? Optional.of(new Cause(CauseCode.ONE_WAY, other.id(),
                         MemberIds.members(List.of(one.id(), other.id())) + " can connect to each other, but their messages do not arrive",
-                        "check the MTU of the network between them, and any proxy on the way", lines, 0))
+                        "check the MTU of the network between them, and any proxy or firewall on the way", lines, 0))
                 : Optional.empty();
     }
 
@@ -177,7 +177,9 @@ final class LinkTrouble {
         return isBlocked && isReached && isReachedByAny(target.id())
                 ? Optional.of(new Cause(CauseCode.ONE_WAY, caller.id(),
                         MemberIds.member(caller.id()) + " cannot connect to any other member, although they can connect to it",
-                        "check that member's firewall rules for outgoing connections and their responses", lines, 0))
+                        "check that member's firewall rules for outgoing connections and their responses; "
+                                + "then check the network settings of its machine, such as routes and free local ports",
+                        lines, 0))
                 : Optional.empty();
     }
 

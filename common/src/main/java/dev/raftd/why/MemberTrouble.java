@@ -300,7 +300,7 @@ final class MemberTrouble {
         String ago = " " + Phrases.time(exit.agoMillis()) + " ago";
         if (exit.status() == 0) {
             return new Cause(CauseCode.EXITED, id, name + " was stopped on purpose" + ago,
-                    "start the member if it is not running; a restart may take several seconds", lines, 0);
+                    "start the member if it is not running; a restart may take several seconds; if it fails, its log says why", lines, 0);
         }
         boolean hasLostData = exit.code().startsWith("data_");
         return new Cause(hasLostData ? CauseCode.LOST_DATA : CauseCode.EXITED, id,
@@ -311,11 +311,14 @@ final class MemberTrouble {
     private static String stepAfter(Exit exit) {
         return switch (exit.code()) {
             case "corrupt" -> "keep its files and check its disk; then replace the member: 'raftctl members replace ID NEW=URL'";
-            case "io", "disk_stalled" -> "check its disk and its file system before you start it again";
+            case "io", "missing" -> "check its disk, its file system and its open-file limit; "
+                    + "make sure that its original data directory is in place before you start it again";
+            case "disk_stalled" -> "check its disk and its file system before you start it again";
             case "no_space" -> "free space on the file system of its data directory before you start it again";
-            case "no_permission" -> "make its data directory writable for its user before you start it again";
+            case "no_permission" -> "make its data directory writable for its user, and check its file system before you start it again";
             case "address_in_use" -> "stop the program that uses its port before you start it again";
-            case "usage", "address_not_local", "other_member", "other_cluster" -> "correct its options before you start it again";
+            case "usage", "address_not_local" -> "correct its options before you start it again";
+            case "other_member", "other_cluster" -> "correct its options, or give it its original data directory before you start it again";
             default -> CauseCode.EXITED.next();
         };
     }

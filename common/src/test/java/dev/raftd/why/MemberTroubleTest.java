@@ -86,7 +86,8 @@ class MemberTroubleTest extends ThreeMembers {
 
     @ParameterizedTest
     @CsvSource({"io, check its disk", "disk_stalled, check its disk", "no_space, free space", "no_permission, make its data directory",
-            "address_in_use, stop the program", "other_cluster, correct its options", "unknown, fix what made the member exit"})
+            "address_in_use, stop the program", "other_cluster, correct its options", "missing, check its disk",
+            "unknown, fix what made the member exit"})
     void theNextStepDependsOnTheReasonOfTheExit(String code, String step) {
         one.exit = new Exit(77, code, "details", 5_000);
         one.match(3, 0).lastHeard(3, 60_000).link(3, "connection_refused", "");
