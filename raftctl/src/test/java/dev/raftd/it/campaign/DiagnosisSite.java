@@ -119,11 +119,15 @@ final class DiagnosisSite implements AutoCloseable {
             try (WriteLoad _ = WriteLoad.moderate(scene.cluster().hosts())) {
                 diagnosis = awaitExpected(fault, scene);
             }
-            for (AdvisedStep step : fault.advice()) {
-                step.follow(scene, diagnosis, first(diagnosis, fault.expected()).get("member").asLong());
+            JsonNode cause = first(diagnosis, fault.expected());
+            List<AdvisedStep> steps = fault.adviceFor(code(cause));
+            for (AdvisedStep step : steps) {
+                step.requireAdvised(fault.name(), diagnosis.get("causes").findValuesAsText("next"));
+                step.run(scene, cause.get("member").asLong());
                 isActive &= !step.changesMembers();
             }
-            if (!fault.advice().isEmpty()) {
+            // the other steps take effect only when the fault ends
+            if (!steps.isEmpty() && steps.stream().allMatch(AdvisedStep::hasAction)) {
                 awaitHealthy(scene.cluster());
             }
         } finally {

@@ -57,13 +57,14 @@ final class FieldFaults {
     private static List<OperatorFault> disks() {
         return List.of(
                 quick("the leader's disk is full", Victim.LEADER, Set.of(CauseCode.DISK_FULL),
-                        scene -> disk(scene.victim(), DiskFault.Kind.FULL, 0)),
+                        scene -> disk(scene.victim(), DiskFault.Kind.FULL, 0)).repairedBy(AdvisedStep.FREE_SPACE),
                 quick("the disks of all members fill up at the same time", Victim.CLUSTER, Set.of(CauseCode.DISK_FULL),
-                        scene -> allDisks(scene, DiskFault.Kind.FULL, 0)),
+                        scene -> allDisks(scene, DiskFault.Kind.FULL, 0)).repairedBy(AdvisedStep.FREE_SPACE),
                 quick("the leader's disk fails", Victim.LEADER, Set.of(CauseCode.EXITED),
-                        scene -> both(disk(scene.victim(), DiskFault.Kind.FAIL_SYNC, 0), () -> killed(List.of(scene.victim())).end())),
+                        scene -> both(disk(scene.victim(), DiskFault.Kind.FAIL_SYNC, 0), () -> killed(List.of(scene.victim())).end()))
+                        .repairedBy(AdvisedStep.REPAIR_DISK),
                 slow("the leader restarts before its data volume is mounted", Victim.LEADER, Set.of(CauseCode.LOST_DATA),
-                        scene -> option(scene, "--data-dir", fresh(scene))),
+                        scene -> option(scene, "--data-dir", fresh(scene))).repairedBy(AdvisedStep.RESTORE_DATA_DIRECTORY),
                 quick("an operator deletes a follower's log files to free space", Victim.FOLLOWER,
                         Set.of(CauseCode.EXITED, CauseCode.LOST_DATA), FieldFaults::logDeleted).repairedBy(AdvisedStep.REPLACE));
     }
@@ -92,18 +93,19 @@ final class FieldFaults {
                     ActiveFault outage = killed(scene.cluster().hosts());
                     scene.other().startFully();
                     return outage;
-                }),
+                }).repairedBy(AdvisedStep.START),
                 quick("the leader hangs and the operator knows only one follower's URL", Victim.LEADER, Set.of(CauseCode.PAUSED), scene -> {
                     scene.endpoints().retainAll(List.of(scene.other().location.clientUrl()));
                     return paused(List.of(scene.victim()));
-                }),
+                }).repairedBy(AdvisedStep.RESUME),
                 quick("a follower is started with a --heartbeat of 1 s and an --election of 10 s", Victim.FOLLOWER,
-                        Set.of(CauseCode.TIMING_DIFFERS), scene -> timing(scene, "1s", "10s")),
+                        Set.of(CauseCode.TIMING_DIFFERS), scene -> timing(scene, "1s", "10s")).repairedBy(AdvisedStep.CORRECT_TIMING),
                 slow("a follower is tuned for fast failover with an --election of 150 ms", Victim.FOLLOWER,
-                        Set.of(CauseCode.TIMING_DIFFERS), scene -> timing(scene, "15ms", "150ms")),
+                        Set.of(CauseCode.TIMING_DIFFERS), scene -> timing(scene, "15ms", "150ms")).repairedBy(AdvisedStep.CORRECT_TIMING),
                 quick("a follower's --listen-client has an address that its machine no longer has", Victim.FOLLOWER,
                         Set.of(CauseCode.EXITED),
-                        scene -> option(scene, "--listen-client", "http://" + FOREIGN_ADDRESS + ":" + Namespaces.CLIENT_PORT)));
+                        scene -> option(scene, "--listen-client", "http://" + FOREIGN_ADDRESS + ":" + Namespaces.CLIENT_PORT))
+                        .repairedBy(AdvisedStep.CORRECT_OPTIONS));
     }
 
     private static ActiveFault timing(Scene scene, String heartbeat, String election) throws IOException {
@@ -114,40 +116,47 @@ final class FieldFaults {
         return List.of(
                 slow("packets of more than 1400 bytes do not arrive at the leader", Victim.LEADER,
                         Set.of(CauseCode.SLOW_NETWORK, CauseCode.ONE_WAY),
-                        scene -> firewall(scene, List.of(scene.victim()), "meta length > 1400 drop")),
+                        scene -> firewall(scene, List.of(scene.victim()), "meta length > 1400 drop")).repairedBy(AdvisedStep.CORRECT_MTU)
+                        .ifDiagnosedAs(CauseCode.SLOW_NETWORK, AdvisedStep.REPAIR_NETWORK),
                 slow("a congested link delays a follower's packets by 400 ms", Victim.FOLLOWER, Set.of(CauseCode.SLOW_NETWORK),
-                        scene -> degrade(scene, List.of(scene.victim()), 400, 0)),
+                        scene -> degrade(scene, List.of(scene.victim()), 400, 0)).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 quick("a default firewall policy rejects all TCP packets to a follower with ICMP", Victim.FOLLOWER,
                         Set.of(CauseCode.UNREACHABLE),
-                        scene -> firewall(scene, List.of(scene.victim()), "meta l4proto tcp reject with icmpx type admin-prohibited")),
+                        scene -> firewall(scene, List.of(scene.victim()), "meta l4proto tcp reject with icmpx type admin-prohibited"))
+                        .repairedBy(AdvisedStep.OPEN_FIREWALL),
                 // the others can connect to the follower, but the follower cannot connect to them
                 quick("a stateless firewall drops the replies to a follower's own peer connections", Victim.FOLLOWER,
                         Set.of(CauseCode.ONE_WAY),
-                        scene -> firewall(scene, List.of(scene.victim()), "tcp sport " + Namespaces.PEER_PORT + " drop")));
+                        scene -> firewall(scene, List.of(scene.victim()), "tcp sport " + Namespaces.PEER_PORT + " drop"))
+                        .repairedBy(AdvisedStep.OPEN_FIREWALL));
     }
 
     private static List<OperatorFault> together() {
         return List.of(
                 // a majority is running, but cannot commit
                 slow("a follower's disk hangs while the other follower is down", Victim.FOLLOWER, Set.of(CauseCode.DISK_STALLED),
-                        scene -> both(disk(scene.victim(), DiskFault.Kind.SLOW_SYNC, 10_000), killed(List.of(scene.other())))),
+                        scene -> both(disk(scene.victim(), DiskFault.Kind.SLOW_SYNC, 10_000), killed(List.of(scene.other()))))
+                        .repairedBy(AdvisedStep.REPAIR_DISK, AdvisedStep.START_AGAIN),
                 // a majority is running, but cannot elect a leader
                 slow("the link between two members is cut while the third is down", Victim.CLUSTER, Set.of(CauseCode.PARTITION),
                         scene -> both(killed(List.of(scene.other())),
-                                cut(scene, scene.others().stream().filter(host -> host != scene.other()).toList(), true, true))),
+                                cut(scene, scene.others().stream().filter(host -> host != scene.other()).toList(), true, true)))
+                        .repairedBy(AdvisedStep.REPAIR_NETWORK, AdvisedStep.START_AGAIN),
                 quick("a follower's disk takes 300 ms for a sync and its clock is ten minutes behind", Victim.FOLLOWER, SLOW_DISK,
                         scene -> both(clock(scene, -Duration.ofMinutes(10).toMillis()),
-                                disk(scene.victim(), DiskFault.Kind.SLOW_SYNC, 300))),
+                                disk(scene.victim(), DiskFault.Kind.SLOW_SYNC, 300))).repairedBy(AdvisedStep.REPAIR_DISK),
                 // the blocked client port does not reduce the fault tolerance, so the disk matters more
                 quick("a follower's disk is full while the other follower's client port is blocked", Victim.FOLLOWER,
                         Set.of(CauseCode.DISK_FULL), scene -> both(disk(scene.victim(), DiskFault.Kind.FULL, 0),
-                                port(scene.withVictim(scene.other(), scene.victim()), Namespaces.CLIENT_PORT, Rule.DROP))));
+                                port(scene.withVictim(scene.other(), scene.victim()), Namespaces.CLIENT_PORT, Rule.DROP)))
+                        .repairedBy(AdvisedStep.FREE_SPACE));
     }
 
     private static List<OperatorFault> newMembers() {
         return List.of(
                 slow("a new member is started with --peers instead of --join", Victim.CLUSTER,
-                        Set.of(CauseCode.PEERS_DIFFER, CauseCode.WRONG_CLUSTER), FieldFaults::bootstrappedInsteadOfJoined),
+                        Set.of(CauseCode.PEERS_DIFFER, CauseCode.WRONG_CLUSTER), FieldFaults::bootstrappedInsteadOfJoined)
+                        .repairedBy(AdvisedStep.CORRECT_NEW_MEMBER),
                 slow("the firewall of a new member's machine still blocks the peer port", Victim.CLUSTER,
                         Set.of(CauseCode.PEER_PORT_SILENT, CauseCode.ONE_WAY), scene -> {
                             Host joining = added(scene);
@@ -155,7 +164,7 @@ final class FieldFaults {
                             joining.start();
                             scene.endpoints().add(joining.location.clientUrl());
                             return both(blocked, removal(scene, joining));
-                        }));
+                        }).repairedBy(AdvisedStep.OPEN_FIREWALL));
     }
 
     private static ActiveFault bootstrappedInsteadOfJoined(Scene scene) throws IOException, InterruptedException {

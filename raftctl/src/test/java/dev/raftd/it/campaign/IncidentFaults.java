@@ -58,31 +58,36 @@ final class IncidentFaults {
     private static List<OperatorFault> networks() {
         return List.of(
                 slow("the other members keep a stale ARP entry for a follower", Victim.FOLLOWER,
-                        Set.of(CauseCode.PARTITION, CauseCode.ONE_WAY), IncidentFaults::staleArpEntries),
+                        Set.of(CauseCode.PARTITION, CauseCode.ONE_WAY), IncidentFaults::staleArpEntries)
+                        .repairedBy(AdvisedStep.REPAIR_NETWORK),
                 quick("a follower loses its IP address when its DHCP lease expires", Victim.FOLLOWER, Set.of(CauseCode.UNREACHABLE),
                         scene -> {
                             String address = scene.network().address(scene.victim().id) + "/24";
                             runOn(scene.victim(), "ip", "addr", "del", address, "dev", "eth0");
                             return () -> runOn(scene.victim(), "ip", "addr", "add", address, "dev", "eth0");
-                        }),
+                        }).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 slow("an egress policy rejects the leader's outgoing peer connections", Victim.LEADER, Set.of(CauseCode.ONE_WAY),
-                        scene -> nftRule(scene.victim(), "filter hook output priority 0", "reject with tcp reset")),
+                        scene -> nftRule(scene.victim(), "filter hook output priority 0", "reject with tcp reset"))
+                        .repairedBy(AdvisedStep.OPEN_FIREWALL),
                 quick("a stale NAT rule forwards a follower's peer port to a closed port", Victim.FOLLOWER,
                         Set.of(CauseCode.PEER_PORT_SILENT), scene -> {
                             ActiveFault rule = nftRule(scene.victim(), "nat hook prerouting priority -100", "redirect to :" + CLOSED_PORT);
                             scene.network().resetPeerConnections(scene.victim().id);
                             return rule;
-                        }),
+                        }).repairedBy(AdvisedStep.END_REDIRECTION),
                 slow("a cloud provider drops traffic to a follower above 100 KiB per second", Victim.FOLLOWER,
                         Set.of(CauseCode.SLOW_NETWORK, CauseCode.SEND_QUEUE_FULL),
-                        scene -> firewall(scene, List.of(scene.victim()), "limit rate over 100 kbytes/second drop")),
+                        scene -> firewall(scene, List.of(scene.victim()), "limit rate over 100 kbytes/second drop"))
+                        .repairedBy(AdvisedStep.REPAIR_NETWORK),
                 slow("a faulty transceiver loses 15 % of the leader's packets", Victim.LEADER, Set.of(CauseCode.SLOW_NETWORK),
-                        scene -> degrade(scene, List.of(scene.victim()), 0, 15)),
+                        scene -> degrade(scene, List.of(scene.victim()), 0, 15)).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 slow("an inspecting firewall resets peer connections to a follower after 300 kB", Victim.FOLLOWER,
                         Set.of(CauseCode.LINK_UNSTABLE), scene -> firewall(scene, List.of(scene.victim()),
-                                "tcp dport " + Namespaces.PEER_PORT + " ct bytes > 300000 reject with tcp reset")),
+                                "tcp dport " + Namespaces.PEER_PORT + " ct bytes > 300000 reject with tcp reset"))
+                        .repairedBy(AdvisedStep.OPEN_FIREWALL),
                 quick("the switch of a rack with two members fails", Victim.CLUSTER, Set.of(CauseCode.ISOLATED),
-                        scene -> both(unplugged(scene), unplugged(scene.withVictim(scene.other(), scene.victim())))));
+                        scene -> both(unplugged(scene), unplugged(scene.withVictim(scene.other(), scene.victim()))))
+                        .repairedBy(AdvisedStep.ASK_ELSEWHERE));
     }
 
     private static ActiveFault staleArpEntries(Scene scene) throws IOException {
@@ -117,12 +122,13 @@ final class IncidentFaults {
                         scene -> onOwnVolume(scene, mountPoint -> {
                             Machine.run("fsfreeze", "--freeze", mountPoint.toString());
                             return () -> Machine.run("fsfreeze", "--unfreeze", mountPoint.toString());
-                        })),
-                slow("a follower's cloud volume runs out of burst credits", Victim.FOLLOWER, SLOW_DISK, IncidentFaults::fewIops),
+                        })).repairedBy(AdvisedStep.REPAIR_FILE_SYSTEM),
+                slow("a follower's cloud volume runs out of burst credits", Victim.FOLLOWER, SLOW_DISK, IncidentFaults::fewIops)
+                        .repairedBy(AdvisedStep.REPAIR_DISK),
                 slow("the leader's syncs block for 12 s while its storage path fails over", Victim.LEADER, Set.of(CauseCode.DISK_STALLED),
-                        scene -> disk(scene.victim(), DiskFault.Kind.SLOW_SYNC, 12_000)),
+                        scene -> disk(scene.victim(), DiskFault.Kind.SLOW_SYNC, 12_000)).repairedBy(AdvisedStep.REPAIR_DISK),
                 slow("a cleanup script moves away the data directory of the running leader", Victim.LEADER, Set.of(CauseCode.EXITED),
-                        IncidentFaults::dataMovedAway),
+                        IncidentFaults::dataMovedAway).repairedBy(AdvisedStep.RESTORE_DATA_DIRECTORY),
                 slow("fsck moves one of a follower's log segments to lost+found", Victim.FOLLOWER, Set.of(CauseCode.EXITED),
                         IncidentFaults::segmentLost).repairedBy(AdvisedStep.REPLACE));
     }
@@ -210,14 +216,15 @@ final class IncidentFaults {
                         Files.writeString(group.resolve("freezer.state"), "THAWED");
                         dissolve(group);
                     };
-                }),
+                }).repairedBy(AdvisedStep.THAW),
                 slow("a busy sidecar uses up the CPU limit of the leader's pod", Victim.LEADER, Set.of(CauseCode.CPU_STARVED),
-                        IncidentFaults::busySidecar),
+                        IncidentFaults::busySidecar).repairedBy(AdvisedStep.GIVE_CPU),
                 quick("a web server takes a follower's client port during a reboot", Victim.FOLLOWER, Set.of(CauseCode.EXITED),
-                        IncidentFaults::clientPortTaken),
+                        IncidentFaults::clientPortTaken).repairedBy(AdvisedStep.FREE_PORT),
                 // the quota follows the heap, and the smallest quota applies to the cluster
                 slow("a follower is resized to a machine with too little memory for the store", Victim.CLUSTER,
-                        Set.of(CauseCode.STORE_FULL), IncidentFaults::smallerMachine));
+                        Set.of(CauseCode.STORE_FULL), IncidentFaults::smallerMachine)
+                        .repairedBy(AdvisedStep.DELETE_KEYS, AdvisedStep.RAISE_QUOTA));
     }
 
     /// Creates a control group of version 1.
@@ -307,11 +314,12 @@ final class IncidentFaults {
                             addLearner(scene, joining, "http://" + scene.network().address(joining.id) + ":" + CLOSED_PORT);
                             joining.start();
                             return removal(scene, joining);
-                        }),
+                        }).repairedBy(AdvisedStep.REMOVE_NEW_MEMBER)
+                        .ifDiagnosedAs(CauseCode.PEER_PORT_SILENT, AdvisedStep.CORRECT_NEW_MEMBER),
                 quick("a reinstalled follower is started with --join and its old id", Victim.FOLLOWER, Set.of(CauseCode.LOST_DATA),
                         IncidentFaults::rejoined).repairedBy(AdvisedStep.REPLACE),
                 slow("an operator restores a backup on only one follower", Victim.FOLLOWER, Set.of(CauseCode.WRONG_CLUSTER),
-                        IncidentFaults::restored));
+                        IncidentFaults::restored).repairedBy(AdvisedStep.RESTORE_DATA_DIRECTORY));
     }
 
     static void addLearner(Scene scene, Host joining, String peerUrl) throws IOException, InterruptedException {
@@ -352,10 +360,10 @@ final class IncidentFaults {
                             ActiveFault cable = unplugged(scene);
                             scene.victim().kill();
                             return both(cable, both(scene.victim()::start, scene.other()::start));
-                        }),
+                        }).repairedBy(AdvisedStep.REPAIR_NETWORK, AdvisedStep.START_AGAIN),
                 quick("both followers share an overloaded storage array", Victim.CLUSTER, SLOW_DISK,
                         scene -> both(disk(scene.others().getFirst(), DiskFault.Kind.SLOW_SYNC, 250),
-                                disk(scene.others().getLast(), DiskFault.Kind.SLOW_SYNC, 350))));
+                                disk(scene.others().getLast(), DiskFault.Kind.SLOW_SYNC, 350))).repairedBy(AdvisedStep.REPAIR_DISK));
     }
 
     private static List<OperatorFault> harmlessEvents() {

@@ -36,8 +36,8 @@ final class MemberChangeFaults {
                     joining.start();
                     scene.cluster().awaitServing(joining, "learner-" + joining.id);
                     joining.pause();
-                    return removal(scene, joining);
-                }),
+                    return SiteFaults.both(joining::resume, removalOnceServing(scene, joining));
+                }).repairedBy(AdvisedStep.RESUME_LEARNER),
                 slow("a new member receives data over a slow link", Victim.CLUSTER,
                         Set.of(CauseCode.BEHIND, CauseCode.SNAPSHOT_PENDING, CauseCode.SLOW_NETWORK),
                         scene -> {
@@ -47,8 +47,9 @@ final class MemberChangeFaults {
                             Host joining = added(scene);
                             scene.network().limitInboundRate(joining.id, 2_000);
                             joining.startFully();
-                            return removal(scene, joining);
-                        }),
+                            return SiteFaults.both(() -> scene.network().limitInboundRate(joining.id, 0), removal(scene, joining));
+                        }).repairedBy(AdvisedStep.REPAIR_NETWORK).ifDiagnosedAs(CauseCode.BEHIND, AdvisedStep.WAIT)
+                        .ifDiagnosedAs(CauseCode.SNAPSHOT_PENDING, AdvisedStep.WAIT),
                 slow("a removed member is started again", Victim.CLUSTER, Set.of(CauseCode.NOTHING_WAITS, CauseCode.IN_FLIGHT), scene -> {
                     Host joining = added(scene);
                     joining.start();
@@ -73,6 +74,11 @@ final class MemberChangeFaults {
         if (answer == null || answer.statusCode() != 200) {
             throw new IOException("POST " + path + " " + body + ": " + (answer == null ? "no answer" : answer.body()));
         }
+    }
+
+    /// Waits until the repaired new member serves requests, and then removes it, so that the cluster has three members again.
+    static ActiveFault removalOnceServing(Scene scene, Host joining) {
+        return SiteFaults.both(() -> scene.cluster().awaitServing(joining, "repaired-" + joining.id), removal(scene, joining));
     }
 
     static ActiveFault removal(Scene scene, Host joining) {

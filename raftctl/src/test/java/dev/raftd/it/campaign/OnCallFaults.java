@@ -69,31 +69,32 @@ final class OnCallFaults {
     private static List<OperatorFault> networks() {
         return List.of(
                 quick("a VPN client removes the leader's routes to the other members", Victim.LEADER,
-                        Set.of(CauseCode.PARTITION, CauseCode.ONE_WAY), OnCallFaults::routesLost),
+                        Set.of(CauseCode.PARTITION, CauseCode.ONE_WAY), OnCallFaults::routesLost).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 slow("another machine keeps claiming a follower's IP address", Victim.FOLLOWER, Set.of(CauseCode.LINK_UNSTABLE),
-                        OnCallFaults::duplicateAddress),
+                        OnCallFaults::duplicateAddress).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 slow("a bulk transfer saturates the link to a follower", Victim.FOLLOWER, Set.of(CauseCode.SLOW_NETWORK),
-                        OnCallFaults::saturatedLink),
+                        OnCallFaults::saturatedLink).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 // the others can connect to the follower, but the follower cannot connect to them
                 slow("a follower's machine runs out of ephemeral ports", Victim.FOLLOWER, Set.of(CauseCode.ONE_WAY), scene -> {
                     String setting = " > /proc/sys/net/ipv4/ip_local_reserved_ports";
                     runOn(scene.victim(), "sh", "-c", "echo 1024-65535" + setting);
                     resetOutgoingConnections(scene.victim());
                     return () -> runOn(scene.victim(), "sh", "-c", "echo" + setting);
-                }),
+                }).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 slow("a failing core switch loses a tenth of all packets", Victim.CLUSTER, Set.of(CauseCode.SLOW_NETWORK),
-                        scene -> degrade(scene, scene.cluster().hosts(), 0, 10)),
+                        scene -> degrade(scene, scene.cluster().hosts(), 0, 10)).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 slow("a service mesh sends a follower's peer traffic to an HTTP proxy", Victim.FOLLOWER,
-                        Set.of(CauseCode.PEER_PORT_SILENT, CauseCode.HANDSHAKE_REFUSED), OnCallFaults::meshProxy),
+                        Set.of(CauseCode.PEER_PORT_SILENT, CauseCode.HANDSHAKE_REFUSED), OnCallFaults::meshProxy)
+                        .repairedBy(AdvisedStep.END_REDIRECTION),
                 slow("a stale service address leads the leader to the wrong follower", Victim.FOLLOWER, Set.of(CauseCode.HANDSHAKE_REFUSED),
                         scene -> {
                             ActiveFault rule = nftRule(scene.cluster().awaitLeader(), "nat hook output priority -100", "ip daddr "
                                     + scene.network().address(scene.victim().id) + " dnat to " + scene.network().address(scene.other().id));
                             scene.network().resetPeerConnections(scene.victim().id);
                             return rule;
-                        }),
+                        }).repairedBy(AdvisedStep.END_REDIRECTION),
                 slow("a follower returns with a new IP address and its old peer URL", Victim.FOLLOWER, Set.of(CauseCode.PEER_PORT_SILENT),
-                        OnCallFaults::newAddress));
+                        OnCallFaults::newAddress).repairedBy(AdvisedStep.CORRECT_LISTEN_PEER));
     }
 
     private static ActiveFault routesLost(Scene scene) throws IOException {
@@ -193,21 +194,22 @@ final class OnCallFaults {
                     String dir = data(scene.victim()).toString();
                     Machine.run("chattr", "-R", "+i", dir);
                     return both(() -> Machine.run("chattr", "-R", "-i", dir), restart(scene.victim()));
-                }),
+                }).repairedBy(AdvisedStep.REPAIR_FILE_SYSTEM),
                 slow("unrotated logs leave 100 MiB free on a follower's volume", Victim.FOLLOWER, Set.of(CauseCode.DISK_FULL),
                         scene -> onOwnVolume(scene, mountPoint -> {
                             Path logs = mountPoint.resolve("syslog");
                             long bytes = mountPoint.toFile().getUsableSpace() - (100L << 20);
                             Machine.run("fallocate", "-l", Long.toString(bytes), logs.toString());
                             return () -> Files.delete(logs);
-                        })),
-                slow("an I/O limit lets a follower write only 300 KiB per second", Victim.FOLLOWER, SLOW_DISK, OnCallFaults::lowThroughput),
+                        })).repairedBy(AdvisedStep.FREE_SPACE),
+                slow("an I/O limit lets a follower write only 300 KiB per second", Victim.FOLLOWER, SLOW_DISK, OnCallFaults::lowThroughput)
+                        .repairedBy(AdvisedStep.REPAIR_DISK),
                 slow("a follower finds unreadable sectors after a reboot", Victim.FOLLOWER, Set.of(CauseCode.EXITED), scene -> {
                     scene.victim().kill();
                     ActiveFault sectors = disk(scene.victim(), DiskFault.Kind.UNREADABLE, 0);
                     scene.victim().startFully();
                     return both(sectors, restart(scene.victim()));
-                }),
+                }).repairedBy(AdvisedStep.REPAIR_DISK),
                 slow("a power cut empties a follower's newest log segments despite syncs", Victim.FOLLOWER,
                         Set.of(CauseCode.EXITED, CauseCode.LOST_DATA), OnCallFaults::emptySegments).repairedBy(AdvisedStep.REPLACE));
     }
@@ -262,16 +264,16 @@ final class OnCallFaults {
                     return scene.victim()::start;
                 }).repairedBy(AdvisedStep.START),
                 slow("a batch job with a higher priority takes a follower's only processor", Victim.FOLLOWER, Set.of(CauseCode.CPU_STARVED),
-                        OnCallFaults::batchJob),
+                        OnCallFaults::batchJob).repairedBy(AdvisedStep.GIVE_CPU),
                 slow("the store outgrows the heap of a follower whose --quota was raised", Victim.FOLLOWER,
-                        Set.of(CauseCode.MEMORY_SHORT, CauseCode.EXITED), OnCallFaults::heapOutgrown),
+                        Set.of(CauseCode.MEMORY_SHORT, CauseCode.EXITED), OnCallFaults::heapOutgrown).repairedBy(AdvisedStep.ENLARGE_HEAP),
                 slow("a liveness probe keeps killing whichever member leads", Victim.CLUSTER,
                         Set.of(CauseCode.LEADER_UNSTABLE, CauseCode.CRASH_LOOP), scene -> repeated(_ -> {
                             Host leader = scene.cluster().awaitLeader();
                             leader.kill();
                             leader.startFully();
                             scene.cluster().awaitLeader();
-                        })));
+                        })).repairedBy(AdvisedStep.STOP_KILLER));
     }
 
     private static ActiveFault batchJob(Scene scene) throws IOException {
@@ -310,17 +312,18 @@ final class OnCallFaults {
     private static List<OperatorFault> members() {
         return List.of(
                 slow("four voters in two data centers lose the link between the sites", Victim.CLUSTER, Set.of(CauseCode.PARTITION),
-                        OnCallFaults::evenSplit),
+                        OnCallFaults::evenSplit).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 // the process may exit because the cluster does not know its id
                 slow("a new member is started with a typo in its --id", Victim.CLUSTER,
                         Set.of(CauseCode.HANDSHAKE_REFUSED, CauseCode.UNREACHABLE), scene -> {
                             Host joining = added(scene);
                             return joinedWith(scene, joining, "--id", Long.toString(joining.id + UNUSED_OFFSET));
-                        }),
+                        }).repairedBy(AdvisedStep.REMOVE_NEW_MEMBER)
+                        .ifDiagnosedAs(CauseCode.HANDSHAKE_REFUSED, AdvisedStep.CORRECT_NEW_MEMBER),
                 slow("a new member listens for its peers on the loopback address", Victim.CLUSTER, Set.of(CauseCode.PEER_PORT_SILENT),
-                        scene -> joinedWith(scene, added(scene), "--listen-peer", "http://127.0.0.1:" + Namespaces.PEER_PORT)),
+                        OnCallFaults::joinedOnLoopback).repairedBy(AdvisedStep.CORRECT_LISTEN_PEER),
                 slow("a follower returns from a long repair and --snapshot-rate is too low", Victim.FOLLOWER,
-                        Set.of(CauseCode.SNAPSHOT_PENDING), OnCallFaults::throttledSnapshot));
+                        Set.of(CauseCode.SNAPSHOT_PENDING), OnCallFaults::throttledSnapshot).repairedBy(AdvisedStep.RAISE_SNAPSHOT_RATE));
     }
 
     /// Adds a fourth voter, and its client URL to the endpoints.
@@ -346,11 +349,21 @@ final class OnCallFaults {
 
     /// Starts a new member with one option set to another value.
     static ActiveFault joinedWith(Scene scene, Host joining, String name, String value) throws IOException {
+        return both(startedWith(scene, joining, name, value), removal(scene, joining));
+    }
+
+    private static ActiveFault startedWith(Scene scene, Host joining, String name, String value) throws IOException {
         Member wrong = joining.member.withCommand(command -> with(command, name, value), Map.of());
         wrong.start();
         wrong.awaitStartOrExit();
         scene.endpoints().add(joining.location.clientUrl());
-        return both(wrong::close, removal(scene, joining));
+        return wrong::close;
+    }
+
+    private static ActiveFault joinedOnLoopback(Scene scene) throws IOException, InterruptedException {
+        Host joining = added(scene);
+        ActiveFault wrong = startedWith(scene, joining, "--listen-peer", "http://127.0.0.1:" + Namespaces.PEER_PORT);
+        return both(both(wrong, joining::start), MemberChangeFaults.removalOnceServing(scene, joining));
     }
 
     private static ActiveFault throttledSnapshot(Scene scene) throws IOException, InterruptedException {
@@ -390,13 +403,13 @@ final class OnCallFaults {
                         Set.of(CauseCode.CPU_STARVED), scene -> {
                             scene.other().member.stop();
                             return both(limited(scene, 3), scene.other()::start);
-                        }),
+                        }).repairedBy(AdvisedStep.GIVE_CPU, AdvisedStep.START_AGAIN),
                 // repairing either fault restores a majority that can commit
                 slow("the leader runs out of disk space while a follower is partitioned", Victim.CLUSTER,
                         Set.of(CauseCode.DISK_FULL, CauseCode.PARTITION), scene -> {
                             Scene follower = scene.withVictim(scene.other(), scene.victim());
                             return both(cut(follower, follower.others(), true, true), disk(scene.victim(), DiskFault.Kind.FULL, 0));
-                        }));
+                        }).repairedBy(AdvisedStep.FREE_SPACE).ifDiagnosedAs(CauseCode.PARTITION, AdvisedStep.REPAIR_NETWORK));
     }
 
     private static List<OperatorFault> harmlessEvents() {

@@ -10,7 +10,9 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -48,11 +50,23 @@ final class OperatorFaults {
 
     /// @param quick    whether every build tests it
     /// @param expected the accepted causes
-    /// @param advice   the steps that `raftctl why` must advise and that repair the cluster; if empty, the advice is to end the fault, for
-    ///                 example to repair the network
-    record OperatorFault(String name, boolean quick, Victim victim, Set<CauseCode> expected, Injector injector, List<AdvisedStep> advice) {
+    /// @param advice   the steps that `raftctl why` must advise and that repair the cluster; empty if the cluster tolerates the fault
+    /// @param byCause  the step for each accepted cause that needs other advice
+    record OperatorFault(String name, boolean quick, Victim victim, Set<CauseCode> expected, Injector injector, List<AdvisedStep> advice,
+            Map<CauseCode, AdvisedStep> byCause) {
         OperatorFault repairedBy(AdvisedStep... steps) {
-            return new OperatorFault(name, quick, victim, expected, injector, List.of(steps));
+            return new OperatorFault(name, quick, victim, expected, injector, List.of(steps), byCause);
+        }
+
+        OperatorFault ifDiagnosedAs(CauseCode cause, AdvisedStep step) {
+            Map<CauseCode, AdvisedStep> steps = new HashMap<>(byCause);
+            steps.put(cause, step);
+            return new OperatorFault(name, quick, victim, expected, injector, advice, Map.copyOf(steps));
+        }
+
+        /// The steps that a diagnosis with this first cause must advise.
+        List<AdvisedStep> adviceFor(CauseCode cause) {
+            return byCause.containsKey(cause) ? List.of(byCause.get(cause)) : advice;
         }
 
         @Override
@@ -74,11 +88,11 @@ final class OperatorFaults {
     }
 
     static OperatorFault quick(String name, Victim victim, Set<CauseCode> expected, Injector injector) {
-        return new OperatorFault(name, true, victim, expected, injector, List.of());
+        return new OperatorFault(name, true, victim, expected, injector, List.of(), Map.of());
     }
 
     static OperatorFault slow(String name, Victim victim, Set<CauseCode> expected, Injector injector) {
-        return new OperatorFault(name, false, victim, expected, injector, List.of());
+        return new OperatorFault(name, false, victim, expected, injector, List.of(), Map.of());
     }
 
     private static List<OperatorFault> processes() {
@@ -107,7 +121,8 @@ final class OperatorFaults {
                         .repairedBy(AdvisedStep.RESUME),
                 slow("a follower is started with another --listen-peer", Victim.FOLLOWER, Set.of(CauseCode.PEER_PORT_SILENT),
                         scene -> StartFaults.option(scene, "--listen-peer",
-                                scene.victim.location.listenPeerUrl().replace(":" + Namespaces.PEER_PORT, ":" + BLOCKED_PORT))));
+                                scene.victim.location.listenPeerUrl().replace(":" + Namespaces.PEER_PORT, ":" + BLOCKED_PORT)))
+                        .repairedBy(AdvisedStep.CORRECT_LISTEN_PEER));
     }
 
     static ActiveFault killed(List<Host> hosts) {
@@ -135,34 +150,34 @@ final class OperatorFaults {
     private static List<OperatorFault> networks() {
         return List.of(
                 quick("a firewall drops packets to a follower's client port", Victim.FOLLOWER, CauseCode.CLIENT_PORT_SILENT,
-                        scene -> port(scene, Namespaces.CLIENT_PORT, Rule.DROP)),
+                        scene -> port(scene, Namespaces.CLIENT_PORT, Rule.DROP)).repairedBy(AdvisedStep.OPEN_FIREWALL),
                 quick("a firewall drops packets to the leader's client port", Victim.LEADER, CauseCode.CLIENT_PORT_SILENT,
-                        scene -> port(scene, Namespaces.CLIENT_PORT, Rule.DROP)),
+                        scene -> port(scene, Namespaces.CLIENT_PORT, Rule.DROP)).repairedBy(AdvisedStep.OPEN_FIREWALL),
                 quick("a firewall refuses connections to the leader's client port", Victim.LEADER, CauseCode.CLIENT_PORT_SILENT,
-                        scene -> port(scene, Namespaces.CLIENT_PORT, Rule.RESET)),
+                        scene -> port(scene, Namespaces.CLIENT_PORT, Rule.RESET)).repairedBy(AdvisedStep.OPEN_FIREWALL),
                 // until the existing connection times out, packets pass in one direction only
                 quick("a firewall drops packets to a follower's peer port", Victim.FOLLOWER,
                         Set.of(CauseCode.PEER_PORT_SILENT, CauseCode.ONE_WAY),
-                        scene -> port(scene, Namespaces.PEER_PORT, Rule.DROP)),
+                        scene -> port(scene, Namespaces.PEER_PORT, Rule.DROP)).repairedBy(AdvisedStep.OPEN_FIREWALL),
                 quick("a firewall refuses connections to a follower's peer port", Victim.FOLLOWER, Set.of(CauseCode.PEER_PORT_SILENT),
-                        scene -> port(scene, Namespaces.PEER_PORT, Rule.RESET)),
+                        scene -> port(scene, Namespaces.PEER_PORT, Rule.RESET)).repairedBy(AdvisedStep.OPEN_FIREWALL),
                 quick("a firewall drops packets to the leader's peer port", Victim.LEADER,
                         Set.of(CauseCode.PEER_PORT_SILENT, CauseCode.ONE_WAY),
-                        scene -> port(scene, Namespaces.PEER_PORT, Rule.DROP)),
+                        scene -> port(scene, Namespaces.PEER_PORT, Rule.DROP)).repairedBy(AdvisedStep.OPEN_FIREWALL),
                 quick("a follower is cut off from the others", Victim.FOLLOWER, CauseCode.PARTITION,
-                        scene -> cut(scene, scene.others(), true, true)),
+                        scene -> cut(scene, scene.others(), true, true)).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 quick("the leader is cut off from the others", Victim.LEADER, CauseCode.PARTITION,
-                        scene -> cut(scene, scene.others(), true, true)),
+                        scene -> cut(scene, scene.others(), true, true)).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 quick("all messages from a follower are lost", Victim.FOLLOWER, Set.of(CauseCode.PARTITION, CauseCode.ONE_WAY),
-                        scene -> cut(scene, scene.others(), true, false)),
+                        scene -> cut(scene, scene.others(), true, false)).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 quick("all messages to a follower are lost", Victim.FOLLOWER, Set.of(CauseCode.PARTITION, CauseCode.ONE_WAY),
-                        scene -> cut(scene, scene.others(), false, true)),
+                        scene -> cut(scene, scene.others(), false, true)).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 quick("two followers are cut off from one another", Victim.CLUSTER, Set.of(CauseCode.PARTITION), scene -> {
                     Scene followers = scene.withVictim(scene.other, scene.victim);
                     Host third = scene.others().stream().filter(h -> h != scene.other).findFirst().orElseThrow();
                     Host leader = scene.cluster.awaitLeader();
                     return cut(followers, List.of(third == leader ? scene.victim : third), true, true);
-                }),
+                }).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 quick("all members are cut off from one another", Victim.CLUSTER, Set.of(CauseCode.PARTITION), scene -> {
                     Scene second = scene.withVictim(scene.other, scene.victim);
                     ActiveFault first = cut(scene, scene.others(), true, true);
@@ -171,14 +186,14 @@ final class OperatorFaults {
                         first.end();
                         rest.end();
                     };
-                }),
+                }).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 quick("packets of a follower are delayed by 150 ms", Victim.FOLLOWER, Set.of(CauseCode.SLOW_NETWORK),
-                        scene -> degrade(scene, List.of(scene.victim), 150, 0)),
+                        scene -> degrade(scene, List.of(scene.victim), 150, 0)).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 slow("packets of the leader are delayed by 120 ms", Victim.LEADER, Set.of(CauseCode.SLOW_NETWORK),
-                        scene -> degrade(scene, List.of(scene.victim), 120, 0)),
+                        scene -> degrade(scene, List.of(scene.victim), 120, 0)).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 slow("half of a follower's packets are lost", Victim.FOLLOWER,
                         Set.of(CauseCode.SLOW_NETWORK, CauseCode.PARTITION, CauseCode.ONE_WAY),
-                        scene -> degrade(scene, List.of(scene.victim), 0, 50)));
+                        scene -> degrade(scene, List.of(scene.victim), 0, 50)).repairedBy(AdvisedStep.REPAIR_NETWORK));
     }
 
     static ActiveFault port(Scene scene, int port, Rule rule) throws IOException {
@@ -215,13 +230,13 @@ final class OperatorFaults {
         Set<CauseCode> slowDisk = Set.of(CauseCode.DISK_STALLED, CauseCode.LOG_WRITER_QUEUE);
         return List.of(
                 quick("a follower's disk takes 700 ms for a sync", Victim.FOLLOWER, slowDisk,
-                        scene -> disk(scene.victim, DiskFault.Kind.SLOW_SYNC, 700)),
+                        scene -> disk(scene.victim, DiskFault.Kind.SLOW_SYNC, 700)).repairedBy(AdvisedStep.REPAIR_DISK),
                 quick("a follower's disk takes 80 ms for a sync", Victim.FOLLOWER, slowDisk,
-                        scene -> disk(scene.victim, DiskFault.Kind.SLOW_SYNC, 80)),
+                        scene -> disk(scene.victim, DiskFault.Kind.SLOW_SYNC, 80)).repairedBy(AdvisedStep.REPAIR_DISK),
                 quick("the leader's disk takes 400 ms for a sync", Victim.LEADER, slowDisk,
-                        scene -> disk(scene.victim, DiskFault.Kind.SLOW_SYNC, 400)),
+                        scene -> disk(scene.victim, DiskFault.Kind.SLOW_SYNC, 400)).repairedBy(AdvisedStep.REPAIR_DISK),
                 quick("a follower's disk is full", Victim.FOLLOWER, CauseCode.DISK_FULL,
-                        scene -> disk(scene.victim, DiskFault.Kind.FULL, 0)),
+                        scene -> disk(scene.victim, DiskFault.Kind.FULL, 0)).repairedBy(AdvisedStep.FREE_SPACE),
                 quick("a follower's disk fails", Victim.FOLLOWER, CauseCode.EXITED, scene -> {
                     ActiveFault repaired = disk(scene.victim, DiskFault.Kind.FAIL_SYNC, 0);
                     return () -> {
@@ -229,7 +244,7 @@ final class OperatorFaults {
                         scene.victim.kill();
                         scene.victim.start();
                     };
-                }),
+                }).repairedBy(AdvisedStep.REPAIR_DISK),
                 quick("a follower's data directory is lost", Victim.FOLLOWER, CauseCode.LOST_DATA, scene -> {
                     scene.victim.kill();
                     Path data = data(scene.victim);
@@ -284,8 +299,10 @@ final class OperatorFaults {
 
     private static List<OperatorFault> machines() {
         return List.of(
-                slow("a follower gets 4 % of a processor", Victim.FOLLOWER, Set.of(CauseCode.CPU_STARVED), scene -> limited(scene, 4)),
-                slow("the leader gets 4 % of a processor", Victim.LEADER, Set.of(CauseCode.CPU_STARVED), scene -> limited(scene, 4)),
+                slow("a follower gets 4 % of a processor", Victim.FOLLOWER, Set.of(CauseCode.CPU_STARVED), scene -> limited(scene, 4))
+                        .repairedBy(AdvisedStep.GIVE_CPU),
+                slow("the leader gets 4 % of a processor", Victim.LEADER, Set.of(CauseCode.CPU_STARVED), scene -> limited(scene, 4))
+                        .repairedBy(AdvisedStep.GIVE_CPU),
                 // it exits when it needs a new segment, and cannot open a connection to report why
                 slow("the leader cannot open more files", Victim.LEADER, Set.of(CauseCode.CLIENT_PORT_SILENT, CauseCode.UNREACHABLE),
                         scene -> {
@@ -295,7 +312,7 @@ final class OperatorFaults {
                                 assertThat(scene.victim.member.output()).doesNotContain("raftd: bug");
                                 scene.victim.start();
                             };
-                        }));
+                        }).repairedBy(AdvisedStep.RAISE_FILE_LIMIT).ifDiagnosedAs(CauseCode.UNREACHABLE, AdvisedStep.START_AGAIN));
     }
 
     static ActiveFault limited(Scene scene, int percent) throws IOException {

@@ -68,10 +68,12 @@ final class OutageFaults {
         return List.of(
                 slow("a new overlay network drops full-size packets between all members", Victim.CLUSTER,
                         Set.of(CauseCode.SLOW_NETWORK, CauseCode.ONE_WAY), scene -> firewall(scene, scene.cluster().hosts(),
-                                "ip saddr != " + scene.network().ownAddress() + " meta length > 1450 drop")),
+                                "ip saddr != " + scene.network().ownAddress() + " meta length > 1450 drop"))
+                        .repairedBy(AdvisedStep.CORRECT_MTU).ifDiagnosedAs(CauseCode.SLOW_NETWORK, AdvisedStep.REPAIR_NETWORK),
                 slow("fail2ban on a follower bans the leader's address", Victim.FOLLOWER, Set.of(CauseCode.PARTITION, CauseCode.ONE_WAY),
                         scene -> firewall(scene, List.of(scene.victim()),
-                                "ip saddr " + scene.network().address(scene.cluster().awaitLeader().id) + " reject")),
+                                "ip saddr " + scene.network().address(scene.cluster().awaitLeader().id) + " reject"))
+                        .repairedBy(AdvisedStep.OPEN_FIREWALL),
                 slow("an overloaded NAT gateway silently forgets busy connections to a follower", Victim.FOLLOWER,
                         Set.of(CauseCode.LINK_UNSTABLE, CauseCode.ONE_WAY, CauseCode.SLOW_NETWORK), scene -> {
                             ActiveFault gateway = firewall(scene, List.of(scene.victim()),
@@ -79,13 +81,14 @@ final class OutageFaults {
                             // the kernel may not count the bytes of older connections
                             scene.network().resetPeerConnections(scene.victim().id);
                             return gateway;
-                        }),
+                        }).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 slow("the upload of a backup saturates the leader's uplink", Victim.LEADER, Set.of(CauseCode.SLOW_NETWORK),
-                        OutageFaults::saturatedUplink),
+                        OutageFaults::saturatedUplink).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 slow("the leader's IPsec keys expire and are not renewed", Victim.LEADER, Set.of(CauseCode.PARTITION),
-                        OutageFaults::ipsecExpired),
+                        OutageFaults::ipsecExpired).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 slow("a fiber cut moves all peer traffic to a satellite link", Victim.CLUSTER,
-                        Set.of(CauseCode.SLOW_NETWORK, CauseCode.LEADER_UNSTABLE), OutageFaults::satelliteLink));
+                        Set.of(CauseCode.SLOW_NETWORK, CauseCode.LEADER_UNSTABLE), OutageFaults::satelliteLink)
+                        .repairedBy(AdvisedStep.REPAIR_NETWORK).ifDiagnosedAs(CauseCode.LEADER_UNSTABLE, AdvisedStep.READ_LOG));
     }
 
     /// The senders keep the queue of the link filled, which delays each packet by about 150 ms.
@@ -143,7 +146,7 @@ final class OutageFaults {
                             Machine.run("mount", "-o", "remount,errors=remount-ro", mountPoint.toString());
                             Files.writeString(Path.of("/sys/fs/ext4").resolve(device.getFileName()).resolve("trigger_fs_error"), "test");
                             return () -> {};
-                        })),
+                        })).repairedBy(AdvisedStep.REPAIR_FILE_SYSTEM),
                 slow("a core dump fills a follower's volume before the member restarts", Victim.FOLLOWER, Set.of(CauseCode.DISK_FULL),
                         scene -> onOwnVolume(scene, mountPoint -> {
                             Path core = mountPoint.resolve("core");
@@ -154,12 +157,13 @@ final class OutageFaults {
                             scene.victim().startFully();
                             Machine.execute("", fill); // a start may delete log segments that earlier faults left behind
                             return () -> Files.delete(core);
-                        })),
+                        })).repairedBy(AdvisedStep.FREE_SPACE),
                 slow("a cron job compresses the leader's older log segments before a reboot", Victim.LEADER,
                         Set.of(CauseCode.EXITED, CauseCode.LOST_DATA), OutageFaults::compressedSegments).repairedBy(AdvisedStep.REPLACE),
                 slow("the SAN that holds the volumes of all members stops responding", Victim.CLUSTER, Set.of(CauseCode.DISK_STALLED),
-                        scene -> allDisks(scene, DiskFault.Kind.SLOW_SYNC, 14_000)),
-                slow("an image pull uses up the throughput of a follower's volume", Victim.FOLLOWER, SLOW_DISK, OutageFaults::imagePull));
+                        scene -> allDisks(scene, DiskFault.Kind.SLOW_SYNC, 14_000)).repairedBy(AdvisedStep.REPAIR_DISK),
+                slow("an image pull uses up the throughput of a follower's volume", Victim.FOLLOWER, SLOW_DISK, OutageFaults::imagePull)
+                        .repairedBy(AdvisedStep.REPAIR_DISK));
     }
 
     private static ActiveFault compressedSegments(Scene scene) throws IOException, InterruptedException {
@@ -215,9 +219,9 @@ final class OutageFaults {
                             Path group = controlGroup(scene, "memory");
                             Files.writeString(group.resolve("memory.limit_in_bytes"), Integer.toString(16 << 20));
                             return both(started(scene, command -> inGroup(group, command)), () -> dissolve(group));
-                        }),
+                        }).repairedBy(AdvisedStep.READ_LOG),
                 slow("an engineer leaves a debugger attached to the leader", Victim.LEADER, Set.of(CauseCode.PAUSED),
-                        OutageFaults::debugger),
+                        OutageFaults::debugger).repairedBy(AdvisedStep.DETACH_DEBUGGER),
                 slow("both followers are moved to one overcommitted hypervisor", Victim.CLUSTER, Set.of(CauseCode.CPU_STARVED), scene -> {
                     Path group = controlGroup(scene, "cpu");
                     Files.writeString(group.resolve("cpu.cfs_period_us"), "250000");
@@ -226,21 +230,21 @@ final class OutageFaults {
                         enter(group, host.member.pid());
                     }
                     return () -> dissolve(group);
-                }),
+                }).repairedBy(AdvisedStep.GIVE_CPU),
                 slow("systemd keeps restarting a follower whose disk controller is broken", Victim.FOLLOWER,
                         Set.of(CauseCode.EXITED, CauseCode.CRASH_LOOP), scene -> {
                             scene.victim().kill();
                             ActiveFault broken = disk(scene.victim(), DiskFault.Kind.FAIL_SYNC, 0);
                             return both(repeated(_ -> scene.victim().startFully()), both(broken, restart(scene.victim())));
-                        }),
+                        }).repairedBy(AdvisedStep.REPAIR_DISK).ifDiagnosedAs(CauseCode.CRASH_LOOP, AdvisedStep.READ_LOG),
                 slow("two configuration agents keep restarting a follower with SIGTERM", Victim.FOLLOWER, Set.of(CauseCode.CRASH_LOOP),
                         scene -> repeated(_ -> {
                             scene.victim().member.stop();
                             scene.victim().startFully();
                             Thread.sleep(Duration.ofSeconds(2));
-                        })),
+                        })).repairedBy(AdvisedStep.STOP_KILLER),
                 slow("a runaway client creates keys until the store is full", Victim.CLUSTER, Set.of(CauseCode.STORE_FULL),
-                        OutageFaults::runawayClient));
+                        OutageFaults::runawayClient).repairedBy(AdvisedStep.DELETE_KEYS, AdvisedStep.RAISE_QUOTA));
     }
 
     private static ActiveFault debugger(Scene scene) throws IOException {
@@ -288,7 +292,8 @@ final class OutageFaults {
                         Set.of(CauseCode.PEER_PORT_SILENT, CauseCode.HANDSHAKE_REFUSED), scene -> {
                             Host joining = scene.cluster().newHost();
                             return addedAt(scene, joining, joining.location.clientUrl());
-                        }),
+                        }).repairedBy(AdvisedStep.REMOVE_NEW_MEMBER)
+                        .ifDiagnosedAs(CauseCode.HANDSHAKE_REFUSED, AdvisedStep.CORRECT_NEW_MEMBER),
                 // it may exit before it can notify the others
                 slow("a new member's machine is cloned from a follower with its data directory", Victim.CLUSTER,
                         Set.of(CauseCode.EXITED, CauseCode.UNREACHABLE), scene -> {
@@ -298,7 +303,7 @@ final class OutageFaults {
                             scene.other().startFully();
                             scene.cluster().awaitServing(scene.workspace().uniqueName("cloned"));
                             return joinedWith(scene, added(scene), "--data-dir", clone);
-                        }),
+                        }).repairedBy(AdvisedStep.CORRECT_NEW_MEMBER).ifDiagnosedAs(CauseCode.UNREACHABLE, AdvisedStep.REMOVE_NEW_MEMBER),
                 slow("two of four voters crash in the middle of a scale-out to five", Victim.CLUSTER, Set.of(CauseCode.QUORUM_LOST),
                         scene -> {
                             Host fourth = fourthVoter(scene);
@@ -324,11 +329,12 @@ final class OutageFaults {
                                         Map.of("RAFTD_JAVA_OPTS", "-XX:+UseConcMarkSweepGC")));
                             }
                             return all;
-                        }),
+                        }).repairedBy(AdvisedStep.READ_LOG),
                 // repairing either fault makes commits fast again
                 slow("the nearby follower crashes and commits wait for one on another continent", Victim.CLUSTER,
                         Set.of(CauseCode.UNREACHABLE, CauseCode.SLOW_NETWORK),
-                        scene -> both(degrade(scene, List.of(scene.others().getFirst()), 220, 0), killed(List.of(scene.other())))));
+                        scene -> both(degrade(scene, List.of(scene.others().getFirst()), 220, 0), killed(List.of(scene.other()))))
+                        .repairedBy(AdvisedStep.START_AGAIN).ifDiagnosedAs(CauseCode.SLOW_NETWORK, AdvisedStep.REPAIR_NETWORK));
     }
 
     private static List<OperatorFault> harmlessEvents() {

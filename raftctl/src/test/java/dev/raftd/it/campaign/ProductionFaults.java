@@ -45,10 +45,12 @@ final class ProductionFaults {
     private static List<OperatorFault> options() {
         return List.of(
                 slow("a follower listens for clients on localhost only", Victim.FOLLOWER, Set.of(CauseCode.CLIENT_PORT_SILENT),
-                        scene -> option(scene, "--listen-client", "http://127.0.0.1:" + Namespaces.CLIENT_PORT)),
+                        scene -> option(scene, "--listen-client", "http://127.0.0.1:" + Namespaces.CLIENT_PORT))
+                        .repairedBy(AdvisedStep.CORRECT_LISTEN_CLIENT),
                 // it may exit before it can notify the others
                 slow("a follower is started with the --id of another member", Victim.FOLLOWER,
-                        Set.of(CauseCode.EXITED, CauseCode.UNREACHABLE), scene -> option(scene, "--id", Long.toString(scene.other().id))),
+                        Set.of(CauseCode.EXITED, CauseCode.UNREACHABLE), scene -> option(scene, "--id", Long.toString(scene.other().id)))
+                        .repairedBy(AdvisedStep.CORRECT_OPTIONS).ifDiagnosedAs(CauseCode.UNREACHABLE, AdvisedStep.READ_LOG),
                 slow("a rollout of a longer --heartbeat and --election has reached one follower", Victim.CLUSTER, NONE,
                         scene -> started(scene.withVictim(scene.other(), scene.victim()),
                                 command -> with(with(command, "--heartbeat", "250ms"), "--election", "2500ms"))));
@@ -57,18 +59,20 @@ final class ProductionFaults {
     private static List<OperatorFault> networks() {
         return List.of(
                 quick("only the link between the leader and one follower is cut", Victim.FOLLOWER, Set.of(CauseCode.PARTITION),
-                        scene -> cut(scene, List.of(scene.cluster().awaitLeader()), true, true)),
+                        scene -> cut(scene, List.of(scene.cluster().awaitLeader()), true, true)).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 quick("a new firewall policy rejects the peer port on all members", Victim.CLUSTER,
                         Set.of(CauseCode.PARTITION, CauseCode.PEER_PORT_SILENT),
-                        scene -> firewall(scene, scene.cluster().hosts(), "tcp dport " + Namespaces.PEER_PORT + " reject with tcp reset")),
+                        scene -> firewall(scene, scene.cluster().hosts(), "tcp dport " + Namespaces.PEER_PORT + " reject with tcp reset"))
+                        .repairedBy(AdvisedStep.OPEN_FIREWALL),
                 // like a full connection tracking table; replication continues over the existing connections
                 slow("a follower's machine drops new connections and keeps existing ones", Victim.FOLLOWER,
                         Set.of(CauseCode.CLIENT_PORT_SILENT, CauseCode.PEER_PORT_SILENT),
-                        scene -> firewall(scene, List.of(scene.victim()), "tcp flags & (syn | ack) == syn drop")),
+                        scene -> firewall(scene, List.of(scene.victim()), "tcp flags & (syn | ack) == syn drop"))
+                        .repairedBy(AdvisedStep.OPEN_FIREWALL),
                 slow("the leader can send only 512 kbit per second", Victim.LEADER, Set.of(CauseCode.SLOW_NETWORK), scene -> {
                     scene.network().throttle(scene.victim().id);
                     return () -> scene.network().unthrottle(scene.victim().id);
-                }));
+                }).repairedBy(AdvisedStep.REPAIR_NETWORK));
     }
 
     private static List<OperatorFault> intermittentFaults() {
@@ -78,14 +82,16 @@ final class ProductionFaults {
                             scene.victim().kill();
                             Thread.sleep(PHASE);
                             scene.victim().startFully();
-                        })),
+                        })).repairedBy(AdvisedStep.STOP_KILLER).ifDiagnosedAs(CauseCode.UNREACHABLE, AdvisedStep.START_AGAIN)
+                        .ifDiagnosedAs(CauseCode.EXITED, AdvisedStep.START_AGAIN),
                 slow("a follower's virtual machine freezes for 2 s in every 5 s", Victim.FOLLOWER, Set.of(CauseCode.PAUSED),
-                        intermittent(scene -> paused(List.of(scene.victim())))),
+                        intermittent(scene -> paused(List.of(scene.victim())))).repairedBy(AdvisedStep.THAW),
                 slow("a follower's switch port is down for 2 s in every 5 s", Victim.FOLLOWER,
                         Set.of(CauseCode.LINK_UNSTABLE, CauseCode.SLOW_NETWORK, CauseCode.UNREACHABLE),
-                        intermittent(SiteFaults::unplugged)),
+                        intermittent(SiteFaults::unplugged)).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 slow("a follower's disk stalls for 2 s in every 5 s", Victim.FOLLOWER, SLOW_DISK,
-                        intermittent(scene -> disk(scene.victim(), DiskFault.Kind.SLOW_SYNC, (int) PHASE.toMillis()))));
+                        intermittent(scene -> disk(scene.victim(), DiskFault.Kind.SLOW_SYNC, (int) PHASE.toMillis())))
+                        .repairedBy(AdvisedStep.REPAIR_DISK));
     }
 
     /// Injects and ends a fault repeatedly.
@@ -104,10 +110,11 @@ final class ProductionFaults {
                 slow("the leader's disk is slow while a forgotten learner is down", Victim.LEADER, SLOW_DISK, scene -> {
                     ActiveFault learner = MemberChangeFaults.removal(scene, MemberChangeFaults.added(scene));
                     return both(disk(scene.victim(), DiskFault.Kind.SLOW_SYNC, 400), learner);
-                }),
+                }).repairedBy(AdvisedStep.REPAIR_DISK),
                 // a majority is running, but cannot commit
                 slow("a follower's disk fills up while the other follower is down", Victim.FOLLOWER, Set.of(CauseCode.DISK_FULL),
-                        scene -> both(disk(scene.victim(), DiskFault.Kind.FULL, 0), killed(List.of(scene.other())))));
+                        scene -> both(disk(scene.victim(), DiskFault.Kind.FULL, 0), killed(List.of(scene.other()))))
+                        .repairedBy(AdvisedStep.FREE_SPACE, AdvisedStep.START_AGAIN));
     }
 
     private static List<OperatorFault> operations() {
@@ -116,7 +123,7 @@ final class ProductionFaults {
                         Set.of(CauseCode.ALARM, CauseCode.STORE_FULL), scene -> {
                             noSpaceAlarm(scene.victim(), "ACTIVATE");
                             return () -> noSpaceAlarm(scene.victim(), "DEACTIVATE");
-                        }),
+                        }).repairedBy(AdvisedStep.DISARM_ALARM),
                 slow("a backup job saves a snapshot of the leader every 3 s", Victim.CLUSTER, NONE, ProductionFaults::backups),
                 slow("a rolling restart has just finished", Victim.CLUSTER, NONE, scene -> {
                     for (Host host : scene.others()) {

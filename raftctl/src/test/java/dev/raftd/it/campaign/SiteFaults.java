@@ -64,7 +64,7 @@ final class SiteFaults {
                         scene.victim().start();
                         restarted.end();
                     };
-                }));
+                }).repairedBy(AdvisedStep.REPAIR_DISK, AdvisedStep.START_AGAIN));
     }
 
     static ActiveFault both(ActiveFault one, ActiveFault other) {
@@ -76,43 +76,48 @@ final class SiteFaults {
 
     private static List<OperatorFault> networks() {
         return List.of(
-                quick("the network cable of a follower is unplugged", Victim.FOLLOWER, CauseCode.UNREACHABLE, SiteFaults::unplugged),
-                quick("the network cable of the leader is unplugged", Victim.LEADER, Set.of(CauseCode.UNREACHABLE), SiteFaults::unplugged),
+                quick("the network cable of a follower is unplugged", Victim.FOLLOWER, CauseCode.UNREACHABLE, SiteFaults::unplugged)
+                        .repairedBy(AdvisedStep.REPAIR_NETWORK),
+                quick("the network cable of the leader is unplugged", Victim.LEADER, Set.of(CauseCode.UNREACHABLE), SiteFaults::unplugged)
+                        .repairedBy(AdvisedStep.REPAIR_NETWORK),
                 quick("a firewall drops what a follower sends to the leader's peer port", Victim.CLUSTER,
                         Set.of(CauseCode.PEER_PORT_SILENT, CauseCode.ONE_WAY),
                         scene -> firewall(scene, List.of(scene.victim()), "ip saddr " + scene.network().address(scene.other().id)
-                                + " tcp dport " + Namespaces.PEER_PORT + " drop")),
+                                + " tcp dport " + Namespaces.PEER_PORT + " drop")).repairedBy(AdvisedStep.OPEN_FIREWALL),
                 slow("packets of more than 1000 bytes do not arrive at a follower", Victim.FOLLOWER,
                         Set.of(CauseCode.SLOW_NETWORK, CauseCode.ONE_WAY),
-                        scene -> firewall(scene, List.of(scene.victim()), "meta length > 1000 drop")),
+                        scene -> firewall(scene, List.of(scene.victim()), "meta length > 1000 drop")).repairedBy(AdvisedStep.CORRECT_MTU)
+                        .ifDiagnosedAs(CauseCode.SLOW_NETWORK, AdvisedStep.REPAIR_NETWORK),
                 slow("a fifth of a follower's packets is lost", Victim.FOLLOWER, Set.of(CauseCode.SLOW_NETWORK),
-                        scene -> degrade(scene, List.of(scene.victim()), 0, 20)),
+                        scene -> degrade(scene, List.of(scene.victim()), 0, 20)).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 slow("packets of all members are delayed by 150 ms", Victim.CLUSTER, Set.of(CauseCode.SLOW_NETWORK),
-                        scene -> degrade(scene, scene.cluster().hosts(), 150, 0)),
+                        scene -> degrade(scene, scene.cluster().hosts(), 150, 0)).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 slow("large values are sent to a follower over a slow link", Victim.FOLLOWER,
                         Set.of(CauseCode.SEND_QUEUE_FULL, CauseCode.SLOW_NETWORK), scene -> {
                             scene.network().limitInboundRate(scene.victim().id, 256);
                             return () -> scene.network().limitInboundRate(scene.victim().id, 0);
-                        }),
+                        }).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 quick("the operator's machine reaches one member only", Victim.CLUSTER, Set.of(CauseCode.CLIENT_PORT_SILENT),
-                        scene -> firewall(scene, scene.others(), "ip saddr " + scene.network().ownAddress() + " drop")),
+                        scene -> firewall(scene, scene.others(), "ip saddr " + scene.network().ownAddress() + " drop"))
+                        .repairedBy(AdvisedStep.OPEN_FIREWALL),
                 quick("the operator's machine reaches only a member that is cut off", Victim.CLUSTER, Set.of(CauseCode.ISOLATED), scene -> {
                     scene.endpoints().removeIf(url -> !url.equals(scene.victim().location.clientUrl()));
                     return both(firewall(scene, scene.others(), "ip saddr " + scene.network().ownAddress() + " drop"),
                             OperatorFaults.cut(scene, scene.others(), true, true));
-                }));
+                }).repairedBy(AdvisedStep.ASK_ELSEWHERE));
     }
 
     private static List<OperatorFault> repetitions() {
         return List.of(
                 slow("the connections to a follower break every second", Victim.FOLLOWER, Set.of(CauseCode.LINK_UNSTABLE),
-                        scene -> repeated(_ -> scene.network().resetPeerConnections(scene.victim().id))),
+                        scene -> repeated(_ -> scene.network().resetPeerConnections(scene.victim().id)))
+                        .repairedBy(AdvisedStep.REPAIR_NETWORK),
                 slow("a script transfers the leadership every second", Victim.CLUSTER,
                         Set.of(CauseCode.LEADER_UNSTABLE, CauseCode.TRANSFER_IN_PROGRESS), scene -> repeated(number -> {
                             List<Host> hosts = scene.cluster().hosts();
                             long next = hosts.get(number % hosts.size()).id;
                             scene.cluster().send(member -> member.post(Paths.TRANSFER, "{\"to\":" + next + "}"));
-                        })));
+                        })).repairedBy(AdvisedStep.STOP_TRANSFERS).ifDiagnosedAs(CauseCode.TRANSFER_IN_PROGRESS, AdvisedStep.WAIT));
     }
 
     interface Repetition {
@@ -162,7 +167,7 @@ final class SiteFaults {
     private static List<OperatorFault> machines() {
         return List.of(
                 slow("a follower's disk hangs", Victim.FOLLOWER, Set.of(CauseCode.DISK_STALLED),
-                        scene -> disk(scene.victim(), DiskFault.Kind.SLOW_SYNC, 15_000)),
+                        scene -> disk(scene.victim(), DiskFault.Kind.SLOW_SYNC, 15_000)).repairedBy(AdvisedStep.REPAIR_DISK),
                 quick("all disks take 400 ms for a sync", Victim.CLUSTER, SLOW_DISK, scene -> {
                     for (Host host : scene.cluster().hosts()) {
                         disk(host, DiskFault.Kind.SLOW_SYNC, 400);
@@ -172,7 +177,7 @@ final class SiteFaults {
                             host.disk(DiskFault.NONE);
                         }
                     };
-                }),
+                }).repairedBy(AdvisedStep.REPAIR_DISK),
                 slow("all members get 5 % of a processor", Victim.CLUSTER, Set.of(CauseCode.CPU_STARVED), scene -> {
                     List<ActiveFault> endings = new ArrayList<>();
                     for (Host host : scene.cluster().hosts()) {
@@ -183,7 +188,7 @@ final class SiteFaults {
                             ending.end();
                         }
                     };
-                }),
+                }).repairedBy(AdvisedStep.GIVE_CPU),
                 quick("a follower's clock is an hour ahead", Victim.CLUSTER, NONE, scene -> clock(scene, HOUR_MILLIS)),
                 slow("the leader's clock is an hour behind", Victim.CLUSTER, NONE,
                         scene -> clock(scene.withVictim(scene.cluster().awaitLeader(), scene.other()), -HOUR_MILLIS)));
@@ -200,7 +205,7 @@ final class SiteFaults {
                     ActiveFault few = StartFaults.option(scene, "--max-connections", "20");
                     scene.cluster().awaitServing("few-connections");
                     return both(connected(scene.victim(), 40, ""), few);
-                }),
+                }).repairedBy(AdvisedStep.CLOSE_CONNECTIONS),
                 slow("a follower has 1000 watches that nothing reads", Victim.CLUSTER, NONE,
                         scene -> connected(scene.victim(), 1000, "GET " + Paths.WATCH + "?prefix=load HTTP/1.1\r\nHost: raftd\r\n\r\n")),
                 slow("the endpoints belong to two clusters", Victim.CLUSTER, Set.of(CauseCode.WRONG_CLUSTER), scene -> {
@@ -211,7 +216,7 @@ final class SiteFaults {
                     foreign.awaitStartOrExit();
                     scene.endpoints().add(location.clientUrl());
                     return foreign::close;
-                }),
+                }).repairedBy(AdvisedStep.CORRECT_ENDPOINTS),
                 quick("one endpoint is wrong", Victim.CLUSTER, NONE, scene -> {
                     scene.endpoints().add(scene.victim().location.clientUrl().replace(":" + Namespaces.CLIENT_PORT, ":2399"));
                     return () -> {};

@@ -35,15 +35,18 @@ final class StartFaults {
         return List.of(
                 quick("a follower is started with another --cluster-token and a new data directory", Victim.FOLLOWER,
                         Set.of(CauseCode.PEERS_DIFFER, CauseCode.WRONG_CLUSTER),
-                        scene -> started(scene, command -> with(with(command, "--cluster-token", "other"), "--data-dir", fresh(scene)))),
+                        scene -> started(scene, command -> with(with(command, "--cluster-token", "other"), "--data-dir", fresh(scene))))
+                        .repairedBy(AdvisedStep.RESTORE_DATA_DIRECTORY),
                 slow("a follower is started with --listen-client and --listen-peer swapped", Victim.FOLLOWER,
-                        Set.of(CauseCode.PEER_PORT_SILENT, CauseCode.HANDSHAKE_REFUSED), StartFaults::portsSwapped),
+                        Set.of(CauseCode.PEER_PORT_SILENT, CauseCode.HANDSHAKE_REFUSED), StartFaults::portsSwapped)
+                        .repairedBy(AdvisedStep.CORRECT_LISTEN_PEER),
                 // the others know the new URL, so raftctl finds the member there
                 quick("a follower is started with another --listen-client", Victim.CLUSTER,
                         Set.of(CauseCode.NOTHING_WAITS, CauseCode.IN_FLIGHT),
                         scene -> option(scene, "--listen-client", otherPort(scene.victim().location.clientUrl()))),
                 slow("a follower is started with an option that does not exist", Victim.FOLLOWER,
-                        Set.of(CauseCode.UNREACHABLE, CauseCode.EXITED), scene -> option(scene, "--hearbeat", "100ms")),
+                        Set.of(CauseCode.UNREACHABLE, CauseCode.EXITED), scene -> option(scene, "--hearbeat", "100ms"))
+                        .repairedBy(AdvisedStep.CORRECT_OPTIONS).ifDiagnosedAs(CauseCode.UNREACHABLE, AdvisedStep.READ_LOG),
                 quick("a follower is started with a copy of another member's data", Victim.FOLLOWER,
                         Set.of(CauseCode.EXITED, CauseCode.LOST_DATA), scene -> {
                             String copy = fresh(scene);
@@ -51,14 +54,15 @@ final class StartFaults {
                             copy(data(scene.other()), Path.of(copy));
                             scene.other().startFully();
                             return option(scene, "--data-dir", copy);
-                        }),
+                        }).repairedBy(AdvisedStep.RESTORE_DATA_DIRECTORY),
                 slow("the data directories of two followers are swapped", Victim.CLUSTER, Set.of(CauseCode.QUORUM_LOST), scene -> {
                     swapData(scene);
                     return () -> swapData(scene);
-                }),
+                }).repairedBy(AdvisedStep.RESTORE_DATA_DIRECTORY),
                 slow("a follower is started with an older copy of its data", Victim.FOLLOWER, Set.of(CauseCode.LOST_DATA),
                         StartFaults::rolledBack).repairedBy(AdvisedStep.REPLACE),
-                slow("a follower may not read its data directory", Victim.FOLLOWER, Set.of(CauseCode.EXITED), StartFaults::forbidden),
+                slow("a follower may not read its data directory", Victim.FOLLOWER, Set.of(CauseCode.EXITED), StartFaults::forbidden)
+                        .repairedBy(AdvisedStep.MAKE_WRITABLE),
                 quick("a follower is started on a read-only file system", Victim.FOLLOWER, Set.of(CauseCode.EXITED), scene -> {
                     String dir = data(scene.victim()).toString();
                     scene.victim().kill();
@@ -70,22 +74,26 @@ final class StartFaults {
                         Machine.run("umount", dir);
                         scene.victim().start();
                     };
-                }),
+                }).repairedBy(AdvisedStep.REPAIR_FILE_SYSTEM),
                 // a process without free memory may exit before it can notify the others
                 slow("a follower has a heap of 24 MiB", Victim.FOLLOWER,
                         Set.of(CauseCode.MEMORY_SHORT, CauseCode.EXITED, CauseCode.UNREACHABLE),
-                        scene -> started(scene, command -> command, Map.of("RAFTD_JAVA_OPTS", "-Xms16m -Xmx24m"))),
-                slow("the store reaches the quota of a follower", Victim.CLUSTER, Set.of(CauseCode.STORE_FULL), StartFaults::storeFull),
+                        scene -> started(scene, command -> command, Map.of("RAFTD_JAVA_OPTS", "-Xms16m -Xmx24m")))
+                        .repairedBy(AdvisedStep.ENLARGE_HEAP).ifDiagnosedAs(CauseCode.UNREACHABLE, AdvisedStep.READ_LOG),
+                slow("the store reaches the quota of a follower", Victim.CLUSTER, Set.of(CauseCode.STORE_FULL), StartFaults::storeFull)
+                        .repairedBy(AdvisedStep.RAISE_QUOTA),
                 slow("a follower can open only 40 files", Victim.FOLLOWER,
                         Set.of(CauseCode.EXITED, CauseCode.UNREACHABLE, CauseCode.CLIENT_PORT_SILENT),
-                        scene -> started(scene, command -> runBy(command, "prlimit", "--nofile=40:40"))),
+                        scene -> started(scene, command -> runBy(command, "prlimit", "--nofile=40:40")))
+                        .repairedBy(AdvisedStep.RAISE_FILE_LIMIT).ifDiagnosedAs(CauseCode.UNREACHABLE, AdvisedStep.READ_LOG),
                 slow("a member of a new cluster uses a follower's addresses", Victim.FOLLOWER,
                         Set.of(CauseCode.WRONG_CLUSTER, CauseCode.PEERS_DIFFER), scene -> started(scene, command -> with(
                                 with(command, "--peers", scene.victim().id + "=" + scene.victim().location.advertisedPeerUrl()),
                                 "--data-dir",
-                                fresh(scene)))),
+                                fresh(scene)))).repairedBy(AdvisedStep.RESTORE_DATA_DIRECTORY),
                 slow("the disk of a follower has room for 8 MiB more", Victim.FOLLOWER, Set.of(CauseCode.DISK_FULL),
-                        scene -> onOwnDisk(scene, files -> "size=" + (files.stream().mapToLong(File::length).sum() + (8 << 20)))),
+                        scene -> onOwnDisk(scene, files -> "size=" + (files.stream().mapToLong(File::length).sum() + (8 << 20))))
+                        .repairedBy(AdvisedStep.FREE_SPACE),
                 slow("the disk of a follower has no inodes left", Victim.FOLLOWER, Set.of(CauseCode.DISK_FULL),
                         scene -> {
                             ActiveFault disk = onOwnDisk(scene, files -> "nr_inodes=" + (files.size() + 4));
@@ -94,7 +102,7 @@ final class StartFaults {
                                 scene.other().member.put("inodes", "x".repeat(QUOTA_BYTES / 2), "inodes-" + i);
                             }
                             return disk;
-                        }));
+                        }).repairedBy(AdvisedStep.FREE_SPACE));
     }
 
     /// Starts the victim with one option set to another value.
