@@ -42,7 +42,8 @@ final class MemberTrouble {
         if (!half.isReached(id -> isRunning.test(id) || !isDown(id))) {
             // a firewall on this machine that rejects connections looks the same
             boolean isUnconfirmed = state.members().size() == 1 && half.voters().stream().allMatch(id -> state.exit(id).isEmpty());
-            return new Cause(CauseCode.QUORUM_LOST, 0, "too few voters " + (isUnconfirmed ? "seem to be" : "are") + " running: " + arithmetic,
+            return new Cause(CauseCode.QUORUM_LOST, 0,
+                    "too few voters " + (isUnconfirmed ? "seem to be" : "are") + " running: " + arithmetic,
                     (isUnconfirmed ? "only one member answered, so confirm this on the other machines; then " : "")
                             + CauseCode.QUORUM_LOST.next(),
                     evidence, 0);

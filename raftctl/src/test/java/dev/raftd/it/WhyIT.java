@@ -106,7 +106,7 @@ final class WhyIT {
         try (RealCluster cluster = new RealCluster(dir, 3)) {
             Member leader = cluster.awaitLeader();
             Process flood = new ProcessBuilder(Dist.command("raftctl", "bench", "put", "--grpc", "-e", leader.clientUrl, "--clients", "128",
-                    "--value-size", "512KiB", "--keys", "8", "--duration", "10m")).redirectErrorStream(true)
+                    "--size", "500000", "--keys", "8", "--duration", "10m")).redirectErrorStream(true)
                     .redirectOutput(dir.resolve("bench.txt").toFile()).start();
             try {
                 cluster.await("the write load to be reported",

@@ -224,6 +224,8 @@ final class DiagnosisIT {
         List<FirstDiagnosis> wrong = all.stream().filter(d -> !d.isRight()).toList();
         String summary = (all.size() - wrong.size()) + " of " + all.size() + " first diagnoses were right; wrong: " + wrong;
         System.out.println(summary);
+        all.stream().filter(d -> !d.printedFirst().equals(d.cause()))
+                .forEach(d -> System.out.println("ignored " + d.printedFirst() + " before " + d));
         assertThat(wrong.stream().filter(d -> IS_COMPLETE || d.load() == null).count()).as(summary)
                 .isLessThanOrEqualTo(all.size() * WRONG_PERCENT_MAX / 100);
     }

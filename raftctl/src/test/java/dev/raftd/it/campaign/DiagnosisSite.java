@@ -36,8 +36,9 @@ final class DiagnosisSite implements AutoCloseable {
 
     /// The first diagnosis of a fault.
     ///
-    /// @param load the load of the machine if it may explain a wrong diagnosis, otherwise null
-    record FirstDiagnosis(String fault, String cause, boolean isRight, @Nullable String load) {
+    /// @param printedFirst the cause that was printed first; differs from `cause` if the test ignored it
+    /// @param load         the load of the machine if it may explain a wrong diagnosis, otherwise null
+    record FirstDiagnosis(String fault, String cause, String printedFirst, boolean isRight, @Nullable String load) {
         @Override
         public String toString() {
             return "'" + fault + "' was diagnosed as " + cause + (load == null ? "" : " while " + load);
@@ -118,7 +119,7 @@ final class DiagnosisSite implements AutoCloseable {
             JsonNode cause = first(diagnosis, fault.expected());
             List<AdvisedStep> steps = fault.adviceFor(code(cause));
             for (AdvisedStep step : steps) {
-                step.requireAdvised(fault.name(), diagnosis.get("causes").findValuesAsText("next"));
+                step.requireAdvised(fault.name(), advice(diagnosis, fault.expected()));
                 step.run(scene, cause.get("member").asLong());
                 isActive &= !step.changesMembers();
             }
@@ -152,7 +153,8 @@ final class DiagnosisSite implements AutoCloseable {
             boolean isRight = (fault.expected().contains(code(first)) || isTolerated && isHealthy(diagnosis))
                     && (member == 0 || first.get("member").asLong() == member);
             if (reported.isEmpty()) {
-                firstDiagnoses.add(new FirstDiagnosis(fault.name(), cause, isRight, load.isBusy() ? load.toString() : null));
+                firstDiagnoses.add(new FirstDiagnosis(fault.name(), cause, name(diagnosis.get("causes").get(0)), isRight,
+                        load.isBusy() ? load.toString() : null));
                 if (!isRight) {
                     System.out.println("wrong first diagnosis of '" + fault.name() + "': " + diagnosis.get("causes"));
                 }
@@ -241,6 +243,13 @@ final class DiagnosisSite implements AutoCloseable {
             }
         }
         return diagnosis.get("causes").get(0);
+    }
+
+    /// The next steps of the causes that concern the current fault.
+    private static List<String> advice(JsonNode diagnosis, Set<CauseCode> expected) {
+        return diagnosis.get("causes").valueStream()
+                .filter(cause -> expected.contains(code(cause)) || !OF_EARLIER_FAULTS.contains(code(cause)))
+                .map(cause -> cause.get("next").asText()).toList();
     }
 
     private boolean isHealthy(JsonNode diagnosis) {

@@ -144,7 +144,8 @@ final class FieldFaults {
                         .repairedBy(AdvisedStep.REPAIR_NETWORK, AdvisedStep.START_AGAIN),
                 quick("a follower's disk takes 300 ms for a sync and its clock is ten minutes behind", Victim.FOLLOWER, SLOW_DISK,
                         scene -> both(clock(scene, -Duration.ofMinutes(10).toMillis()),
-                                disk(scene.victim(), DiskFault.Kind.SLOW_SYNC, 300))).repairedBy(AdvisedStep.REPAIR_DISK),
+                                disk(scene.victim(), DiskFault.Kind.SLOW_SYNC, 300)))
+                        .repairedBy(AdvisedStep.REPAIR_DISK),
                 // the blocked client port does not reduce the fault tolerance, so the disk matters more
                 quick("a follower's disk is full while the other follower's client port is blocked", Victim.FOLLOWER,
                         Set.of(CauseCode.DISK_FULL), scene -> both(disk(scene.victim(), DiskFault.Kind.FULL, 0),

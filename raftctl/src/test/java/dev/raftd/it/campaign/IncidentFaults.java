@@ -363,7 +363,8 @@ final class IncidentFaults {
                         }).repairedBy(AdvisedStep.REPAIR_NETWORK, AdvisedStep.START_AGAIN),
                 quick("both followers share an overloaded storage array", Victim.CLUSTER, SLOW_DISK,
                         scene -> both(disk(scene.others().getFirst(), DiskFault.Kind.SLOW_SYNC, 250),
-                                disk(scene.others().getLast(), DiskFault.Kind.SLOW_SYNC, 350))).repairedBy(AdvisedStep.REPAIR_DISK));
+                                disk(scene.others().getLast(), DiskFault.Kind.SLOW_SYNC, 350)))
+                        .repairedBy(AdvisedStep.REPAIR_DISK));
     }
 
     private static List<OperatorFault> harmlessEvents() {

@@ -83,7 +83,8 @@ final class SiteFaults {
                 quick("a firewall drops what a follower sends to the leader's peer port", Victim.CLUSTER,
                         Set.of(CauseCode.PEER_PORT_SILENT, CauseCode.ONE_WAY),
                         scene -> firewall(scene, List.of(scene.victim()), "ip saddr " + scene.network().address(scene.other().id)
-                                + " tcp dport " + Namespaces.PEER_PORT + " drop")).repairedBy(AdvisedStep.OPEN_FIREWALL),
+                                + " tcp dport " + Namespaces.PEER_PORT + " drop"))
+                        .repairedBy(AdvisedStep.OPEN_FIREWALL),
                 slow("packets of more than 1000 bytes do not arrive at a follower", Victim.FOLLOWER,
                         Set.of(CauseCode.SLOW_NETWORK, CauseCode.ONE_WAY),
                         scene -> firewall(scene, List.of(scene.victim()), "meta length > 1000 drop")).repairedBy(AdvisedStep.CORRECT_MTU)

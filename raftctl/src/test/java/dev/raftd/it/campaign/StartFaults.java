@@ -90,7 +90,8 @@ final class StartFaults {
                         Set.of(CauseCode.WRONG_CLUSTER, CauseCode.PEERS_DIFFER), scene -> started(scene, command -> with(
                                 with(command, "--peers", scene.victim().id + "=" + scene.victim().location.advertisedPeerUrl()),
                                 "--data-dir",
-                                fresh(scene)))).repairedBy(AdvisedStep.RESTORE_DATA_DIRECTORY),
+                                fresh(scene))))
+                        .repairedBy(AdvisedStep.RESTORE_DATA_DIRECTORY),
                 slow("the disk of a follower has room for 8 MiB more", Victim.FOLLOWER, Set.of(CauseCode.DISK_FULL),
                         scene -> onOwnDisk(scene, files -> "size=" + (files.stream().mapToLong(File::length).sum() + (8 << 20))))
                         .repairedBy(AdvisedStep.FREE_SPACE),

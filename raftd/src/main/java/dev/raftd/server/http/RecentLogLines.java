@@ -68,6 +68,8 @@ public final class RecentLogLines extends AppenderBase<ILoggingEvent> {
     static RecentLogLines ofThisProcess() {
         ILoggerFactory factory = LoggerFactory.getILoggerFactory();
         return factory instanceof LoggerContext context
-                && context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender(NAME) instanceof RecentLogLines recent ? recent : new RecentLogLines();
+                && context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender(NAME) instanceof RecentLogLines recent
+                        ? recent
+                        : new RecentLogLines();
     }
 }
