@@ -35,7 +35,7 @@ public record IncidentsResponse(long id, List<Incident> incidents, List<LoadSamp
         }
     }
 
-    /// The highest measurements of ten seconds.
+    /// Peak values over a ten-second interval.
     ///
     /// @param syncMillis the longest log sync
     public record LoadSample(long atMillis, long syncMillis, List<LinkSample> links) {

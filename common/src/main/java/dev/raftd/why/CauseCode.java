@@ -62,8 +62,8 @@ public enum CauseCode {
     LOG_WRITER_QUEUE("if it persists, check that member's disk: it is too slow for the load"),
     TOO_MANY_WRITES("find the client that writes the most ('raftctl log' shows the most recently written keys), and slow it down"),
     CRASH_LOOP(
-            "look for the reason in 'raftctl why --since 10m' and in that member's log file; "
-                    + "if it did not fail by itself, stop the program that kills or restarts it"),
+            "look for the reason in 'raftctl why --since 10m' and in the log files; "
+                    + "if the member did not fail by itself, stop the program that kills or restarts it"),
     LINK_UNSTABLE("check the network, firewalls and proxies between the two members; their logs show why each connection ended"),
     LEADER_UNSTABLE(
             "run 'raftctl why --since 10m' to see why each leader was lost; "
@@ -76,7 +76,7 @@ public enum CauseCode {
     APPLY_BEHIND("wait for that member to apply its entries"),
     BEHIND("wait for it to catch up"),
     CLIENT_PORT_SILENT(
-            "send requests to the other members; check the network and the firewalls to that URL, "
+            "send requests to the other members; check the network and the firewalls on the path to that URL, "
                     + "and the member's --listen-client, open-file limit and CPU"),
     NOT_A_VOTER("nothing: a quorum does not need this member"),
 

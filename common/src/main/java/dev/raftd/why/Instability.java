@@ -14,7 +14,7 @@ import java.util.Set;
 /// Detects processes, leaders and connections that fail repeatedly. The cluster looks healthy between failures, so its current state
 /// alone does not reveal the problem.
 record Instability(ClusterState state) {
-    /// Failures per minute that count as instability. A rolling restart stays below this number.
+    /// Failures per minute that count as instability.
     private static final int REPEATED_MIN = 5;
     /// A process or connection that has lasted this long counts as stable again.
     private static final long STABLE_MILLIS = 20_000;
@@ -34,7 +34,7 @@ record Instability(ClusterState state) {
         repeated.addAll(links(loops));
         crashingLeaders().ifPresent(repeated::addFirst);
         int changes = leaderChanges();
-        if (changes >= REPEATED_MIN) {
+        if (isLeaderUnstable()) {
             repeated.add(Cause.of(CauseCode.LEADER_UNSTABLE, 0, "the leader changed " + changes + " times in the last minute",
                     state.members().stream().map(Instability::leaderChangesLine).toList()));
         }
@@ -45,16 +45,21 @@ record Instability(ClusterState state) {
         return state.members().stream().mapToInt(Evidence::leaderChanges).max().orElse(0);
     }
 
+    /// A rolling restart changes the leader at most once per voter.
+    private boolean isLeaderUnstable() {
+        return leaderChanges() >= Math.max(REPEATED_MIN, state.voters().size() + 1);
+    }
+
     /// Each new leader crashes, so the restarts are spread over the members. A rolling restart starts each member only once.
     private Optional<Cause> crashingLeaders() {
         int starts = state.members().stream().mapToInt(Evidence::starts).sum();
         long restarted = state.members().stream().filter(e -> e.starts() > 0).count();
         boolean isOngoing = state.members().stream().anyMatch(e -> e.status() != null && e.status().uptimeMillis() < STABLE_MILLIS);
-        return leaderChanges() >= REPEATED_MIN && restarted > 1 && starts - restarted > 1 && isOngoing && crashLoops().isEmpty()
+        return isLeaderUnstable() && restarted > 1 && starts - restarted > 1 && isOngoing && crashLoops().isEmpty()
                 ? Optional.of(Cause.of(CauseCode.CRASH_LOOP, 0,
-                        "each new leader probably crashes: in the last minute, the leader changed " + leaderChanges()
+                        "each new leader probably crashes or is restarted: in the last minute, the leader changed " + leaderChanges()
                                 + " times and members started " + starts + " times",
-                        state.members().stream().map(e -> MemberIds.member(e.id()) + ": " + e.starts() + " starts").toList()))
+                        state.members().stream().map(e -> MemberIds.member(e.id()) + ": starts in the last minute: " + e.starts()).toList()))
                 : Optional.empty();
     }
 

@@ -133,7 +133,7 @@ public final class Why {
         } else if (first.code() == CauseCode.CLIENT_PORT_SILENT) {
             answer = "the leader did not answer, and may have stopped";
         } else if (state.members().size() == 1 && state.voters().size() > 1) {
-            answer = "the only member that answered has no leader, so it cannot commit entries or confirm reads";
+            answer = "the only member that answered does not know of a leader, so it cannot commit entries or confirm reads";
         }
         if (!(question instanceof WhyQuestion.AboutEntry(long index))) {
             return answer;

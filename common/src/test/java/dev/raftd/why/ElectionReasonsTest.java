@@ -47,7 +47,7 @@ class ElectionReasonsTest extends ThreeMembers {
         three.link(1, "connection_refused", "").link(2, "connection_refused", "");
         Diagnosis unconfirmed = why(new WhyQuestion.Newest(),
                 List.of(silent(1, SilentMember.FailureKind.REFUSED), silent(2, SilentMember.FailureKind.REFUSED)), three);
-        assertThat(unconfirmed.answer()).startsWith("the only member that answered has no leader");
+        assertThat(unconfirmed.answer()).startsWith("the only member that answered does not know of a leader");
         Cause refused = unconfirmed.first();
         assertThat(refused.sentence()).startsWith("too few voters seem to be running");
         assertThat(refused.code()).isEqualTo(CauseCode.QUORUM_LOST);

@@ -85,6 +85,15 @@ class InstabilityTest extends ThreeMembers {
     }
 
     @Test
+    void aRollingRestartOfFiveVotersIsNotInstability() {
+        one.votersOutgoing = two.votersOutgoing = three.votersOutgoing = List.of(1L, 2L, 3L, 4L, 5L);
+        two.leaderChanges = 5;
+        assertThat(newest().causes()).extracting(Cause::code).doesNotContain(CauseCode.LEADER_UNSTABLE);
+        two.leaderChanges = 6;
+        assertThat(newest().causes()).extracting(Cause::code).contains(CauseCode.LEADER_UNSTABLE);
+    }
+
+    @Test
     void restartsThatFollowTheLeadershipAreACrashLoop() {
         two.leaderChanges = 6;
         two.uptimeMillis = 4_000;
@@ -94,7 +103,7 @@ class InstabilityTest extends ThreeMembers {
         assertThat(newest().causes()).extracting(Cause::code, Cause::member).containsExactly(tuple(CauseCode.CRASH_LOOP, 0L),
                 tuple(CauseCode.LEADER_UNSTABLE, 0L));
         assertThat(newest().first().sentence())
-                .isEqualTo("each new leader probably crashes: in the last minute, the leader changed 6 times and members started 6 times");
+                .isEqualTo("each new leader probably crashes or is restarted: in the last minute, " + "the leader changed 6 times and members started 6 times");
         one.linkSinceMillis = two.linkSinceMillis = 1_000;
         two.link(3, "connection_refused", "");
         assertThat(causesIfThreeIsDown()).extracting(Cause::code).as("the latest victim").startsWith(CauseCode.CRASH_LOOP);

@@ -118,8 +118,8 @@ final class EtcdctlIT {
             assertThat(why("--lock", "why/lock")).startsWith("why/lock is held by ").contains(lease);
             assertThat(why("--lease", lease)).contains("unless its client renews it");
         }
-        try (Running watcher = new Running("watch", "why/key", "--rev", "1")) {
-            etcdctl("put", "why/key", "first");
+        String revision = revision(etcdctl("put", "why/key", "first", "-w", "json"));
+        try (Running watcher = new Running("watch", "why/key", "--rev=" + revision)) {
             watcher.await("first");
             Dist.run("", List.of("kill", "-STOP", Long.toString(watcher.process.pid())));
             try {

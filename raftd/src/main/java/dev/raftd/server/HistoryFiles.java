@@ -7,7 +7,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a member's history, such as its incidents, in its data directory, so that they survive a restart. These records are only for
+/// Keeps a member's history, such as its incidents, in its data directory, so that it survives a restart. These records are only for
 /// display, so failures are logged and ignored. Thread-safe.
 final class HistoryFiles {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryFiles.class);

@@ -122,6 +122,9 @@ public final class Raftd {
             .newSingleThreadScheduledExecutor(Thread.ofVirtual().name("timer").factory());
     private final ScheduledExecutorService checks = Executors
             .newSingleThreadScheduledExecutor(Thread.ofVirtual().name("hash-check").factory());
+    /// Separate from `checks`, so that a stalled disk does not stop the recording of incidents.
+    private final ScheduledExecutorService saves = Executors
+            .newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("history").factory());
 
     /// Runs until the process is stopped or a fatal error occurs; both terminate the process.
     ///
@@ -288,14 +291,12 @@ public final class Raftd {
     }
 
     private void scheduleIncidentTasks(Inspector inspector) {
-        // if each new leader crashes, no process lives until the next save of the incidents
-        HistoryFiles urgentFiles = new HistoryFiles(dir, inspector.urgentRecords());
-        urgentFiles.restore();
-        checks.scheduleWithFixedDelay(new RepeatedTask("the incident check", () -> {
-            sample(inspector);
-            urgentFiles.save();
-        }), 1, 1, TimeUnit.SECONDS);
-        checks.scheduleWithFixedDelay(new RepeatedTask("saving the incidents", historyFiles::save), SAVE_SECONDS, SAVE_SECONDS,
+        HistoryFiles leaderFile = new HistoryFiles(dir, inspector.leaderRecords());
+        leaderFile.restore();
+        checks.scheduleWithFixedDelay(new RepeatedTask("the incident check", () -> sample(inspector)), 1, 1, TimeUnit.SECONDS);
+        // saved every second, because a crashing leader may not survive until the incidents are saved
+        saves.scheduleWithFixedDelay(new RepeatedTask("saving the leader changes", leaderFile::save), 1, 1, TimeUnit.SECONDS);
+        saves.scheduleWithFixedDelay(new RepeatedTask("saving the incidents", historyFiles::save), SAVE_SECONDS, SAVE_SECONDS,
                 TimeUnit.SECONDS);
     }
 
@@ -608,6 +609,7 @@ public final class Raftd {
             LOG.info("stopping");
             clients.drain();
             checks.shutdownNow();
+            saves.shutdownNow();
             timer.shutdownNow();
             threads.close();
             if (recordings != null) {

@@ -26,7 +26,7 @@ public final class WhyView {
         out.line(diagnosis.healthy() ? Style.GOOD : Style.BAD, Printable.line(diagnosis.answer()));
         diagnosis.quorum().forEach(line -> out.line("  " + Printable.line(line)));
         if (diagnosis.healthy() && diagnosis.first().code() == CauseCode.IN_FLIGHT) {
-            out.line(Style.GOOD, Printable.line("nothing is wrong: " + diagnosis.first().sentence()));
+            out.line(Style.GOOD, Printable.line("in progress: " + diagnosis.first().sentence() + "; " + diagnosis.first().next()));
         } else if (!diagnosis.healthy() || diagnosis.first().code() != CauseCode.NOTHING_WAITS) {
             printFirstCause(diagnosis.first(), out);
         }

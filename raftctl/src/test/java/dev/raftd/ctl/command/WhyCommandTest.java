@@ -54,7 +54,7 @@ class WhyCommandTest {
         assertThat(two.requests()).hasSize(1);
         assertThat(run.out())
                 .startsWith(
-                        "entry 122, the newest, is not committed\n  needs 2 of {1,2}; has {1}\nnothing is wrong: member 2 is writing ")
+                        "entry 122, the newest, is not committed\n  needs 2 of {1,2}; has {1}\nin progress: member 2 is writing ")
                 .doesNotContain("cause")
                 .contains(
                         "\nVOTER  DONE  REASON     DETAIL\n1      yes   -          it has the entry and is the leader\n2      no    in_flight  ")

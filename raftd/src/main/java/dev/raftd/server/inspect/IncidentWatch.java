@@ -20,7 +20,6 @@ final class IncidentWatch {
     private static final String NO_LEADER = "no_leader";
     private static final String MEMORY_SHORT = "memory_short";
     private static final String CPU_STARVED = "cpu_starved";
-    private static final long SAMPLE_MILLIS = 1_000;
 
     private final long self;
     private final long tickMillis;
@@ -29,6 +28,7 @@ final class IncidentWatch {
     /// Incidents that have not ended, by code and member.
     private Map<String, Incident> ongoing = new HashMap<>();
     private @Nullable Observation lastObservation;
+    private long lastMillis;
     /// Read by any thread.
     private final Map<String, Long> losses = new ConcurrentHashMap<>();
 
@@ -50,6 +50,7 @@ final class IncidentWatch {
         }
         updateIncidents(now, alarms, syncMillis, nowMillis);
         lastObservation = now;
+        lastMillis = nowMillis;
     }
 
     private void recordLeaderChange(Observation previous, Observation now, long nowMillis) {
@@ -101,7 +102,7 @@ final class IncidentWatch {
             } else if (!link.connected() && !link.cause().equals("connecting")) {
                 current.add(new Incident(nowMillis, "unreachable", link.peer(),
                         "no connection to " + MemberIds.member(link.peer()) + " at " + link.url() + ": " + codeAsText(link.cause())));
-            } else if (hasReconnected(link)) {
+            } else if (hasReconnected(link, nowMillis)) {
                 current.add(new Incident(nowMillis, "unreachable", link.peer(),
                         "the connection to " + MemberIds.member(link.peer()) + " at " + link.url() + " broke briefly"));
             } else if (link.connectMillis() >= tickMillis) {
@@ -127,8 +128,8 @@ final class IncidentWatch {
     }
 
     /// Whether the connection broke and was restored between two samples.
-    private boolean hasReconnected(Link link) {
-        return link.connected() && link.breaks() > 0 && link.sinceMillis() < SAMPLE_MILLIS && lastObservation != null
+    private boolean hasReconnected(Link link, long nowMillis) {
+        return link.connected() && link.breaks() > 0 && link.sinceMillis() < nowMillis - lastMillis && lastObservation != null
                 && lastObservation.peers().links().stream().anyMatch(before -> before.peer() == link.peer() && before.connected());
     }
 

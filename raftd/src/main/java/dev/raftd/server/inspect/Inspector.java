@@ -155,7 +155,7 @@ public final class Inspector implements Inspection {
     }
 
     /// Like [#savedRecords], but small enough to be saved every second.
-    public Map<String, SavedRecords<?>> urgentRecords() {
+    public Map<String, SavedRecords<?>> leaderRecords() {
         return Map.of("leaders", leaderChanges.records());
     }
 
