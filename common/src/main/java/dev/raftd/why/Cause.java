@@ -26,11 +26,19 @@ public record Cause(CauseCode code, long member, String sentence, String next, L
     /// Sorts causes by code, but those with a known delay by delay: a disk that adds 900 ms comes before a network that adds 100 ms.
     static final class CauseOrder {
         static final Comparator<Cause> BY_URGENCY = Comparator
-                .comparing((Cause c) -> c.delayMillis() > 0 ? CauseCode.SLOW_NETWORK : c.code())
+                .comparing(CauseOrder::rank)
                 .thenComparing(Comparator.comparingLong(Cause::delayMillis).reversed()).thenComparing(Cause::code)
                 .thenComparing(Cause::member, Long::compareUnsigned);
 
+        /// A disk that stalls this long is an outage, not just a delay.
+        private static final long OUTAGE_MILLIS = 1_000;
+
         private CauseOrder() {}
+
+        private static CauseCode rank(Cause cause) {
+            boolean isOutage = cause.code == CauseCode.DISK_STALLED && cause.delayMillis >= OUTAGE_MILLIS;
+            return cause.delayMillis > 0 && !isOutage ? CauseCode.SLOW_NETWORK : cause.code;
+        }
     }
 
     Cause withDelay(long millis) {

@@ -20,6 +20,8 @@ record Instability(ClusterState state) {
     private static final long STABLE_MILLIS = 20_000;
     /// A longer outage is no longer attributed to flapping.
     private static final long FLAP_OUTAGE_MILLIS_MAX = 5_000;
+    /// A longer outage is no longer attributed to a restart.
+    private static final long RESTART_MILLIS_MAX = 10_000;
     /// Causes that are normal for a short time. Repeated failures are listed before them.
     private static final Set<CauseCode> MOMENTARY = Set.of(CauseCode.SPLIT_VOTE, CauseCode.PRE_VOTE_REJECTED, CauseCode.LEASE_HELD,
             CauseCode.ELECTION_RUNNING, CauseCode.IN_FLIGHT, CauseCode.NOTHING_WAITS);
@@ -54,8 +56,9 @@ record Instability(ClusterState state) {
     private Optional<Cause> crashingLeaders() {
         int starts = state.members().stream().mapToInt(Evidence::starts).sum();
         long restarted = state.members().stream().filter(e -> e.starts() > 0).count();
+        boolean isSpread = restarted > 1 || state.members().size() == 1;
         boolean isOngoing = state.members().stream().anyMatch(e -> e.status() != null && e.status().uptimeMillis() < STABLE_MILLIS);
-        return isLeaderUnstable() && restarted > 1 && starts - restarted > 1 && isOngoing && crashLoops().isEmpty()
+        return isLeaderUnstable() && isSpread && starts - restarted > 1 && isOngoing && crashLoops().isEmpty()
                 ? Optional.of(Cause.of(CauseCode.CRASH_LOOP, 0,
                         "each new leader probably crashes or is restarted: in the last minute, the leader changed " + leaderChanges()
                                 + " times and members started " + starts + " times",
@@ -71,7 +74,7 @@ record Instability(ClusterState state) {
 
     private boolean isRestarting(long id) {
         return id != 0 && state.members().stream().map(other -> ClusterState.link(other, id)).flatMap(Optional::stream)
-                .allMatch(link -> link.sinceMillis() < FLAP_OUTAGE_MILLIS_MAX);
+                .allMatch(link -> link.sinceMillis() < RESTART_MILLIS_MAX);
     }
 
     /// Whether the cause is just the latest outage of a flapping connection to the leader.

@@ -226,6 +226,12 @@ final class MemberTrouble {
                     name + "'s machine is up, but connections to its peer URL " + link.url() + " time out",
                     "open that port in the firewalls; then start the member if it is not running", lines, 0);
         }
+        // a member opens its peer port before its client port
+        if (silent.how() == SilentMember.FailureKind.NO_ANSWER && LinkTrouble.isRefused(link)) {
+            return new Cause(CauseCode.PEER_PORT_SILENT, silent.id(),
+                    name + " accepts connections at its client URL, but refuses them at its peer URL " + link.url(),
+                    "if it has just started, check again in a few seconds; otherwise " + CauseCode.PEER_PORT_SILENT.next(), lines, 0);
+        }
         String check = timesOut ? "check that its machine is up and that no firewall blocks its peer port; " : "";
         return new Cause(CauseCode.UNREACHABLE, silent.id(), "no member has heard from " + name + " yet",
                 check + "start the member if it is not running, or remove it: 'raftctl members remove'", lines, 0);

@@ -199,4 +199,13 @@ class EntryQuestionTest extends ThreeMembers {
         three.steadySyncMillis = 400;
         assertThat(newest().causes()).extracting(Cause::code).containsExactly(CauseCode.LOG_WRITER_QUEUE, CauseCode.SLOW_NETWORK);
     }
+
+    @Test
+    void aHangingDiskComesBeforeAMemberThatIsDown() {
+        one.link(3, "connection_refused", "").match(2, 100).match(3, 100).lastHeard(3, 9_000);
+        one.committed = one.applied = two.committed = two.applied = 100;
+        two.writer = new Evidence.Writer(false, 1 << 30, 4, 6_000, new Evidence.RecentSyncs(3, 3, 0));
+        assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.REFUSED)), one, two).causes())
+                .extracting(Cause::code).startsWith(CauseCode.DISK_STALLED, CauseCode.UNREACHABLE);
+    }
 }

@@ -107,7 +107,7 @@ class InstabilityTest extends ThreeMembers {
         one.linkSinceMillis = two.linkSinceMillis = 1_000;
         two.link(3, "connection_refused", "");
         assertThat(causesIfThreeIsDown()).extracting(Cause::code).as("the latest victim").startsWith(CauseCode.CRASH_LOOP);
-        one.linkSinceMillis = 9_000;
+        one.linkSinceMillis = 10_000;
         assertThat(causesIfThreeIsDown()).extracting(Cause::code).as("it stays down").startsWith(CauseCode.UNREACHABLE);
     }
 

@@ -159,6 +159,15 @@ class MemberTroubleTest extends ThreeMembers {
     }
 
     @Test
+    void aNewMemberThatListensOnlyAtItsClientUrlHasAWrongPeerPort() {
+        one.learners = two.learners = three.learners = List.of(4L);
+        one.link(4, "connection_refused", "");
+        Cause first = why(new WhyQuestion.Newest(), List.of(silent(4, FailureKind.NO_ANSWER)), one, two, three).first();
+        assertThat(first.code()).isEqualTo(CauseCode.PEER_PORT_SILENT);
+        assertThat(first.next()).contains("--listen-peer");
+    }
+
+    @Test
     void aMemberThatLagsAndAnswersLateOverAFastNetworkLacksCpu() {
         one.match(3, 100).lags = List.of(new Evidence.Lag(3, 20, 2_000, false, 2_000));
         assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.NO_ANSWER)), one, two).first().code())
