@@ -52,6 +52,9 @@ final class StreamWriter implements Closeable {
     private ByteBuffer chunk = ByteBuffer.allocate(0);
     private long lastProgressNanos = System.nanoTime();
     private long silentSinceNanos = lastProgressNanos;
+    private long lastChunkNanos = lastProgressNanos;
+    /// Whether an idle period was excused since the peer last sent data. Only one is, so that rare messages also detect a dead connection.
+    private boolean hasIdled;
     private @Nullable IOException failure;
 
     /// @param heardNanos supplies the time at which data from the peer last arrived on any connection
@@ -162,9 +165,17 @@ final class StreamWriter implements Closeable {
     /// Ends the connection if data was written for a while, but nothing was received from the peer. After a network failure, the kernel
     /// would otherwise accept data for minutes; a new connection shows immediately whether the peer is reachable.
     private void checkSilence(long nowNanos) throws SilentPeerException {
+        long silenceNanos = TimeUnit.MILLISECONDS.toNanos(limits.silenceMillis());
+        boolean wasIdle = nowNanos - lastChunkNanos > silenceNanos;
+        lastChunkNanos = nowNanos;
         if (heardNanos.getAsLong() - silentSinceNanos >= 0) {
             silentSinceNanos = nowNanos;
-        } else if (nowNanos - silentSinceNanos > TimeUnit.MILLISECONDS.toNanos(limits.silenceMillis())) {
+            hasIdled = false;
+        } else if (wasIdle && !hasIdled) {
+            // the last message may have been a response, which gets no reply; this one may be a vote request
+            silentSinceNanos = nowNanos;
+            hasIdled = true;
+        } else if (nowNanos - silentSinceNanos > silenceNanos) {
             throw new SilentPeerException(limits.silenceMillis());
         }
     }

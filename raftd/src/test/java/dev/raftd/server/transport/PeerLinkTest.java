@@ -98,6 +98,36 @@ class PeerLinkTest {
         }
     }
 
+    /// The last message before an idle period is often a response, to which the peer sends nothing back.
+    @Test
+    void anIdlePeriodDoesNotCountAsSilenceOfThePeer() throws Exception {
+        try (TestPeer a = new TestPeer(1); TestPeer b = new TestPeer(2)) {
+            b.transport.members(Map.of(1L, a.url(), 2L, b.url()));
+            PeerLink link = link(a, b.url(), this::handshake);
+            awaitDelivery(link, b);
+            link.heard(System.nanoTime());
+            deliver(link, b, 10);
+            assertThat(b.received.poll(2 * SILENCE_MILLIS, TimeUnit.MILLISECONDS)).isNull();
+            long before = handshakes.get();
+            deliver(link, b, 11);
+            link.heard(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
+            awaitDelivery(link, b);
+            assertThat(handshakes).hasValue(before);
+            assertThat(a.unreachable).isEmpty();
+            link.close();
+        }
+    }
+
+    /// Sends one message and waits until it arrives.
+    private static void deliver(PeerLink link, TestPeer peer, long commit) throws InterruptedException {
+        Message sent = heartbeat(1, 2, commit);
+        link.send(sent);
+        Message received;
+        do {
+            received = TestPeer.next(peer.received);
+        } while (!received.equals(sent));
+    }
+
     /// Accepts connections and closes them immediately or after the handshake.
     private static final class ClosingServer implements AutoCloseable {
         private final ServerSocket listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
