@@ -47,7 +47,7 @@ final class LinkTrouble {
         boolean isDown = isDown(out) && oneHeardAgo > ClusterState.SILENT_TICKS * one.tickMillis();
         boolean oneHears = messagesArrive(oneHeardAgo, otherHeardAgo, one.electionMillis());
         boolean otherHears = messagesArrive(otherHeardAgo, oneHeardAgo, one.electionMillis());
-        if (oneHears && otherHears && !isDown) {
+        if (!isDown && oneHears && (otherHears || answeredBeforeElection(other, one))) {
             return Optional.empty();
         }
         List<String> lines = List.of(line(one, other.id()), line(other, one.id()));
@@ -59,6 +59,14 @@ final class LinkTrouble {
                 ? Cause.of(CauseCode.PARTITION, other.id(), partitionSentence(one, other) + (isDown(out) ? since(out) : ""), lines)
                 : oneWay(otherHears ? other : one, otherHears ? one : other, other.id(), lines));
         return Optional.of(unlessStarting(cause, one, other));
+    }
+
+    /// The members do not answer at the same instant. One that still received heartbeats from the previous leader could not have heard from
+    /// the new one yet.
+    private boolean answeredBeforeElection(Evidence member, Evidence leader) {
+        return leader == state.leader() && member.term() < leader.term() && member.lead() != 0
+                && state.heardAgoMillis(member, member.lead()).filter(ago -> ago <= ClusterState.SILENT_TICKS * member.tickMillis())
+                        .isPresent();
     }
 
     /// Another program, such as a proxy, accepts connections at the peer URL and closes them again.

@@ -296,4 +296,13 @@ class LinkTroubleTest extends ThreeMembers {
         one.link(3, "", "");
         assertThat(first(new WhyQuestion.Newest(), List.of(), one, two, three).code()).isEqualTo(CauseCode.PARTITION);
     }
+
+    @Test
+    void anElectionBetweenTheMembersAnswersIsNotANetworkProblem() {
+        three.lastHeard(1, 2_000);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.ONE_WAY);
+        three.term = 4;
+        three.lead = 2;
+        assertThat(newest().healthy()).isTrue();
+    }
 }
