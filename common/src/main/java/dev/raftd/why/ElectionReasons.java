@@ -131,7 +131,7 @@ final class ElectionReasons {
         if (connected || justStarted) {
             return Optional.empty();
         }
-        Optional<Cause> specific = blockedConnection();
+        Optional<Cause> specific = allPortsRefuse().or(this::blockedConnection);
         if (specific.isPresent()) {
             return specific;
         }
@@ -152,6 +152,19 @@ final class ElectionReasons {
                         "no voter can exchange messages with a majority: some messages pass in one direction only",
                         lines)
                 : Cause.of(CauseCode.PARTITION, 0, "a majority of the voters is running, but they cannot reach one another", lines));
+    }
+
+    /// A firewall rule or an option that all members share. Naming one member would hide that.
+    private Optional<Cause> allPortsRefuse() {
+        boolean allRefuse = state.voters().stream().allMatch(id -> state.member(id) != null) && state.members().stream()
+                .flatMap(e -> e.links().stream()).allMatch(link -> LinkTrouble.isRefused(link) && !LinkTrouble.isUnresolved(link));
+        return allRefuse
+                ? Optional.of(new Cause(CauseCode.PEER_PORT_SILENT, 0, "all voters are running, but refuse connections at their peer URLs",
+                        "compare the peer URLs with each member's --listen-peer, and check the firewalls for these ports",
+                        state.members().stream().flatMap(e -> e.links().stream().map(link -> trouble.links().line(e, link.peer())))
+                                .toList(),
+                        0))
+                : Optional.empty();
     }
 
     /// A cause that names one member. It relies on the state of the connections, because members without a leader rarely send messages.

@@ -62,7 +62,8 @@ record Instability(ClusterState state) {
                 ? Optional.of(Cause.of(CauseCode.CRASH_LOOP, 0,
                         "each new leader probably crashes or is restarted: in the last minute, the leader changed " + leaderChanges()
                                 + " times and members started " + starts + " times",
-                        state.members().stream().map(e -> MemberIds.member(e.id()) + ": starts in the last minute: " + e.starts()).toList()))
+                        state.members().stream().map(e -> MemberIds.member(e.id()) + ": starts in the last minute: " + e.starts())
+                                .toList()))
                 : Optional.empty();
     }
 

@@ -6,6 +6,7 @@ import dev.raftd.api.Evidence.Link;
 import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.Why.WhyQuestion;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// Clusters without a leader.
@@ -149,5 +150,16 @@ class ElectionReasonsTest extends ThreeMembers {
         Cause cause = why(new WhyQuestion.Newest(), silent, three).first();
         assertThat(cause.code()).isEqualTo(CauseCode.QUORUM_LOST);
         assertThat(cause.sentence()).isEqualTo("too few voters are running and reachable: needs 2 of {1,2,3}; has {3}");
+    }
+
+    @Test
+    void noSingleMemberIsBlamedIfAllPeerPortsRefuseConnections() {
+        for (EvidenceBuilder member : List.of(one, two, three)) {
+            member.lead = 0;
+            LongStream.rangeClosed(1, 3).filter(id -> id != member.evidence().id())
+                    .forEach(id -> member.link(id, "connection_refused", "").lastHeard(id, 60_000));
+        }
+        assertThat(newest().first().sentence()).isEqualTo("all voters are running, but refuse connections at their peer URLs");
+        assertThat(newest().first().member()).isZero();
     }
 }

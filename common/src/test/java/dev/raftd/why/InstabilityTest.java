@@ -103,7 +103,8 @@ class InstabilityTest extends ThreeMembers {
         assertThat(newest().causes()).extracting(Cause::code, Cause::member).containsExactly(tuple(CauseCode.CRASH_LOOP, 0L),
                 tuple(CauseCode.LEADER_UNSTABLE, 0L));
         assertThat(newest().first().sentence())
-                .isEqualTo("each new leader probably crashes or is restarted: in the last minute, " + "the leader changed 6 times and members started 6 times");
+                .isEqualTo("each new leader probably crashes or is restarted: in the last minute, "
+                        + "the leader changed 6 times and members started 6 times");
         one.linkSinceMillis = two.linkSinceMillis = 1_000;
         two.link(3, "connection_refused", "");
         assertThat(causesIfThreeIsDown()).extracting(Cause::code).as("the latest victim").startsWith(CauseCode.CRASH_LOOP);
