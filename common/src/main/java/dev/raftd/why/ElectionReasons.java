@@ -194,7 +194,9 @@ final class ElectionReasons {
         statuses.stream().filter(s -> s.raft().term() == term && s.raft().vote() != 0)
                 .forEach(s -> byCandidate.computeIfAbsent(s.raft().vote(), _ -> new TreeSet<>(Long::compareUnsigned)).add(s.self().id()));
         boolean decided = byCandidate.values().stream().anyMatch(voters -> state.hasQuorum(voters::contains));
-        if (byCandidate.size() < 2 || decided) {
+        // the winner of this term may be down now
+        boolean hadLeader = state.members().stream().anyMatch(e -> e.election() != null && e.election().lastTerm() == term);
+        if (byCandidate.size() < 2 || decided || hadLeader) {
             return Optional.empty();
         }
         List<String> lines = byCandidate.entrySet().stream()

@@ -154,9 +154,14 @@ final class LinkTrouble {
     }
 
     /// The peer port rejects the connection.
-    static @Nullable Cause refused(Link link, Evidence observer) {
+    @Nullable
+    Cause refused(Link link, Evidence observer) {
         String name = MemberIds.member(link.peer());
         String line = MemberIds.member(observer.id()) + ": " + name + " at " + link.url() + " rejected the connection: " + link.detail();
+        if (link.cause().equals("unknown_member") && isReplaying(link.peer())) {
+            return new Cause(CauseCode.BEHIND, link.peer(), name + " is starting, and does not know the other members yet",
+                    "check again in a few seconds", List.of(line), 0);
+        }
         return switch (link.cause()) {
             case "wrong_cluster" ->
                 Cause.of(CauseCode.WRONG_CLUSTER, link.peer(),
@@ -176,6 +181,13 @@ final class LinkTrouble {
                     : Cause.of(CauseCode.HANDSHAKE_REFUSED, link.peer(),
                             "the server at " + name + "'s peer URL " + link.url() + " is not a member's peer port", line);
         };
+    }
+
+    /// A member learns the membership from its log, and answers clients only after it has replayed the log.
+    private boolean isReplaying(long id) {
+        Evidence e = state.member(id);
+        SilentMember silent = state.silent(id);
+        return e != null ? starting(e).isPresent() : silent != null && silent.how() == SilentMember.FailureKind.NO_ANSWER;
     }
 
     /// The caller cannot connect to any member, but a third member connects to the target. So the target's port is open.

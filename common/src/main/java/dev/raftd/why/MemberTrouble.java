@@ -69,7 +69,7 @@ final class MemberTrouble {
             return Optional.of(foreign(foreign, observer));
         }
         Link link = ClusterState.link(observer, id).orElse(null);
-        Cause refused = observer == null || link == null ? null : LinkTrouble.refused(link, observer);
+        Cause refused = observer == null || link == null ? null : links.refused(link, observer);
         if (refused != null) {
             return Optional.of(refused);
         }

@@ -254,6 +254,9 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
         String name = MemberIds.member(p.id());
         String entries = "the entries after " + p.match();
         String activity = p.id() == leader.id() ? name + " is storing " + entries : entries + " are being sent to " + name;
+        if (missingCount <= 0) {
+            activity = name + " has the entry, and is about to learn that it is committed";
+        }
         return isBehind
                 ? Cause.of(CauseCode.BEHIND, p.id(), name + " is behind by " + amount, progressLine(p))
                 : Cause.of(CauseCode.IN_FLIGHT, p.id(), activity, progressLine(p));

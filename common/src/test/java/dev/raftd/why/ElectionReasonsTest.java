@@ -162,4 +162,15 @@ class ElectionReasonsTest extends ThreeMembers {
         assertThat(newest().first().sentence()).isEqualTo("all voters are running, but refuse connections at their peer URLs");
         assertThat(newest().first().member()).isZero();
     }
+
+    @Test
+    void aTermThatHadALeaderHasNoSplitVote() {
+        two.lead = three.lead = 0;
+        two.vote = 1;
+        three.vote = 3;
+        List<SilentMember> silent = List.of(silent(1, SilentMember.FailureKind.REFUSED));
+        assertThat(why(new WhyQuestion.Newest(), silent, two, three).causes()).extracting(Cause::code).doesNotContain(CauseCode.SPLIT_VOTE);
+        two.lastTerm = three.lastTerm = 4;
+        assertThat(why(new WhyQuestion.Newest(), silent, two, three).causes()).extracting(Cause::code).contains(CauseCode.SPLIT_VOTE);
+    }
 }

@@ -208,4 +208,10 @@ class EntryQuestionTest extends ThreeMembers {
         assertThat(why(new WhyQuestion.Newest(), List.of(silent(3, SilentMember.FailureKind.REFUSED)), one, two).causes())
                 .extracting(Cause::code).startsWith(CauseCode.DISK_STALLED, CauseCode.UNREACHABLE);
     }
+
+    @Test
+    void aFollowerThatHasTheEntryWaitsForTheCommitIndex() {
+        three.committed = three.applied = 109;
+        assertThat(newest().first().sentence()).isEqualTo("member 3 has the entry, and is about to learn that it is committed");
+    }
 }

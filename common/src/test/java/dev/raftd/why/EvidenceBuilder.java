@@ -54,6 +54,8 @@ final class EvidenceBuilder {
     boolean loopAnswers = true;
     long lead = 1;
     long term = 5;
+    /// 0 for the leader.
+    long vote;
     List<Long> votersOutgoing = List.of();
     long limitHitAgoMillis = -1;
     long firstIndexOfTerm = 1;
@@ -159,7 +161,7 @@ final class EvidenceBuilder {
         return new StatusResponse(
                 new MemberIdentity(id, "member-" + id, clusterId, "test", new StatusResponse.Urls("http://peer" + id, "http://client" + id),
                         "data"),
-                new RaftState(role, term, lead, lead, 0), log,
+                new RaftState(role, term, vote == 0 ? lead : vote, lead, 0), log,
                 new ConfigStatus(List.of(1L, 2L, 3L), votersOutgoing, learners, List.of(), false), peers,
                 new StoreStatus(1, 1, applied, "00", 0, 1, new StoreSize(3 << 20, 100 << 20, 5, 3),
                         new WatchStatus(2, 0, 0, "", 0)),

@@ -305,4 +305,12 @@ class LinkTroubleTest extends ThreeMembers {
         three.lead = 2;
         assertThat(newest().healthy()).isTrue();
     }
+
+    @Test
+    void aMemberThatIsStartingDoesNotKnowTheOthersYet() {
+        one.link(3, "unknown_member", "").match(3, 100).lastHeard(3, 2_000);
+        assertThat(newest().first().code()).isEqualTo(CauseCode.HANDSHAKE_REFUSED);
+        three.uptimeMillis = 500;
+        assertThat(newest().causes()).extracting(Cause::code).containsOnly(CauseCode.BEHIND);
+    }
 }

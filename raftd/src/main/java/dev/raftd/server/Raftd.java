@@ -102,7 +102,6 @@ public final class Raftd {
     /// The reserve takes at most 1/RESERVE_DIVISOR of the file system.
     private static final int RESERVE_DIVISOR = 16;
     private static final long RECORDING_BYTES = 16 << 20;
-    private static final int SAVE_SECONDS = 10;
     private static final Duration NOTICE_TIMEOUT = Duration.ofMillis(300);
     /// The pauses add about six seconds to a routine snapshot of 64 to 512 MiB.
     private static final Duration PACING_PAUSE = Duration.ofMillis(15);
@@ -291,13 +290,8 @@ public final class Raftd {
     }
 
     private void scheduleIncidentTasks(Inspector inspector) {
-        HistoryFiles leaderFile = new HistoryFiles(dir, inspector.leaderRecords());
-        leaderFile.restore();
         checks.scheduleWithFixedDelay(new RepeatedTask("the incident check", () -> sample(inspector)), 1, 1, TimeUnit.SECONDS);
-        // saved every second, because a crashing leader may not survive until the incidents are saved
-        saves.scheduleWithFixedDelay(new RepeatedTask("saving the leader changes", leaderFile::save), 1, 1, TimeUnit.SECONDS);
-        saves.scheduleWithFixedDelay(new RepeatedTask("saving the incidents", historyFiles::save), SAVE_SECONDS, SAVE_SECONDS,
-                TimeUnit.SECONDS);
+        saves.scheduleWithFixedDelay(new RepeatedTask("saving the history", historyFiles::saveDue), 1, 1, TimeUnit.SECONDS);
     }
 
     /// Notifies the other members of a memory or CPU shortage, because this member may be too slow to answer `raftctl why` itself.

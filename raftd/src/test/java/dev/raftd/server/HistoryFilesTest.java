@@ -8,6 +8,7 @@ import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.SimDisks;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -49,5 +50,29 @@ class HistoryFilesTest {
             files.save();
             assertThat(dir.readNote("incidents")).contains("it did not run");
         }
+    }
+
+    @Test
+    void aSmallFileIsSavedEverySecondAndALargeOneLessOften() {
+        SavedRecords<Incident> saved = records();
+        try (DataDir dir = open()) {
+            HistoryFiles files = new HistoryFiles(dir, Map.of("incidents", saved));
+            for (String detail : List.of("first", "second", "x".repeat(200_000))) {
+                saved.add(new Incident(1, "paused", 1, detail));
+                files.saveDue();
+                assertThat(dir.readNote("incidents")).contains(detail);
+            }
+            saved.add(new Incident(1, "paused", 1, "last"));
+            files.saveDue();
+            assertThat(dir.readNote("incidents")).doesNotContain("last");
+            files.saveDue();
+            assertThat(dir.readNote("incidents")).contains("last");
+        }
+    }
+
+    @Test
+    void aDamagedLineIsReported() {
+        assertThat(records().restore("")).isTrue();
+        assertThat(records().restore("{\"atMillis")).isFalse();
     }
 }

@@ -118,7 +118,8 @@ final class IncidentWatch {
                     + Math.max(now.cpu().lateMillis(), now.cpu().throttledMillis()) + " ms of the last 10 s"));
         }
         if (now.loop().lateAgoMillis() >= 0 && now.loop().lateAgoMillis() < electionMillis) {
-            current.add(new Incident(nowMillis, "paused", self, "this member did not run for " + now.loop().lateMillis() + " ms"));
+            long startMillis = nowMillis - now.loop().lateAgoMillis() - now.loop().lateMillis();
+            current.add(new Incident(startMillis, "paused", self, "this member did not run for " + now.loop().lateMillis() + " ms"));
         }
         if (syncMillis >= electionMillis / 2) {
             current.add(new Incident(nowMillis, "log_writer_queue", self, "a sync took " + syncMillis + " ms"));

@@ -151,12 +151,7 @@ public final class Inspector implements Inspection {
 
     /// The records that must survive a restart, by name.
     public Map<String, SavedRecords<?>> savedRecords() {
-        return Map.of("incidents", incidents.records(), "samples", samples.records());
-    }
-
-    /// Like [#savedRecords], but small enough to be saved every second.
-    public Map<String, SavedRecords<?>> leaderRecords() {
-        return Map.of("leaders", leaderChanges.records());
+        return Map.of("incidents", incidents.records(), "samples", samples.records(), "leaders", leaderChanges.records());
     }
 
     @Override

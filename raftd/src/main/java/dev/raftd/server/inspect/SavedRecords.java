@@ -59,7 +59,10 @@ public final class SavedRecords<T> {
     }
 
     /// Restores the text that [#unsaved] returned in an earlier process. Ignores an incomplete last line, which a crash can leave.
-    public synchronized void restore(String text) {
+    ///
+    /// @return false if a line was ignored because it is not a record
+    public synchronized boolean restore(String text) {
+        boolean isIntact = true;
         for (String line : text.lines().toList()) {
             try {
                 T record = json.readValue(line, type);
@@ -67,8 +70,9 @@ public final class SavedRecords<T> {
                     records.add(record);
                 }
             } catch (JsonProcessingException e) {
-                // an incomplete line
+                isIntact = false;
             }
         }
+        return isIntact;
     }
 }

@@ -36,10 +36,12 @@ class IncidentWatchTest {
     /// Takes the next second's sample, and returns the incidents that it added.
     private List<String> sample() {
         nowMillis += 1_000;
+        int before = log.since(Long.MIN_VALUE).size();
         MemberView view = new MemberView(null, null, null, leader, 5, StateType.FOLLOWER, false, Map.of());
         watch.sample(new Observation(view, null, 0, null, loop, cpu, null, new Observation.PeersView(List.of(), List.of(link))), List.of(),
                 syncMillis, nowMillis);
-        return log.since(nowMillis).stream().map(incident -> incident.code() + " " + incident.member() + ": " + incident.detail()).toList();
+        return log.since(Long.MIN_VALUE).stream().skip(before)
+                .map(incident -> incident.code() + " " + incident.member() + ": " + incident.detail()).toList();
     }
 
     @Test
@@ -77,7 +79,7 @@ class IncidentWatchTest {
         loop = new Loop(0, false, 0, 0, 2_500, 200);
         assertThat(sample()).containsExactly("paused 1: this member did not run for 2500 ms");
         loop = new Loop(0, false, 0, 0, 2_500, 1_200);
-        assertThat(sample()).containsExactly("paused 1: ended after 1 s");
+        assertThat(sample()).containsExactly("paused 1: ended after 3 s");
     }
 
     @Test
