@@ -284,10 +284,10 @@
       <properties><campaign.seconds>600</campaign.seconds><diagnosis>all</diagnosis></properties>
     </profile>
     <profile>
-      <!-- all faults of DiagnosisIT, and no other test -->
+      <!-- the faults of DiagnosisIT except the lengthy ones, and no other test -->
       <id>diagnosis</id>
       <properties>
-        <diagnosis>all</diagnosis>
+        <diagnosis>most</diagnosis>
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <it.test>DiagnosisIT</it.test>

@@ -24,7 +24,7 @@ final class ElectionReasons {
             CauseCode.LOST_DATA);
     /// A silent member with one of these causes does not need to be started.
     private static final Set<CauseCode> SIGNS_OF_LIFE = Set.of(CauseCode.PEER_PORT_SILENT, CauseCode.SLOW_NETWORK, CauseCode.CPU_STARVED,
-            CauseCode.MEMORY_SHORT);
+            CauseCode.MEMORY_SHORT, CauseCode.BEHIND);
 
     private final ClusterState state;
     private final MemberTrouble trouble;
@@ -156,8 +156,9 @@ final class ElectionReasons {
 
     /// A firewall rule or an option that all members share. Naming one member would hide that.
     private Optional<Cause> allPortsRefuse() {
-        boolean allRefuse = state.voters().stream().allMatch(id -> state.member(id) != null) && state.members().stream()
-                .flatMap(e -> e.links().stream()).allMatch(link -> LinkTrouble.isRefused(link) && !LinkTrouble.isUnresolved(link));
+        boolean allRefuse = state.voters().stream().map(state::member).allMatch(e -> e != null && !e.links().isEmpty())
+                && state.members().stream()
+                        .flatMap(e -> e.links().stream()).allMatch(link -> LinkTrouble.isRefused(link) && !LinkTrouble.isUnresolved(link));
         return allRefuse
                 ? Optional.of(new Cause(CauseCode.PEER_PORT_SILENT, 0, "all voters are running, but refuse connections at their peer URLs",
                         "compare the peer URLs with each member's --listen-peer, and check the firewalls for these ports",

@@ -56,9 +56,10 @@ record Instability(ClusterState state) {
     private Optional<Cause> crashingLeaders() {
         int starts = state.members().stream().mapToInt(Evidence::starts).sum();
         long restarted = state.members().stream().filter(e -> e.starts() > 0).count();
-        boolean isSpread = restarted > 1 || state.members().size() == 1;
+        // while the others restart, only one member may answer
+        boolean areRepeated = state.members().size() == 1 ? starts > 1 : restarted > 1 && starts > restarted + 1;
         boolean isOngoing = state.members().stream().anyMatch(e -> e.status() != null && e.status().uptimeMillis() < STABLE_MILLIS);
-        return isLeaderUnstable() && isSpread && starts - restarted > 1 && isOngoing && crashLoops().isEmpty()
+        return isLeaderUnstable() && areRepeated && isOngoing && crashLoops().isEmpty()
                 ? Optional.of(Cause.of(CauseCode.CRASH_LOOP, 0,
                         "each new leader probably crashes or is restarted: in the last minute, the leader changed " + leaderChanges()
                                 + " times and members started " + starts + " times",

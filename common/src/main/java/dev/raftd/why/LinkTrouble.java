@@ -160,7 +160,7 @@ final class LinkTrouble {
         String line = MemberIds.member(observer.id()) + ": " + name + " at " + link.url() + " rejected the connection: " + link.detail();
         if (link.cause().equals("unknown_member") && isReplaying(link.peer())) {
             return new Cause(CauseCode.BEHIND, link.peer(), name + " is starting, and does not know the other members yet",
-                    "check again in a few seconds", List.of(line), 0);
+                    "check again in a few seconds; if this persists, read that member's log", List.of(line), 0);
         }
         return switch (link.cause()) {
             case "wrong_cluster" ->

@@ -108,6 +108,9 @@ class InstabilityTest extends ThreeMembers {
         one.linkSinceMillis = two.linkSinceMillis = 1_000;
         two.link(3, "connection_refused", "");
         assertThat(causesIfThreeIsDown()).extracting(Cause::code).as("the latest victim").startsWith(CauseCode.CRASH_LOOP);
+        assertThat(why(new WhyQuestion.Newest(), List.of(silent(1, FailureKind.NO_ANSWER), silent(3, FailureKind.REFUSED)), two).first()
+                .code())
+                .as("only one member answers").isEqualTo(CauseCode.CRASH_LOOP);
         one.linkSinceMillis = 10_000;
         assertThat(causesIfThreeIsDown()).extracting(Cause::code).as("it stays down").startsWith(CauseCode.UNREACHABLE);
     }

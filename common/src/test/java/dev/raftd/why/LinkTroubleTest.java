@@ -312,5 +312,10 @@ class LinkTroubleTest extends ThreeMembers {
         assertThat(newest().first().code()).isEqualTo(CauseCode.HANDSHAKE_REFUSED);
         three.uptimeMillis = 500;
         assertThat(newest().causes()).extracting(Cause::code).containsOnly(CauseCode.BEHIND);
+        one.lead = 0;
+        List<SilentMember> silent = List.of(silent(2, SilentMember.FailureKind.REFUSED), silent(3, SilentMember.FailureKind.NO_ANSWER));
+        one.link(2, "connection_refused", "").lastHeard(2, 60_000).lastHeard(3, 60_000);
+        assertThat(why(new WhyQuestion.Newest(), silent, one).causes()).extracting(Cause::code).as("before it answers clients")
+                .contains(CauseCode.BEHIND).doesNotContain(CauseCode.QUORUM_LOST, CauseCode.HANDSHAKE_REFUSED);
     }
 }

@@ -87,7 +87,7 @@ final class WhyIT {
             Member leader = cluster.awaitLeader();
             Member hanging = cluster.members.stream().filter(m -> m != leader).findFirst().orElseThrow();
             String endpoints = hanging.clientUrl + "," + leader.clientUrl;
-            long normalMillis = fastestStatusMillis(endpoints, " leads term ");
+            long normalMillis = fastestStatusMillis(endpoints, "store: ");
             signal("STOP", List.of(hanging));
             long millis = fastestStatusMillis(endpoints, "member " + hanging.id + ": " + hanging.clientUrl);
             signal("CONT", List.of(hanging));
@@ -96,12 +96,13 @@ final class WhyIT {
         }
     }
 
-    /// The fastest of ten runs whose output contains the text.
+    /// The fastest of ten runs whose output shows the leader and contains the text.
     private static long fastestStatusMillis(String endpoints, String expected) throws IOException, InterruptedException {
         List<Long> times = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             long startNanos = System.nanoTime();
-            if (Dist.run("raftctl", "status", "-e", endpoints).out().contains(expected)) {
+            String out = Dist.run("raftctl", "status", "-e", endpoints).out();
+            if (out.contains(" leads term ") && out.contains(expected)) {
                 times.add((System.nanoTime() - startNanos) / 1_000_000);
             }
         }

@@ -63,11 +63,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -121,9 +123,9 @@ public final class Raftd {
             .newSingleThreadScheduledExecutor(Thread.ofVirtual().name("timer").factory());
     private final ScheduledExecutorService checks = Executors
             .newSingleThreadScheduledExecutor(Thread.ofVirtual().name("hash-check").factory());
-    /// Separate from `checks`, so that a stalled disk does not stop the recording of incidents.
-    private final ScheduledExecutorService saves = Executors
-            .newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("history").factory());
+    /// Separate from `checks`, so that a stalled disk does not stop the recording of incidents. At most one save waits.
+    private final ExecutorService saves = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1),
+            Thread.ofPlatform().daemon().name("history").factory(), new ThreadPoolExecutor.DiscardPolicy());
 
     /// Runs until the process is stopped or a fatal error occurs; both terminate the process.
     ///
@@ -290,8 +292,11 @@ public final class Raftd {
     }
 
     private void scheduleIncidentTasks(Inspector inspector) {
-        checks.scheduleWithFixedDelay(new RepeatedTask("the incident check", () -> sample(inspector)), 1, 1, TimeUnit.SECONDS);
-        saves.scheduleWithFixedDelay(new RepeatedTask("saving the history", historyFiles::saveDue), 1, 1, TimeUnit.SECONDS);
+        Runnable save = new RepeatedTask("saving the history", historyFiles::saveDue);
+        checks.scheduleWithFixedDelay(new RepeatedTask("the incident check", () -> {
+            sample(inspector);
+            saves.execute(save);
+        }), 1, 1, TimeUnit.SECONDS);
     }
 
     /// Notifies the other members of a memory or CPU shortage, because this member may be too slow to answer `raftctl why` itself.
@@ -603,7 +608,7 @@ public final class Raftd {
             LOG.info("stopping");
             clients.drain();
             checks.shutdownNow();
-            saves.shutdownNow();
+            saves.shutdown();
             timer.shutdownNow();
             threads.close();
             if (recordings != null) {
@@ -627,6 +632,8 @@ public final class Raftd {
         try {
             threads.close();
             closePorts();
+            saves.shutdown();
+            historyFiles.save();
             markRemoved();
             dir.close();
             exit.halt(new RemovedException(config.id()));

@@ -66,7 +66,7 @@ class FailuresTest {
         String closed = FakeMember.closedUrl();
         assertThat(Ctl.at(closed).run("get", "k")).isEqualTo(new Run(3, "", "raftctl: unreachable: no endpoint answered: " + closed
                 + ": connection refused; check that the member is running, or use -e to choose other endpoints"
-                + "; if it is running, see 'raftctl why'\n"));
+                + "; if it is running but slow, 'raftctl why' may show the reason\n"));
         assertThat(Ctl.at(closed).run("put", "k", "v").status()).as("no member received the write").isEqualTo(3);
         assertThat(Ctl.at(closed).run("ready", "--follow").status()).isEqualTo(3);
         assertThat(Ctl.at(closed).run("status").status()).isEqualTo(3);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.it.campaign.DiagnosisSite.FirstDiagnosis;
+import dev.raftd.it.campaign.OperatorFaults.FaultTier;
 import dev.raftd.it.campaign.OperatorFaults.OperatorFault;
 import dev.raftd.why.CauseCode;
 import java.io.IOException;
@@ -33,8 +34,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks what `raftctl why` reports with and without faults. By default, this tests the quick faults of [OperatorFaults].
-/// `-Ddiagnosis=all` tests all faults. Any other value is a comma-separated list of texts, and selects the faults whose names contain one
-/// of them.
+/// `-Ddiagnosis=all` tests all faults, and `most` all but the lengthy ones. Any other value is a comma-separated list of texts, and selects
+/// the faults whose names contain one of them.
 ///
 /// Faults spend most of their time waiting, so several clusters are tested at the same time.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -45,8 +46,8 @@ final class DiagnosisIT {
     private static final int SITES = 3;
     /// Calls on healthy members, half of them without load and half of them under full load.
     private static final int HEALTHY_CALLS = 200;
-    /// All faults are tested on a quiet machine, so the limits apply exactly.
-    private static final boolean IS_COMPLETE = SELECTION.equals("all");
+    /// These runs need a quiet machine, so the limits apply exactly.
+    private static final boolean IS_COMPLETE = SELECTION.equals("all") || SELECTION.equals("most");
     /// How many members may be blamed. A shared disk may stall, and is then named for up to ten seconds.
     private static final int BLAMED_MAX = IS_COMPLETE ? 0 : 2;
     /// A few faults do not prove a percentage, so one more wrong diagnosis must not fail the build.
@@ -185,9 +186,12 @@ final class DiagnosisIT {
     }
 
     static Stream<OperatorFault> faults() {
-        return OperatorFaults.all().filter(f -> SELECTION.isEmpty()
-                ? f.quick()
-                : SELECTION.equals("all") || Stream.of(SELECTION.split(",")).anyMatch(f.name()::contains));
+        return OperatorFaults.all().filter(fault -> switch (SELECTION) {
+            case "" -> fault.tier() == FaultTier.QUICK;
+            case "most" -> fault.tier() != FaultTier.LENGTHY;
+            case "all" -> true;
+            default -> Stream.of(SELECTION.split(",")).anyMatch(fault.name()::contains);
+        });
     }
 
     @ParameterizedTest

@@ -7,6 +7,7 @@ import static dev.raftd.it.campaign.OperatorFaults.data;
 import static dev.raftd.it.campaign.OperatorFaults.degrade;
 import static dev.raftd.it.campaign.OperatorFaults.disk;
 import static dev.raftd.it.campaign.OperatorFaults.killed;
+import static dev.raftd.it.campaign.OperatorFaults.lengthy;
 import static dev.raftd.it.campaign.OperatorFaults.paused;
 import static dev.raftd.it.campaign.OperatorFaults.port;
 import static dev.raftd.it.campaign.OperatorFaults.quick;
@@ -63,7 +64,7 @@ final class FieldFaults {
                 quick("the leader's disk fails", Victim.LEADER, Set.of(CauseCode.EXITED),
                         scene -> both(disk(scene.victim(), DiskFault.Kind.FAIL_SYNC, 0), () -> killed(List.of(scene.victim())).end()))
                         .repairedBy(AdvisedStep.REPAIR_DISK),
-                slow("the leader restarts before its data volume is mounted", Victim.LEADER, Set.of(CauseCode.LOST_DATA),
+                lengthy("the leader restarts before its data volume is mounted", Victim.LEADER, Set.of(CauseCode.LOST_DATA),
                         scene -> option(scene, "--data-dir", fresh(scene))).repairedBy(AdvisedStep.RESTORE_DATA_DIRECTORY),
                 quick("an operator deletes a follower's log files to free space", Victim.FOLLOWER,
                         Set.of(CauseCode.EXITED, CauseCode.LOST_DATA), FieldFaults::logDeleted).repairedBy(AdvisedStep.REPLACE));
@@ -89,7 +90,7 @@ final class FieldFaults {
 
     private static List<OperatorFault> processes() {
         return List.of(
-                slow("only one member starts again after a power outage", Victim.CLUSTER, Set.of(CauseCode.QUORUM_LOST), scene -> {
+                lengthy("only one member starts again after a power outage", Victim.CLUSTER, Set.of(CauseCode.QUORUM_LOST), scene -> {
                     ActiveFault outage = killed(scene.cluster().hosts());
                     scene.other().startFully();
                     return outage;
@@ -100,7 +101,7 @@ final class FieldFaults {
                 }).repairedBy(AdvisedStep.RESUME),
                 quick("a follower is started with a --heartbeat of 1 s and an --election of 10 s", Victim.FOLLOWER,
                         Set.of(CauseCode.TIMING_DIFFERS), scene -> timing(scene, "1s", "10s")).repairedBy(AdvisedStep.CORRECT_TIMING),
-                slow("a follower is tuned for fast failover with an --election of 150 ms", Victim.FOLLOWER,
+                lengthy("a follower is tuned for fast failover with an --election of 150 ms", Victim.FOLLOWER,
                         Set.of(CauseCode.TIMING_DIFFERS), scene -> timing(scene, "15ms", "150ms")).repairedBy(AdvisedStep.CORRECT_TIMING),
                 quick("a follower's --listen-client has an address that its machine no longer has", Victim.FOLLOWER,
                         Set.of(CauseCode.EXITED),

@@ -4,6 +4,7 @@ import static dev.raftd.it.campaign.MemberChangeFaults.removal;
 import static dev.raftd.it.campaign.OperatorFaults.data;
 import static dev.raftd.it.campaign.OperatorFaults.degrade;
 import static dev.raftd.it.campaign.OperatorFaults.disk;
+import static dev.raftd.it.campaign.OperatorFaults.lengthy;
 import static dev.raftd.it.campaign.OperatorFaults.quick;
 import static dev.raftd.it.campaign.OperatorFaults.slow;
 import static dev.raftd.it.campaign.SiteFaults.NONE;
@@ -222,7 +223,7 @@ final class IncidentFaults {
                 quick("a web server takes a follower's client port during a reboot", Victim.FOLLOWER, Set.of(CauseCode.EXITED),
                         IncidentFaults::clientPortTaken).repairedBy(AdvisedStep.FREE_PORT),
                 // the quota follows the heap, and the smallest quota applies to the cluster
-                slow("a follower is resized to a machine with too little memory for the store", Victim.CLUSTER,
+                lengthy("a follower is resized to a machine with too little memory for the store", Victim.CLUSTER,
                         Set.of(CauseCode.STORE_FULL), IncidentFaults::smallerMachine)
                         .repairedBy(AdvisedStep.DELETE_KEYS, AdvisedStep.RAISE_QUOTA));
     }
@@ -318,7 +319,7 @@ final class IncidentFaults {
                         .ifDiagnosedAs(CauseCode.PEER_PORT_SILENT, AdvisedStep.CORRECT_NEW_MEMBER),
                 quick("a reinstalled follower is started with --join and its old id", Victim.FOLLOWER, Set.of(CauseCode.LOST_DATA),
                         IncidentFaults::rejoined).repairedBy(AdvisedStep.REPLACE),
-                slow("an operator restores a backup on only one follower", Victim.FOLLOWER, Set.of(CauseCode.WRONG_CLUSTER),
+                lengthy("an operator restores a backup on only one follower", Victim.FOLLOWER, Set.of(CauseCode.WRONG_CLUSTER),
                         IncidentFaults::restored).repairedBy(AdvisedStep.RESTORE_DATA_DIRECTORY));
     }
 

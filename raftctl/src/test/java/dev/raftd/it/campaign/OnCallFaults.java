@@ -15,6 +15,7 @@ import static dev.raftd.it.campaign.OperatorFaults.cut;
 import static dev.raftd.it.campaign.OperatorFaults.data;
 import static dev.raftd.it.campaign.OperatorFaults.degrade;
 import static dev.raftd.it.campaign.OperatorFaults.disk;
+import static dev.raftd.it.campaign.OperatorFaults.lengthy;
 import static dev.raftd.it.campaign.OperatorFaults.limited;
 import static dev.raftd.it.campaign.OperatorFaults.quick;
 import static dev.raftd.it.campaign.OperatorFaults.slow;
@@ -210,7 +211,7 @@ final class OnCallFaults {
                     scene.victim().startFully();
                     return both(sectors, restart(scene.victim()));
                 }).repairedBy(AdvisedStep.REPAIR_DISK),
-                slow("a power cut empties a follower's newest log segments despite syncs", Victim.FOLLOWER,
+                lengthy("a power cut empties a follower's newest log segments despite syncs", Victim.FOLLOWER,
                         Set.of(CauseCode.EXITED, CauseCode.LOST_DATA), OnCallFaults::emptySegments).repairedBy(AdvisedStep.REPLACE));
     }
 
@@ -265,9 +266,9 @@ final class OnCallFaults {
                 }).repairedBy(AdvisedStep.START),
                 slow("a batch job with a higher priority takes a follower's only processor", Victim.FOLLOWER, Set.of(CauseCode.CPU_STARVED),
                         OnCallFaults::batchJob).repairedBy(AdvisedStep.GIVE_CPU),
-                slow("the store outgrows the heap of a follower whose --quota was raised", Victim.FOLLOWER,
+                lengthy("the store outgrows the heap of a follower whose --quota was raised", Victim.FOLLOWER,
                         Set.of(CauseCode.MEMORY_SHORT, CauseCode.EXITED), OnCallFaults::heapOutgrown).repairedBy(AdvisedStep.ENLARGE_HEAP),
-                slow("a liveness probe keeps killing whichever member leads", Victim.CLUSTER,
+                lengthy("a liveness probe keeps killing whichever member leads", Victim.CLUSTER,
                         Set.of(CauseCode.LEADER_UNSTABLE, CauseCode.CRASH_LOOP), scene -> repeated(_ -> {
                             Host leader = scene.cluster().awaitLeader();
                             leader.kill();
@@ -320,9 +321,9 @@ final class OnCallFaults {
                             return joinedWith(scene, joining, "--id", Long.toString(joining.id + UNUSED_OFFSET));
                         }).repairedBy(AdvisedStep.REMOVE_NEW_MEMBER)
                         .ifDiagnosedAs(CauseCode.HANDSHAKE_REFUSED, AdvisedStep.CORRECT_NEW_MEMBER),
-                slow("a new member listens for its peers on the loopback address", Victim.CLUSTER, Set.of(CauseCode.PEER_PORT_SILENT),
+                lengthy("a new member listens for its peers on the loopback address", Victim.CLUSTER, Set.of(CauseCode.PEER_PORT_SILENT),
                         OnCallFaults::joinedOnLoopback).repairedBy(AdvisedStep.CORRECT_LISTEN_PEER),
-                slow("a follower returns from a long repair and --snapshot-rate is too low", Victim.FOLLOWER,
+                lengthy("a follower returns from a long repair and --snapshot-rate is too low", Victim.FOLLOWER,
                         Set.of(CauseCode.SNAPSHOT_PENDING), OnCallFaults::throttledSnapshot).repairedBy(AdvisedStep.RAISE_SNAPSHOT_RATE));
     }
 
@@ -421,7 +422,7 @@ final class OnCallFaults {
                     scene.cluster().awaitServing(scene.workspace().uniqueName("failover"));
                     return () -> {};
                 }),
-                slow("the leases of 500 crashed clients expire within seconds", Victim.CLUSTER, NONE, scene -> {
+                lengthy("the leases of 500 crashed clients expire within seconds", Victim.CLUSTER, NONE, scene -> {
                     for (int i = 0; i < 500; i++) {
                         HttpResponse<String> lease = scene.victim().member.post("/v1/leases", "{\"ttlSeconds\":6}");
                         requireOk(lease);
@@ -430,7 +431,7 @@ final class OnCallFaults {
                     }
                     return () -> {};
                 }),
-                slow("a follower advertises localhost as its client URL", Victim.CLUSTER, NONE, scene -> {
+                lengthy("a follower advertises localhost as its client URL", Victim.CLUSTER, NONE, scene -> {
                     ActiveFault local = option(scene.withVictim(scene.other(), scene.victim()), "--advertise-client",
                             "http://localhost:" + Namespaces.CLIENT_PORT);
                     scene.cluster().awaitServing(scene.workspace().uniqueName("advertised"));

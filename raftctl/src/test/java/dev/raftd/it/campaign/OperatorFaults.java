@@ -30,6 +30,16 @@ final class OperatorFaults {
         CLUSTER
     }
 
+    /// Which runs test a fault.
+    enum FaultTier {
+        /// Every build.
+        QUICK,
+        /// The profile `diagnosis`.
+        SLOW,
+        /// Only a run of all faults, because it takes more than half a minute.
+        LENGTHY
+    }
+
     /// A cluster of three members under load.
     ///
     /// @param other     the follower that is not the victim, or any follower
@@ -48,20 +58,19 @@ final class OperatorFaults {
         ActiveFault inject(Scene scene) throws IOException, InterruptedException;
     }
 
-    /// @param quick    whether every build tests it
     /// @param expected the accepted causes
     /// @param advice   the steps that `raftctl why` must advise and that repair the cluster; empty if the cluster tolerates the fault
     /// @param byCause  the step for each accepted cause that needs other advice
-    record OperatorFault(String name, boolean quick, Victim victim, Set<CauseCode> expected, Injector injector, List<AdvisedStep> advice,
+    record OperatorFault(String name, FaultTier tier, Victim victim, Set<CauseCode> expected, Injector injector, List<AdvisedStep> advice,
             Map<CauseCode, AdvisedStep> byCause) {
         OperatorFault repairedBy(AdvisedStep... steps) {
-            return new OperatorFault(name, quick, victim, expected, injector, List.of(steps), byCause);
+            return new OperatorFault(name, tier, victim, expected, injector, List.of(steps), byCause);
         }
 
         OperatorFault ifDiagnosedAs(CauseCode cause, AdvisedStep step) {
             Map<CauseCode, AdvisedStep> steps = new HashMap<>(byCause);
             steps.put(cause, step);
-            return new OperatorFault(name, quick, victim, expected, injector, advice, Map.copyOf(steps));
+            return new OperatorFault(name, tier, victim, expected, injector, advice, Map.copyOf(steps));
         }
 
         /// The steps that a diagnosis with this first cause must advise.
@@ -88,11 +97,15 @@ final class OperatorFaults {
     }
 
     static OperatorFault quick(String name, Victim victim, Set<CauseCode> expected, Injector injector) {
-        return new OperatorFault(name, true, victim, expected, injector, List.of(), Map.of());
+        return new OperatorFault(name, FaultTier.QUICK, victim, expected, injector, List.of(), Map.of());
     }
 
     static OperatorFault slow(String name, Victim victim, Set<CauseCode> expected, Injector injector) {
-        return new OperatorFault(name, false, victim, expected, injector, List.of(), Map.of());
+        return new OperatorFault(name, FaultTier.SLOW, victim, expected, injector, List.of(), Map.of());
+    }
+
+    static OperatorFault lengthy(String name, Victim victim, Set<CauseCode> expected, Injector injector) {
+        return new OperatorFault(name, FaultTier.LENGTHY, victim, expected, injector, List.of(), Map.of());
     }
 
     private static List<OperatorFault> processes() {

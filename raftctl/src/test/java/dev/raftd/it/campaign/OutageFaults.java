@@ -20,6 +20,7 @@ import static dev.raftd.it.campaign.OperatorFaults.data;
 import static dev.raftd.it.campaign.OperatorFaults.degrade;
 import static dev.raftd.it.campaign.OperatorFaults.disk;
 import static dev.raftd.it.campaign.OperatorFaults.killed;
+import static dev.raftd.it.campaign.OperatorFaults.lengthy;
 import static dev.raftd.it.campaign.OperatorFaults.slow;
 import static dev.raftd.it.campaign.SiteFaults.NONE;
 import static dev.raftd.it.campaign.SiteFaults.SLOW_DISK;
@@ -158,7 +159,7 @@ final class OutageFaults {
                             Machine.execute("", fill); // a start may delete log segments that earlier faults left behind
                             return () -> Files.delete(core);
                         })).repairedBy(AdvisedStep.FREE_SPACE),
-                slow("a cron job compresses the leader's older log segments before a reboot", Victim.LEADER,
+                lengthy("a cron job compresses the leader's older log segments before a reboot", Victim.LEADER,
                         Set.of(CauseCode.EXITED, CauseCode.LOST_DATA), OutageFaults::compressedSegments).repairedBy(AdvisedStep.REPLACE),
                 slow("the SAN that holds the volumes of all members stops responding", Victim.CLUSTER, Set.of(CauseCode.DISK_STALLED),
                         scene -> allDisks(scene, DiskFault.Kind.SLOW_SYNC, 14_000)).repairedBy(AdvisedStep.REPAIR_DISK),
@@ -231,19 +232,19 @@ final class OutageFaults {
                     }
                     return () -> dissolve(group);
                 }).repairedBy(AdvisedStep.GIVE_CPU),
-                slow("systemd keeps restarting a follower whose disk controller is broken", Victim.FOLLOWER,
+                lengthy("systemd keeps restarting a follower whose disk controller is broken", Victim.FOLLOWER,
                         Set.of(CauseCode.EXITED, CauseCode.CRASH_LOOP), scene -> {
                             scene.victim().kill();
                             ActiveFault broken = disk(scene.victim(), DiskFault.Kind.FAIL_SYNC, 0);
                             return both(repeated(_ -> scene.victim().startFully()), both(broken, restart(scene.victim())));
                         }).repairedBy(AdvisedStep.REPAIR_DISK).ifDiagnosedAs(CauseCode.CRASH_LOOP, AdvisedStep.READ_LOG),
-                slow("two configuration agents keep restarting a follower with SIGTERM", Victim.FOLLOWER, Set.of(CauseCode.CRASH_LOOP),
+                lengthy("two configuration agents keep restarting a follower with SIGTERM", Victim.FOLLOWER, Set.of(CauseCode.CRASH_LOOP),
                         scene -> repeated(_ -> {
                             scene.victim().member.stop();
                             scene.victim().startFully();
                             Thread.sleep(Duration.ofSeconds(2));
                         })).repairedBy(AdvisedStep.STOP_KILLER),
-                slow("a runaway client creates keys until the store is full", Victim.CLUSTER, Set.of(CauseCode.STORE_FULL),
+                lengthy("a runaway client creates keys until the store is full", Victim.CLUSTER, Set.of(CauseCode.STORE_FULL),
                         OutageFaults::runawayClient).repairedBy(AdvisedStep.DELETE_KEYS, AdvisedStep.RAISE_QUOTA));
     }
 
@@ -304,7 +305,7 @@ final class OutageFaults {
                             scene.cluster().awaitServing(scene.workspace().uniqueName("cloned"));
                             return joinedWith(scene, added(scene), "--data-dir", clone);
                         }).repairedBy(AdvisedStep.CORRECT_NEW_MEMBER).ifDiagnosedAs(CauseCode.UNREACHABLE, AdvisedStep.REMOVE_NEW_MEMBER),
-                slow("two of four voters crash in the middle of a scale-out to five", Victim.CLUSTER, Set.of(CauseCode.QUORUM_LOST),
+                lengthy("two of four voters crash in the middle of a scale-out to five", Victim.CLUSTER, Set.of(CauseCode.QUORUM_LOST),
                         scene -> {
                             Host fourth = fourthVoter(scene);
                             return both(killed(scene.others()), removal(scene, fourth));
@@ -339,7 +340,7 @@ final class OutageFaults {
 
     private static List<OperatorFault> harmlessEvents() {
         return List.of(
-                slow("members in three regions have timeouts that fit a round trip of 120 ms", Victim.CLUSTER, NONE, scene -> {
+                lengthy("members in three regions have timeouts that fit a round trip of 120 ms", Victim.CLUSTER, NONE, scene -> {
                     ActiveFault tuned = rolledOut(scene, command -> with(with(command, "--heartbeat", "250ms"), "--election", "2500ms"));
                     return both(degrade(scene, scene.cluster().hosts(), 60, 0), tuned);
                 }),

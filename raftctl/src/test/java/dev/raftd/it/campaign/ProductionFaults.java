@@ -3,6 +3,7 @@ package dev.raftd.it.campaign;
 import static dev.raftd.it.campaign.OperatorFaults.cut;
 import static dev.raftd.it.campaign.OperatorFaults.disk;
 import static dev.raftd.it.campaign.OperatorFaults.killed;
+import static dev.raftd.it.campaign.OperatorFaults.lengthy;
 import static dev.raftd.it.campaign.OperatorFaults.paused;
 import static dev.raftd.it.campaign.OperatorFaults.quick;
 import static dev.raftd.it.campaign.OperatorFaults.slow;
@@ -77,19 +78,19 @@ final class ProductionFaults {
 
     private static List<OperatorFault> intermittentFaults() {
         return List.of(
-                slow("a follower is killed again a second after each start", Victim.FOLLOWER,
+                lengthy("a follower is killed again a second after each start", Victim.FOLLOWER,
                         Set.of(CauseCode.UNREACHABLE, CauseCode.EXITED, CauseCode.CRASH_LOOP), scene -> repeated(_ -> {
                             scene.victim().kill();
                             Thread.sleep(PHASE);
                             scene.victim().startFully();
                         })).repairedBy(AdvisedStep.STOP_KILLER).ifDiagnosedAs(CauseCode.UNREACHABLE, AdvisedStep.START_AGAIN)
                         .ifDiagnosedAs(CauseCode.EXITED, AdvisedStep.START_AGAIN),
-                slow("a follower's virtual machine freezes for 2 s in every 5 s", Victim.FOLLOWER, Set.of(CauseCode.PAUSED),
+                lengthy("a follower's virtual machine freezes for 2 s in every 5 s", Victim.FOLLOWER, Set.of(CauseCode.PAUSED),
                         intermittent(scene -> paused(List.of(scene.victim())))).repairedBy(AdvisedStep.THAW),
-                slow("a follower's switch port is down for 2 s in every 5 s", Victim.FOLLOWER,
+                lengthy("a follower's switch port is down for 2 s in every 5 s", Victim.FOLLOWER,
                         Set.of(CauseCode.LINK_UNSTABLE, CauseCode.SLOW_NETWORK, CauseCode.UNREACHABLE),
                         intermittent(SiteFaults::unplugged)).repairedBy(AdvisedStep.REPAIR_NETWORK),
-                slow("a follower's disk stalls for 2 s in every 5 s", Victim.FOLLOWER, SLOW_DISK,
+                lengthy("a follower's disk stalls for 2 s in every 5 s", Victim.FOLLOWER, SLOW_DISK,
                         intermittent(scene -> disk(scene.victim(), DiskFault.Kind.SLOW_SYNC, (int) PHASE.toMillis())))
                         .repairedBy(AdvisedStep.REPAIR_DISK));
     }
@@ -124,7 +125,7 @@ final class ProductionFaults {
                             noSpaceAlarm(scene.victim(), "ACTIVATE");
                             return () -> noSpaceAlarm(scene.victim(), "DEACTIVATE");
                         }).repairedBy(AdvisedStep.DISARM_ALARM),
-                slow("a backup job saves a snapshot of the leader every 3 s", Victim.CLUSTER, NONE, ProductionFaults::backups),
+                lengthy("a backup job saves a snapshot of the leader every 3 s", Victim.CLUSTER, NONE, ProductionFaults::backups),
                 slow("a rolling restart has just finished", Victim.CLUSTER, NONE, scene -> {
                     for (Host host : scene.others()) {
                         restart(scene, host);

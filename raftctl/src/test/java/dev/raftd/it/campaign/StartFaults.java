@@ -8,6 +8,7 @@ import dev.raftd.it.campaign.OperatorFaults.Scene;
 import dev.raftd.it.campaign.OperatorFaults.Victim;
 import dev.raftd.why.CauseCode;
 import static dev.raftd.it.campaign.OperatorFaults.data;
+import static dev.raftd.it.campaign.OperatorFaults.lengthy;
 import static dev.raftd.it.campaign.OperatorFaults.quick;
 import static dev.raftd.it.campaign.OperatorFaults.slow;
 
@@ -59,7 +60,7 @@ final class StartFaults {
                     swapData(scene);
                     return () -> swapData(scene);
                 }).repairedBy(AdvisedStep.RESTORE_DATA_DIRECTORY),
-                slow("a follower is started with an older copy of its data", Victim.FOLLOWER, Set.of(CauseCode.LOST_DATA),
+                lengthy("a follower is started with an older copy of its data", Victim.FOLLOWER, Set.of(CauseCode.LOST_DATA),
                         StartFaults::rolledBack).repairedBy(AdvisedStep.REPLACE),
                 slow("a follower may not read its data directory", Victim.FOLLOWER, Set.of(CauseCode.EXITED), StartFaults::forbidden)
                         .repairedBy(AdvisedStep.MAKE_WRITABLE),
@@ -80,7 +81,7 @@ final class StartFaults {
                         Set.of(CauseCode.MEMORY_SHORT, CauseCode.EXITED, CauseCode.UNREACHABLE),
                         scene -> started(scene, command -> command, Map.of("RAFTD_JAVA_OPTS", "-Xms16m -Xmx24m")))
                         .repairedBy(AdvisedStep.ENLARGE_HEAP).ifDiagnosedAs(CauseCode.UNREACHABLE, AdvisedStep.READ_LOG),
-                slow("the store reaches the quota of a follower", Victim.CLUSTER, Set.of(CauseCode.STORE_FULL), StartFaults::storeFull)
+                lengthy("the store reaches the quota of a follower", Victim.CLUSTER, Set.of(CauseCode.STORE_FULL), StartFaults::storeFull)
                         .repairedBy(AdvisedStep.RAISE_QUOTA),
                 slow("a follower can open only 40 files", Victim.FOLLOWER,
                         Set.of(CauseCode.EXITED, CauseCode.UNREACHABLE, CauseCode.CLIENT_PORT_SILENT),

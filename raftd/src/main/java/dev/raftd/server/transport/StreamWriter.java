@@ -53,7 +53,8 @@ final class StreamWriter implements Closeable {
     private long lastProgressNanos = System.nanoTime();
     private long silentSinceNanos = lastProgressNanos;
     private long lastChunkNanos = lastProgressNanos;
-    /// Whether an idle period was excused since the peer last sent data. Only one is, so that rare messages also detect a dead connection.
+    /// Whether an idle period has already reset the silence timer. Only one reset is allowed, so that infrequent messages still detect a
+    /// dead connection.
     private boolean hasIdled;
     private @Nullable IOException failure;
 

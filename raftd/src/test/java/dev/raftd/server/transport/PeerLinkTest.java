@@ -100,11 +100,16 @@ class PeerLinkTest {
 
     /// The last message before an idle period is often a response, to which the peer sends nothing back.
     @Test
+    @Timeout(120)
     void anIdlePeriodDoesNotCountAsSilenceOfThePeer() throws Exception {
         try (TestPeer a = new TestPeer(1); TestPeer b = new TestPeer(2)) {
             b.transport.members(Map.of(1L, a.url(), 2L, b.url()));
             PeerLink link = link(a, b.url(), this::handshake);
-            awaitDelivery(link, b);
+            // a new connection resets this time, so it is set again until a message has arrived
+            do {
+                link.heard(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
+                link.send(heartbeat(1, 2, 7));
+            } while (b.received.poll(10, TimeUnit.MILLISECONDS) == null);
             link.heard(System.nanoTime());
             deliver(link, b, 10);
             assertThat(b.received.poll(2 * SILENCE_MILLIS, TimeUnit.MILLISECONDS)).isNull();
@@ -113,7 +118,13 @@ class PeerLinkTest {
             link.heard(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
             awaitDelivery(link, b);
             assertThat(handshakes).hasValue(before);
-            assertThat(a.unreachable).isEmpty();
+            link.heard(System.nanoTime());
+            while (handshakes.get() == before) {
+                // messages that are always further apart than the limit must still detect a silent peer
+                link.send(heartbeat(1, 2, 12));
+                b.received.poll(SILENCE_MILLIS, TimeUnit.MILLISECONDS);
+                b.received.poll(2 * SILENCE_MILLIS, TimeUnit.MILLISECONDS);
+            }
             link.close();
         }
     }
