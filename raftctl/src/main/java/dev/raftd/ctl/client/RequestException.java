@@ -36,7 +36,8 @@ public final class RequestException extends Exception {
 
     static RequestException unreachable(String detail) {
         return of(RequestFailure.UNREACHABLE, "unreachable", detail, null,
-                "check that the member is running, or use -e to choose other endpoints; if it is running but slow, 'raftctl why' may show the reason");
+                "check that the member is running, or use -e to choose other endpoints; "
+                        + "if it is running but slow, 'raftctl why' may show the reason");
     }
 
     static RequestException outcomeUnknown(String detail, String next) {
