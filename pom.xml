@@ -5,7 +5,7 @@
 
   <groupId>dev.raftd</groupId>
   <artifactId>raftd-parent</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>raftd / raftctl</name>
   <description>A Raft cluster you can see inside</description>
@@ -67,6 +67,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <logback.version>1.6.6</logback.version>
+    <minio.version>9.0.4</minio.version>
     <netty.version>4.2.18.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <okhttp.version>5.5.1</okhttp.version>
@@ -89,6 +90,17 @@
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.squareup.okhttp3</groupId><artifactId>okhttp-jvm</artifactId><version>${okhttp.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
+      <dependency>
+        <groupId>io.minio</groupId><artifactId>minio</artifactId><version>${minio.version}</version>
+        <!-- The plain S3 calls need none of these, except OkHttp, which is present as okhttp-jvm. -->
+        <exclusions>
+          <exclusion><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId></exclusion>
+          <exclusion><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId></exclusion>
+          <exclusion><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId></exclusion>
+          <exclusion><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></exclusion>
+          <exclusion><groupId>com.squareup.okhttp3</groupId><artifactId>okhttp</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><version>${netty.version}</version></dependency>

@@ -164,6 +164,7 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} lock" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} elect" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} history" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} revert" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} compact" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} export" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} import" ];    then _picocli_raftctl; return $?; fi
@@ -184,6 +185,7 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} replay" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} journey" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} snapshot" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} lab" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} dev" ];    then _picocli_raftctl; return $?; fi
@@ -208,6 +210,7 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} members replace" ];    then _picocli_raftctl_members; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} members promote" ];    then _picocli_raftctl_members; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} members remove" ];    then _picocli_raftctl_members; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} members shrink" ];    then _picocli_raftctl_members; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} user add" ];    then _picocli_raftctl_user; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} user delete" ];    then _picocli_raftctl_user; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} user get" ];    then _picocli_raftctl_user; return $?; fi
@@ -227,6 +230,8 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} record save" ];    then _picocli_raftctl_record; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} snapshot save" ];    then _picocli_raftctl_snapshot; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} snapshot status" ];    then _picocli_raftctl_snapshot; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup list" ];    then _picocli_raftctl_backup; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup verify" ];    then _picocli_raftctl_backup; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench put" ];    then _picocli_raftctl_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench get" ];    then _picocli_raftctl_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} lab run" ];    then _picocli_raftctl_lab; return $?; fi
@@ -243,141 +248,151 @@ function _complete_raftctl() {
   local cmds7=(lock)
   local cmds8=(elect)
   local cmds9=(history)
-  local cmds10=(compact)
-  local cmds11=(export)
-  local cmds12=(import)
-  local cmds13=(status)
-  local cmds14=(endpoint)
-  local cmds15=(why)
-  local cmds16=(watch-health)
-  local cmds17=(bundle)
-  local cmds18=(top)
-  local cmds19=(members)
-  local cmds20=(transfer)
-  local cmds21=(user)
-  local cmds22=(role)
-  local cmds23=(auth)
-  local cmds24=(log)
-  local cmds25=(ready)
-  local cmds26=(record)
-  local cmds27=(replay)
-  local cmds28=(journey)
-  local cmds29=(snapshot)
-  local cmds30=(bench)
-  local cmds31=(lab)
-  local cmds32=(dev)
-  local cmds33=(shell)
-  local cmds34=(completion)
-  local cmds35=(version)
-  local cmds36=(help)
-  local cmds37=(lease grant)
-  local cmds38=(lease keep-alive)
-  local cmds39=(lease keepalive)
-  local cmds40=(lease renew)
-  local cmds41=(lease ttl)
-  local cmds42=(lease timetolive)
-  local cmds43=(lease inspect)
-  local cmds44=(lease revoke)
-  local cmds45=(lease list)
-  local cmds46=(endpoint health)
-  local cmds47=(endpoint status)
-  local cmds48=(bundle open)
-  local cmds49=(members list)
-  local cmds50=(members add)
-  local cmds51=(members replace)
-  local cmds52=(members promote)
-  local cmds53=(members remove)
-  local cmds54=(user add)
-  local cmds55=(user delete)
-  local cmds56=(user get)
-  local cmds57=(user list)
-  local cmds58=(user passwd)
-  local cmds59=(user grant-role)
-  local cmds60=(user revoke-role)
-  local cmds61=(role add)
-  local cmds62=(role delete)
-  local cmds63=(role get)
-  local cmds64=(role list)
-  local cmds65=(role grant-permission)
-  local cmds66=(role revoke-permission)
-  local cmds67=(auth enable)
-  local cmds68=(auth disable)
-  local cmds69=(auth status)
-  local cmds70=(record save)
-  local cmds71=(snapshot save)
-  local cmds72=(snapshot status)
-  local cmds73=(bench put)
-  local cmds74=(bench get)
-  local cmds75=(lab run)
-  local cmds76=(lab learn)
+  local cmds10=(revert)
+  local cmds11=(compact)
+  local cmds12=(export)
+  local cmds13=(import)
+  local cmds14=(status)
+  local cmds15=(endpoint)
+  local cmds16=(why)
+  local cmds17=(watch-health)
+  local cmds18=(bundle)
+  local cmds19=(top)
+  local cmds20=(members)
+  local cmds21=(transfer)
+  local cmds22=(user)
+  local cmds23=(role)
+  local cmds24=(auth)
+  local cmds25=(log)
+  local cmds26=(ready)
+  local cmds27=(record)
+  local cmds28=(replay)
+  local cmds29=(journey)
+  local cmds30=(snapshot)
+  local cmds31=(backup)
+  local cmds32=(bench)
+  local cmds33=(lab)
+  local cmds34=(dev)
+  local cmds35=(shell)
+  local cmds36=(completion)
+  local cmds37=(version)
+  local cmds38=(help)
+  local cmds39=(lease grant)
+  local cmds40=(lease keep-alive)
+  local cmds41=(lease keepalive)
+  local cmds42=(lease renew)
+  local cmds43=(lease ttl)
+  local cmds44=(lease timetolive)
+  local cmds45=(lease inspect)
+  local cmds46=(lease revoke)
+  local cmds47=(lease list)
+  local cmds48=(endpoint health)
+  local cmds49=(endpoint status)
+  local cmds50=(bundle open)
+  local cmds51=(members list)
+  local cmds52=(members add)
+  local cmds53=(members replace)
+  local cmds54=(members promote)
+  local cmds55=(members remove)
+  local cmds56=(members shrink)
+  local cmds57=(user add)
+  local cmds58=(user delete)
+  local cmds59=(user get)
+  local cmds60=(user list)
+  local cmds61=(user passwd)
+  local cmds62=(user grant-role)
+  local cmds63=(user revoke-role)
+  local cmds64=(role add)
+  local cmds65=(role delete)
+  local cmds66=(role get)
+  local cmds67=(role list)
+  local cmds68=(role grant-permission)
+  local cmds69=(role revoke-permission)
+  local cmds70=(auth enable)
+  local cmds71=(auth disable)
+  local cmds72=(auth status)
+  local cmds73=(record save)
+  local cmds74=(snapshot save)
+  local cmds75=(snapshot status)
+  local cmds76=(backup list)
+  local cmds77=(backup verify)
+  local cmds78=(bench put)
+  local cmds79=(bench get)
+  local cmds80=(lab run)
+  local cmds81=(lab learn)
 
-  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
-  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_raftctl_lab_run; return $?; fi
-  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_raftctl_bench_get; return $?; fi
-  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_raftctl_bench_put; return $?; fi
-  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_raftctl_snapshot_status; return $?; fi
-  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_raftctl_snapshot_save; return $?; fi
-  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_raftctl_record_save; return $?; fi
-  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_raftctl_auth_status; return $?; fi
-  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_raftctl_auth_disable; return $?; fi
-  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_raftctl_auth_enable; return $?; fi
-  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_raftctl_role_revokepermission; return $?; fi
-  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_raftctl_role_grantpermission; return $?; fi
-  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_raftctl_role_list; return $?; fi
-  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_raftctl_role_get; return $?; fi
-  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_raftctl_role_delete; return $?; fi
-  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_raftctl_role_add; return $?; fi
-  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_raftctl_user_revokerole; return $?; fi
-  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_raftctl_user_grantrole; return $?; fi
-  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_raftctl_user_passwd; return $?; fi
-  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_raftctl_user_list; return $?; fi
-  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_raftctl_user_get; return $?; fi
-  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_raftctl_user_delete; return $?; fi
-  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_raftctl_user_add; return $?; fi
-  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_raftctl_members_remove; return $?; fi
-  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_raftctl_members_promote; return $?; fi
-  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_raftctl_members_replace; return $?; fi
-  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_raftctl_members_add; return $?; fi
-  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_raftctl_members_list; return $?; fi
-  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_raftctl_bundle_open; return $?; fi
-  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_endpoint_status; return $?; fi
-  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_endpoint_health; return $?; fi
-  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_lease_list; return $?; fi
-  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_lease_revoke; return $?; fi
-  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_lease_inspect; return $?; fi
-  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_lease_timetolive; return $?; fi
-  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_lease_ttl; return $?; fi
-  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_lease_renew; return $?; fi
-  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
-  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
-  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_lease_grant; return $?; fi
-  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_help; return $?; fi
-  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_raftctl_version; return $?; fi
-  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_raftctl_completion; return $?; fi
-  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_raftctl_shell; return $?; fi
-  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_raftctl_dev; return $?; fi
-  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_raftctl_lab; return $?; fi
-  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_raftctl_bench; return $?; fi
-  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_raftctl_snapshot; return $?; fi
-  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_raftctl_journey; return $?; fi
-  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_raftctl_replay; return $?; fi
-  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_raftctl_record; return $?; fi
-  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_raftctl_ready; return $?; fi
-  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftctl_log; return $?; fi
-  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftctl_auth; return $?; fi
-  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftctl_role; return $?; fi
-  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftctl_user; return $?; fi
-  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftctl_transfer; return $?; fi
-  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftctl_members; return $?; fi
-  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftctl_top; return $?; fi
-  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftctl_bundle; return $?; fi
-  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftctl_watchhealth; return $?; fi
-  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftctl_why; return $?; fi
-  if CompWordsContainsArray "${cmds14[@]}"; then _picocli_raftctl_endpoint; return $?; fi
-  if CompWordsContainsArray "${cmds13[@]}"; then _picocli_raftctl_status; return $?; fi
-  if CompWordsContainsArray "${cmds12[@]}"; then _picocli_raftctl_import; return $?; fi
-  if CompWordsContainsArray "${cmds11[@]}"; then _picocli_raftctl_export; return $?; fi
-  if CompWordsContainsArray "${cmds10[@]}"; then _picocli_raftctl_compact; return $?; fi
+  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
+  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_raftctl_lab_run; return $?; fi
+  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_raftctl_bench_get; return $?; fi
+  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_raftctl_bench_put; return $?; fi
+  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_raftctl_backup_verify; return $?; fi
+  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_raftctl_backup_list; return $?; fi
+  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_raftctl_snapshot_status; return $?; fi
+  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_raftctl_snapshot_save; return $?; fi
+  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_raftctl_record_save; return $?; fi
+  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_raftctl_auth_status; return $?; fi
+  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_raftctl_auth_disable; return $?; fi
+  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_raftctl_auth_enable; return $?; fi
+  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_raftctl_role_revokepermission; return $?; fi
+  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_raftctl_role_grantpermission; return $?; fi
+  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_raftctl_role_list; return $?; fi
+  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_raftctl_role_get; return $?; fi
+  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_raftctl_role_delete; return $?; fi
+  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_raftctl_role_add; return $?; fi
+  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_raftctl_user_revokerole; return $?; fi
+  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_raftctl_user_grantrole; return $?; fi
+  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_raftctl_user_passwd; return $?; fi
+  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_raftctl_user_list; return $?; fi
+  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_raftctl_user_get; return $?; fi
+  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_raftctl_user_delete; return $?; fi
+  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_raftctl_user_add; return $?; fi
+  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_raftctl_members_shrink; return $?; fi
+  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_raftctl_members_remove; return $?; fi
+  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_raftctl_members_promote; return $?; fi
+  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_raftctl_members_replace; return $?; fi
+  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_raftctl_members_add; return $?; fi
+  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_raftctl_members_list; return $?; fi
+  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_raftctl_bundle_open; return $?; fi
+  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_raftctl_endpoint_status; return $?; fi
+  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_raftctl_endpoint_health; return $?; fi
+  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_lease_list; return $?; fi
+  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_lease_revoke; return $?; fi
+  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_lease_inspect; return $?; fi
+  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_lease_timetolive; return $?; fi
+  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_lease_ttl; return $?; fi
+  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_lease_renew; return $?; fi
+  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
+  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
+  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_raftctl_lease_grant; return $?; fi
+  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_help; return $?; fi
+  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_version; return $?; fi
+  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_completion; return $?; fi
+  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_raftctl_shell; return $?; fi
+  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_raftctl_dev; return $?; fi
+  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_raftctl_lab; return $?; fi
+  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_raftctl_bench; return $?; fi
+  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_raftctl_backup; return $?; fi
+  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_raftctl_snapshot; return $?; fi
+  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_raftctl_journey; return $?; fi
+  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_raftctl_replay; return $?; fi
+  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_raftctl_record; return $?; fi
+  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_raftctl_ready; return $?; fi
+  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_raftctl_log; return $?; fi
+  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftctl_auth; return $?; fi
+  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftctl_role; return $?; fi
+  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftctl_user; return $?; fi
+  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftctl_transfer; return $?; fi
+  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftctl_members; return $?; fi
+  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftctl_top; return $?; fi
+  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftctl_bundle; return $?; fi
+  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftctl_watchhealth; return $?; fi
+  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftctl_why; return $?; fi
+  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftctl_endpoint; return $?; fi
+  if CompWordsContainsArray "${cmds14[@]}"; then _picocli_raftctl_status; return $?; fi
+  if CompWordsContainsArray "${cmds13[@]}"; then _picocli_raftctl_import; return $?; fi
+  if CompWordsContainsArray "${cmds12[@]}"; then _picocli_raftctl_export; return $?; fi
+  if CompWordsContainsArray "${cmds11[@]}"; then _picocli_raftctl_compact; return $?; fi
+  if CompWordsContainsArray "${cmds10[@]}"; then _picocli_raftctl_revert; return $?; fi
   if CompWordsContainsArray "${cmds9[@]}"; then _picocli_raftctl_history; return $?; fi
   if CompWordsContainsArray "${cmds8[@]}"; then _picocli_raftctl_elect; return $?; fi
   if CompWordsContainsArray "${cmds7[@]}"; then _picocli_raftctl_lock; return $?; fi
@@ -399,7 +414,7 @@ function _picocli_raftctl() {
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
-  local commands="put get del ls watch txn lease lock elect history compact export import status endpoint why watch-health bundle top members transfer user role auth log ready record replay journey snapshot bench lab dev shell completion version help"
+  local commands="put get del ls watch txn lease lock elect history revert compact export import status endpoint why watch-health bundle top members transfer user role auth log ready record replay journey snapshot backup bench lab dev shell completion version help"
   local flag_opts="'--insecure-skip-tls-verify' '-V' '--version' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
@@ -1071,6 +1086,69 @@ function _picocli_raftctl_history() {
   fi
 }
 
+# Generates completions for the options and subcommands of the `revert` subcommand.
+function _picocli_raftctl_revert() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--all' '--deleted-only' '--detach-ended-leases' '--dry-run' '-y' '--yes' '--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--prefix' '--to' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--prefix')
+      return
+      ;;
+    '--to')
+      return
+      ;;
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
 # Generates completions for the options and subcommands of the `compact` subcommand.
 function _picocli_raftctl_compact() {
   # Get completion data
@@ -1375,7 +1453,7 @@ function _picocli_raftctl_why() {
   local commands=""
   local flag_opts="'--read' '--follow' '--watches' '--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--since' '--lock' '--lease' '--explain' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
-  local CODE_option_args=("joint_configuration" "quorum_lost" "isolated" "partition" "peers_differ" "wrong_cluster" "removed" "lost_data" "handshake_refused" "tls_failed" "state_differs" "exited" "disk_full" "paused" "apply_stuck" "disk_stalled" "mailbox_full" "term_too_old" "peer_port_silent" "one_way" "unreachable" "timing_differs" "transfer_in_progress" "store_full" "alarm" "memory_short" "cpu_starved" "slow_network" "log_writer_queue" "too_many_writes" "crash_loop" "link_unstable" "leader_unstable" "snapshot_pending" "probing" "window_full" "send_queue_full" "uncommitted_limit" "apply_behind" "behind" "slow_reads" "client_port_silent" "certificate_expiring" "client_refused" "not_a_voter" "log_too_old" "split_vote" "pre_vote_rejected" "change_unapplied" "lease_held" "election_running" "read_unconfirmed" "read_before_commit" "read_waits_for_apply" "in_flight" "overwritten" "compacted" "not_there" "nothing_waits") # --explain values
+  local CODE_option_args=("majority_lost" "joint_configuration" "quorum_lost" "isolated" "partition" "repair_waiting" "peers_differ" "wrong_cluster" "removed" "lost_data" "handshake_refused" "tls_failed" "state_differs" "exited" "disk_full" "paused" "apply_stuck" "disk_stalled" "mailbox_full" "term_too_old" "peer_port_silent" "one_way" "unreachable" "timing_differs" "transfer_in_progress" "store_full" "alarm" "memory_short" "cpu_starved" "slow_network" "log_writer_queue" "too_many_writes" "crash_loop" "link_unstable" "leader_unstable" "snapshot_pending" "probing" "window_full" "send_queue_full" "uncommitted_limit" "apply_behind" "behind" "slow_reads" "client_port_silent" "certificate_expiring" "client_refused" "not_a_voter" "log_too_old" "split_vote" "pre_vote_rejected" "change_unapplied" "lease_held" "election_running" "read_unconfirmed" "read_before_commit" "read_waits_for_apply" "in_flight" "overwritten" "compacted" "not_there" "nothing_waits") # --explain values
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
@@ -1625,7 +1703,7 @@ function _picocli_raftctl_members() {
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
-  local commands="list add replace promote remove"
+  local commands="list add replace promote remove shrink"
   local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
@@ -2221,6 +2299,63 @@ function _picocli_raftctl_snapshot() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands="save status"
+  local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `backup` subcommand.
+function _picocli_raftctl_backup() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands="list verify"
   local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
@@ -3674,6 +3809,72 @@ function _picocli_raftctl_members_remove() {
   fi
 }
 
+# Generates completions for the options and subcommands of the `shrink` subcommand.
+function _picocli_raftctl_members_shrink() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--dry-run' '-y' '--yes' '--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--to' '--from' '--wait' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--to')
+      return
+      ;;
+    '--from')
+      return
+      ;;
+    '--wait')
+      return
+      ;;
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
 # Generates completions for the options and subcommands of the `add` subcommand.
 function _picocli_raftctl_user_add() {
   # Get completion data
@@ -4785,6 +4986,120 @@ function _picocli_raftctl_snapshot_status() {
       type compopt &>/dev/null && compopt -o filenames
       positionals=$( compgen -f -- "${curr_word}" ) # files
     fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `list` subcommand.
+function _picocli_raftctl_backup_list() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `verify` subcommand.
+function _picocli_raftctl_backup_verify() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
     local IFS=$'\n'
     COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
   fi

@@ -156,41 +156,56 @@ function _complete_raftd() {
   # Edge case: if command line has no space after subcommand, then don't assume this subcommand is selected (remkop/picocli#1468).
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} start" ];    then _picocli_raftd; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} etcd" ];    then _picocli_raftd; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} config" ];    then _picocli_raftd; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log" ];    then _picocli_raftd; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover" ];    then _picocli_raftd; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} restore" ];    then _picocli_raftd; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup" ];    then _picocli_raftd; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} certs" ];    then _picocli_raftd; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} simulate" ];    then _picocli_raftd; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} config check" ];    then _picocli_raftd_config; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log dump" ];    then _picocli_raftd_log; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log ls" ];    then _picocli_raftd_log; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log verify" ];    then _picocli_raftd_log; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover apply" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover inspect" ];    then _picocli_raftd_recover; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup list" ];    then _picocli_raftd_backup; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup verify" ];    then _picocli_raftd_backup; return $?; fi
 
   # Find the longest sequence of subcommands and call the bash function for that subcommand.
   local cmds0=(start)
   local cmds1=(etcd)
-  local cmds2=(log)
-  local cmds3=(recover)
-  local cmds4=(restore)
-  local cmds5=(certs)
-  local cmds6=(simulate)
-  local cmds7=(log dump)
-  local cmds8=(log ls)
-  local cmds9=(log verify)
-  local cmds10=(recover apply)
-  local cmds11=(recover inspect)
+  local cmds2=(config)
+  local cmds3=(log)
+  local cmds4=(recover)
+  local cmds5=(restore)
+  local cmds6=(backup)
+  local cmds7=(certs)
+  local cmds8=(simulate)
+  local cmds9=(config check)
+  local cmds10=(log dump)
+  local cmds11=(log ls)
+  local cmds12=(log verify)
+  local cmds13=(recover apply)
+  local cmds14=(recover inspect)
+  local cmds15=(backup list)
+  local cmds16=(backup verify)
 
-  if CompWordsContainsArray "${cmds11[@]}"; then _picocli_raftd_recover_inspect; return $?; fi
-  if CompWordsContainsArray "${cmds10[@]}"; then _picocli_raftd_recover_apply; return $?; fi
-  if CompWordsContainsArray "${cmds9[@]}"; then _picocli_raftd_log_verify; return $?; fi
-  if CompWordsContainsArray "${cmds8[@]}"; then _picocli_raftd_log_ls; return $?; fi
-  if CompWordsContainsArray "${cmds7[@]}"; then _picocli_raftd_log_dump; return $?; fi
-  if CompWordsContainsArray "${cmds6[@]}"; then _picocli_raftd_simulate; return $?; fi
-  if CompWordsContainsArray "${cmds5[@]}"; then _picocli_raftd_certs; return $?; fi
-  if CompWordsContainsArray "${cmds4[@]}"; then _picocli_raftd_restore; return $?; fi
-  if CompWordsContainsArray "${cmds3[@]}"; then _picocli_raftd_recover; return $?; fi
-  if CompWordsContainsArray "${cmds2[@]}"; then _picocli_raftd_log; return $?; fi
+  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftd_backup_verify; return $?; fi
+  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftd_backup_list; return $?; fi
+  if CompWordsContainsArray "${cmds14[@]}"; then _picocli_raftd_recover_inspect; return $?; fi
+  if CompWordsContainsArray "${cmds13[@]}"; then _picocli_raftd_recover_apply; return $?; fi
+  if CompWordsContainsArray "${cmds12[@]}"; then _picocli_raftd_log_verify; return $?; fi
+  if CompWordsContainsArray "${cmds11[@]}"; then _picocli_raftd_log_ls; return $?; fi
+  if CompWordsContainsArray "${cmds10[@]}"; then _picocli_raftd_log_dump; return $?; fi
+  if CompWordsContainsArray "${cmds9[@]}"; then _picocli_raftd_config_check; return $?; fi
+  if CompWordsContainsArray "${cmds8[@]}"; then _picocli_raftd_simulate; return $?; fi
+  if CompWordsContainsArray "${cmds7[@]}"; then _picocli_raftd_certs; return $?; fi
+  if CompWordsContainsArray "${cmds6[@]}"; then _picocli_raftd_backup; return $?; fi
+  if CompWordsContainsArray "${cmds5[@]}"; then _picocli_raftd_restore; return $?; fi
+  if CompWordsContainsArray "${cmds4[@]}"; then _picocli_raftd_recover; return $?; fi
+  if CompWordsContainsArray "${cmds3[@]}"; then _picocli_raftd_log; return $?; fi
+  if CompWordsContainsArray "${cmds2[@]}"; then _picocli_raftd_config; return $?; fi
   if CompWordsContainsArray "${cmds1[@]}"; then _picocli_raftd_etcd; return $?; fi
   if CompWordsContainsArray "${cmds0[@]}"; then _picocli_raftd_start; return $?; fi
 
@@ -203,7 +218,7 @@ function _picocli_raftd() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="start etcd log recover restore certs simulate"
+  local commands="start etcd config log recover restore backup certs simulate"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -223,13 +238,16 @@ function _picocli_raftd_start() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--audit-writes' '--i-accept-plaintext' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--id' '--peers' '--join' '--cluster-token' '--listen-client' '--advertise-client' '--listen-peer' '--data-dir' '--heartbeat' '--election' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--max-format-level' '--max-connections' '--max-connections-per-address' '--host-whitelist' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--quota' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-every' '--retain' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--snapshot-rate' '--journey-entries' '--record-events' '--record' '--record-size' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites'"
+  local flag_opts="'--audit-writes' '--i-accept-plaintext' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--self-repair' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--config-file' '--id' '--peers' '--join' '--cluster-token' '--listen-client' '--advertise-client' '--listen-peer' '--listen-metrics' '--data-dir' '--heartbeat' '--election' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--max-format-level' '--max-connections' '--max-connections-per-address' '--host-whitelist' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--quota' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-every' '--retain' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--snapshot-rate' '--journey-entries' '--record-events' '--record' '--record-size' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--self-repair-limit' '--log-level' '--log-format'"
   local MODE_option_args=("periodic" "revision") # --auto-compaction-mode values
 
   type compopt &>/dev/null && compopt +o default
 
   case ${prev_word} in
+    '--config-file')
+      return
+      ;;
     '--id')
       return
       ;;
@@ -249,6 +267,9 @@ function _picocli_raftd_start() {
       return
       ;;
     '--listen-peer')
+      return
+      ;;
+    '--listen-metrics')
       return
       ;;
     '--data-dir')
@@ -430,6 +451,15 @@ function _picocli_raftd_start() {
     '--cipher-suites')
       return
       ;;
+    '--self-repair-limit')
+      return
+      ;;
+    '--log-level')
+      return
+      ;;
+    '--log-format')
+      return
+      ;;
   esac
 
   if [[ "${curr_word}" == -* ]]; then
@@ -448,8 +478,8 @@ function _picocli_raftd_etcd() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--audit-writes' '--strict-reconfig-check' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--force-new-cluster' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--name' '--data-dir' '--wal-dir' '--listen-client-urls' '--listen-client-http-urls' '--listen-metrics-urls' '--advertise-client-urls' '--listen-peer-urls' '--initial-advertise-peer-urls' '--initial-cluster' '--initial-cluster-state' '--initial-cluster-token' '--heartbeat-interval' '--election-timeout' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-count' '--quota-backend-bytes' '--index-limit' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--max-txn-ops' '--max-learners' '--max-format-level' '--max-request-bytes' '--watch-progress-notify-interval' '--host-whitelist' '--cors' '--max-concurrent-streams' '--snapshot-catchup-entries' '--warning-unary-request-duration' '--wait-cluster-ready-timeout' '--config-file' '--log-level' '--log-outputs' '--log-format' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites'"
+  local flag_opts="'--audit-writes' '--strict-reconfig-check' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--force-new-cluster' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--self-repair' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--name' '--data-dir' '--wal-dir' '--listen-client-urls' '--listen-client-http-urls' '--listen-metrics-urls' '--advertise-client-urls' '--listen-peer-urls' '--initial-advertise-peer-urls' '--initial-cluster' '--initial-cluster-state' '--initial-cluster-token' '--heartbeat-interval' '--election-timeout' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-count' '--quota-backend-bytes' '--index-limit' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--max-txn-ops' '--max-learners' '--max-format-level' '--max-request-bytes' '--watch-progress-notify-interval' '--host-whitelist' '--cors' '--max-concurrent-streams' '--snapshot-catchup-entries' '--warning-unary-request-duration' '--wait-cluster-ready-timeout' '--config-file' '--log-level' '--log-outputs' '--log-format' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--self-repair-limit'"
   local MODE_option_args=("periodic" "revision") # --auto-compaction-mode values
 
   type compopt &>/dev/null && compopt +o default
@@ -658,7 +688,28 @@ function _picocli_raftd_etcd() {
     '--cipher-suites')
       return
       ;;
+    '--self-repair-limit')
+      return
+      ;;
   esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `config` subcommand.
+function _picocli_raftd_config() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+
+  local commands="check"
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts=""
 
   if [[ "${curr_word}" == -* ]]; then
     COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
@@ -713,7 +764,7 @@ function _picocli_raftd_restore() {
 
   local commands=""
   local flag_opts="'--mark-compacted' '--skip-hash-check' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--data-dir' '--id' '--name' '--initial-cluster' '--peers' '--initial-advertise-peer-urls' '--peer-url' '--initial-cluster-token' '--cluster-token' '--bump-revision' '--wal-dir'"
+  local arg_opts="'--data-dir' '--id' '--name' '--initial-cluster' '--peers' '--initial-advertise-peer-urls' '--peer-url' '--initial-cluster-token' '--cluster-token' '--bump-revision' '--to-revision' '--to-time' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--temp-dir' '--wal-dir'"
 
   type compopt &>/dev/null && compopt +o default
 
@@ -739,10 +790,55 @@ function _picocli_raftd_restore() {
     '--bump-revision')
       return
       ;;
+    '--to-revision')
+      return
+      ;;
+    '--to-time')
+      return
+      ;;
+    '--backup-s3-endpoint')
+      return
+      ;;
+    '--backup-s3-region')
+      return
+      ;;
+    '--backup-s3-access-key')
+      return
+      ;;
+    '--backup-s3-secret-key')
+      return
+      ;;
+    '--backup-s3-credentials-file')
+      return
+      ;;
+    '--backup-s3-ca-file')
+      return
+      ;;
+    '--temp-dir')
+      return
+      ;;
     '--wal-dir')
       return
       ;;
   esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `backup` subcommand.
+function _picocli_raftd_backup() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+
+  local commands="list verify"
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts=""
 
   if [[ "${curr_word}" == -* ]]; then
     COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
@@ -830,6 +926,252 @@ function _picocli_raftd_simulate() {
       return
       ;;
     '--faults')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `check` subcommand.
+function _picocli_raftd_config_check() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--audit-writes' '--i-accept-plaintext' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--self-repair' '-h' '--help' '-V' '--version'"
+  local arg_opts="'-o' '--output' '--config-file' '--id' '--peers' '--join' '--cluster-token' '--listen-client' '--advertise-client' '--listen-peer' '--listen-metrics' '--data-dir' '--heartbeat' '--election' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--max-format-level' '--max-connections' '--max-connections-per-address' '--host-whitelist' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--quota' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-every' '--retain' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--snapshot-rate' '--journey-entries' '--record-events' '--record' '--record-size' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--self-repair-limit' '--log-level' '--log-format'"
+  local FORMAT_option_args=("text" "json") # --output values
+  local MODE_option_args=("periodic" "revision") # --auto-compaction-mode values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--config-file')
+      return
+      ;;
+    '--id')
+      return
+      ;;
+    '--peers')
+      return
+      ;;
+    '--join')
+      return
+      ;;
+    '--cluster-token')
+      return
+      ;;
+    '--listen-client')
+      return
+      ;;
+    '--advertise-client')
+      return
+      ;;
+    '--listen-peer')
+      return
+      ;;
+    '--listen-metrics')
+      return
+      ;;
+    '--data-dir')
+      return
+      ;;
+    '--heartbeat')
+      return
+      ;;
+    '--election')
+      return
+      ;;
+    '--request-timeout')
+      return
+      ;;
+    '--hash-check')
+      return
+      ;;
+    '--lease-checkpoint-interval')
+      return
+      ;;
+    '--max-format-level')
+      return
+      ;;
+    '--max-connections')
+      return
+      ;;
+    '--max-connections-per-address')
+      return
+      ;;
+    '--host-whitelist')
+      return
+      ;;
+    '--auth-token')
+      return
+      ;;
+    '--auth-token-ttl')
+      return
+      ;;
+    '--bcrypt-cost')
+      return
+      ;;
+    '--audit-log')
+      return
+      ;;
+    '--audit-log-size')
+      return
+      ;;
+    '--quota')
+      return
+      ;;
+    '--index-limit')
+      return
+      ;;
+    '--auto-compaction-mode')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${MODE_option_args[@]}" ) )
+      return $?
+      ;;
+    '--auto-compaction-retention')
+      return
+      ;;
+    '--snapshot-log-size')
+      return
+      ;;
+    '--snapshot-every')
+      return
+      ;;
+    '--retain')
+      return
+      ;;
+    '--segment-size')
+      return
+      ;;
+    '--cache-size')
+      return
+      ;;
+    '--reserve-size')
+      return
+      ;;
+    '--scrub-rate')
+      return
+      ;;
+    '--snapshot-rate')
+      return
+      ;;
+    '--journey-entries')
+      return
+      ;;
+    '--record-events')
+      return
+      ;;
+    '--record')
+      return
+      ;;
+    '--record-size')
+      return
+      ;;
+    '--cert-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--key-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--trusted-ca-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--client-crl-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--client-cert-allowed-cn')
+      return
+      ;;
+    '--client-cert-allowed-hostname')
+      return
+      ;;
+    '--peer-cert-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--peer-key-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--peer-client-cert-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--peer-client-key-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--peer-trusted-ca-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--peer-crl-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--peer-cert-allowed-cn')
+      return
+      ;;
+    '--peer-cert-allowed-hostname')
+      return
+      ;;
+    '--self-signed-cert-validity')
+      return
+      ;;
+    '--tls-min-version')
+      return
+      ;;
+    '--tls-max-version')
+      return
+      ;;
+    '--cipher-suites')
+      return
+      ;;
+    '--self-repair-limit')
+      return
+      ;;
+    '--log-level')
+      return
+      ;;
+    '--log-format')
       return
       ;;
   esac
@@ -993,6 +1335,105 @@ function _picocli_raftd_recover_inspect() {
       local IFS=$'\n'
       COMPREPLY=( $( compReplyArray "${textjson_option_args[@]}" ) )
       return $?
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `list` subcommand.
+function _picocli_raftd_backup_list() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts="'-o' '--output' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file'"
+  local FORMAT_option_args=("TEXT" "JSON") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--backup-s3-endpoint')
+      return
+      ;;
+    '--backup-s3-region')
+      return
+      ;;
+    '--backup-s3-access-key')
+      return
+      ;;
+    '--backup-s3-secret-key')
+      return
+      ;;
+    '--backup-s3-credentials-file')
+      return
+      ;;
+    '--backup-s3-ca-file')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `verify` subcommand.
+function _picocli_raftd_backup_verify() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts="'-o' '--output' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--temp-dir'"
+  local FORMAT_option_args=("TEXT" "JSON") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--backup-s3-endpoint')
+      return
+      ;;
+    '--backup-s3-region')
+      return
+      ;;
+    '--backup-s3-access-key')
+      return
+      ;;
+    '--backup-s3-secret-key')
+      return
+      ;;
+    '--backup-s3-credentials-file')
+      return
+      ;;
+    '--backup-s3-ca-file')
+      return
+      ;;
+    '--temp-dir')
+      return
       ;;
   esac
 

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.raftd</groupId>
     <artifactId>raftd-parent</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>raftd</artifactId>
@@ -16,6 +16,7 @@
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>
     <dependency><groupId>com.squareup.okhttp3</groupId><artifactId>okhttp-jvm</artifactId></dependency>
+    <dependency><groupId>io.minio</groupId><artifactId>minio</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>

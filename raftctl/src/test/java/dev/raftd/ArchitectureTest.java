@@ -124,13 +124,13 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule onlyRealDiskAccessesFiles = noClasses()
-            .that(resideInAPackage(SERVER + "..")).and().haveNameNotMatching(".*\\.RealDisk(\\$.*)?")
+            .that(resideInAPackage(SERVER + "..")).and().haveNameNotMatching(".*\\.(RealDisk|DirectoryTarget)(\\$.*)?")
             .should().dependOnClassesThat().haveFullyQualifiedName("java.nio.file.Files")
             .orShould().dependOnClassesThat().haveFullyQualifiedName("java.nio.channels.FileChannel")
             .orShould().dependOnClassesThat().haveFullyQualifiedName("java.io.RandomAccessFile")
             .orShould().dependOnClassesThat().haveFullyQualifiedName("java.io.FileOutputStream")
             .orShould().dependOnClassesThat().haveFullyQualifiedName("java.io.FileInputStream")
-            .because("the simulated disk must be able to replace every file operation");
+            .because("the simulated disk must be able to replace every file operation of a member; an archive has its own seam");
 
     @ArchTest
     static final ArchRule onlyThePortsUseNetty = noClasses()
@@ -141,7 +141,8 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule onlyTheTransportConnects = noClasses()
-            .that(resideInAPackage(SERVER + "..")).and().resideOutsideOfPackage(SERVER + ".transport")
+            .that(resideInAPackage(SERVER + "..")).and().resideOutsideOfPackage(SERVER + ".transport").and()
+            .doNotHaveSimpleName("S3Connection")
             .should().dependOnClassesThat(resideInAnyPackage("okhttp3..", "okio..", "java.net.http.."))
             .because("connections to peers must come from the dialer");
 

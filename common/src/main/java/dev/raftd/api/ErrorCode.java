@@ -40,6 +40,8 @@ public enum ErrorCode {
     HEADERS_TOO_LARGE(431, "send fewer and shorter headers"),
     BODY_TOO_LARGE(413, "send a smaller body"),
     RECORDING_OFF(409, "start the member without --record-events 0"),
+    NO_ARCHIVE(409, "start the members with --backup-to, or read an archive with 'raftd backup list ARCHIVE'"),
+    NOT_IN_ARCHIVE(404, "choose a revision or time that 'raftctl backup list' shows"),
     UNSUPPORTED_MEDIA_TYPE(415, "set Content-Type to application/json, and send the body uncompressed"),
     HOST_NOT_ALLOWED(421, "use the member's client URL that 'raftctl members' shows, or its IP address"),
     // Errors caused by the state of the member or the cluster.
@@ -59,6 +61,7 @@ public enum ErrorCode {
     STATE_DIFFERS(503, "use another member, and replace this one"),
     CORRUPT_ALARM(503, "compare the members with 'etcdctl endpoint hashkv --cluster', then run 'etcdctl alarm disarm'"),
     TRANSFER_FAILED(503, "choose an up-to-date voter; 'raftctl status' shows the match index of each"),
+    ARCHIVE_UNREADABLE(503, "check the archive with 'raftctl status' and 'raftctl backup verify'"),
     UPGRADE_PENDING(503, "start all members, and upgrade those that run an earlier release; 'raftctl status' shows them"),
     NO_SPACE(507, "free disk space on the member"),
     STORE_FULL(507, "delete keys, or on all members raise --quota for the data, or set a larger heap for the index");

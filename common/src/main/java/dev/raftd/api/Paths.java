@@ -36,6 +36,9 @@ package dev.raftd.api;
 ///     GET    /v1/live                   text/event-stream: see LiveFrame
 ///     GET    /                          text/html: the live page, with its assets under /ui/
 ///     GET    /v1/snapshot               application/octet-stream: a snapshot file, which contains its own checksums
+///     GET    /v1/backup                 application/x-ndjson: ArchiveFrames that end with an ArchiveReport; likewise /v1/backup/verify
+///     GET    /v1/backup/revision        ArchiveFrames that end with a revision     ?time=MILLIS, since 1970
+///     GET    /v1/backup/keys            ArchiveFrames with keys                    ?prefix=P&revision=R
 ///     GET    /v1/record                 application/octet-stream: the flight recording, a file for `raftctl replay`
 ///     GET    /health                    {"health":"true","reason":""} if it serves reads and writes, else 503 with "false"
 ///     GET    /livez, /readyz            text/plain: ok, else 503 with the checks that failed; ?verbose lists all checks
@@ -78,6 +81,10 @@ public final class Paths {
     public static final String PAGE = "/";
     public static final String LIVE = "/v1/live";
     public static final String SNAPSHOT = "/v1/snapshot";
+    public static final String BACKUP = "/v1/backup";
+    public static final String BACKUP_VERIFY = "/v1/backup/verify";
+    public static final String BACKUP_REVISION = "/v1/backup/revision";
+    public static final String BACKUP_KEYS = "/v1/backup/keys";
     public static final String RECORD = "/v1/record";
     public static final String HEALTH = "/health";
     public static final String VERSION = "/version";

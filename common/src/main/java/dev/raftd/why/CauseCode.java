@@ -8,12 +8,16 @@ import java.util.stream.Stream;
 /// Stable cause codes, each with the next safe step. If several apply, the one declared first is reported first.
 public enum CauseCode {
     // the cluster as a whole
+    MAJORITY_LOST(
+            "attach the lost volumes again if they still exist; otherwise continue with the data of one member, as "
+                    + "'raftctl why --explain majority_lost' describes, or run 'raftd restore' with a backup on all members"),
     JOINT_CONFIGURATION("restore the missing voters, or cancel the change: 'raftctl members' shows it"),
     QUORUM_LOST("restore a majority of the voters; the causes below give the next step for each voter"),
     ISOLATED("from another machine, run 'raftctl why -e URL' against the silent members; change nothing until then"),
     PARTITION("repair the network between the voters' peer URLs; check the routes and the firewalls"),
 
     // one member that does not participate
+    REPAIR_WAITING("resolve the problem that the member reports, if there is one; it then continues by itself"),
     PEERS_DIFFER(
             "stop that member and start it with the --peers and --cluster-token of the others (--join if it was added later) "
                     + "and a new data directory; it never took part, so it has nothing to lose"),

@@ -35,15 +35,16 @@ public final class Why {
     /// @throws IllegalArgumentException if no member answered
     public static Diagnosis diagnose(ClusterEvidence survey, WhyQuestion question) {
         if (survey.evidence().isEmpty()) {
-            throw new IllegalArgumentException("no member answered");
+            return WaitingMembers.alone(survey.silent());
         }
         ClusterState state = new ClusterState(survey);
         Diagnosis current = ClientHandshakes.addTo(diagnose(state, survey, question), survey.silent());
         boolean isDone = question instanceof WhyQuestion.AboutEntry && current.first().code().isHealthy();
-        return SeparateClusters.addTo(isDone
-                ? current
-                : new TlsTrouble(state).addTo(ranked(state, new TimingTrouble(state).addTo(new Instability(state).addTo(current)))),
-                survey);
+        if (isDone) {
+            return SeparateClusters.addTo(current, survey);
+        }
+        Diagnosis all = new TlsTrouble(state).addTo(ranked(state, new TimingTrouble(state).addTo(new Instability(state).addTo(current))));
+        return SeparateClusters.addTo(WaitingMembers.addTo(all, survey.silent(), state.leader() != null), survey);
     }
 
     /// @deprecated Use [#diagnose(ClusterEvidence, WhyQuestion)].

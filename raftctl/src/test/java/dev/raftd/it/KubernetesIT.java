@@ -1,34 +1,18 @@
 package dev.raftd.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.api.Paths;
 import java.io.IOException;
-import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyPairGenerator;
-import java.security.SecureRandom;
-import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,146 +21,33 @@ import org.junit.jupiter.api.io.TempDir;
 /// A Kubernetes API server that stores its objects in raftd instead of etcd.
 @Tag("full")
 final class KubernetesIT {
-    private static final String PROGRAM = "kube-apiserver";
     /// Reserved for documentation; nothing connects to it.
     private static final String KUBEADM_ADDRESS = "192.0.2.1";
     private static final int OBJECTS = 60;
     private static final int PAGE = 25;
     private static final String NAMESPACES = "/api/v1/namespaces";
     private static final String MAPS = NAMESPACES + "/test/configmaps";
-    private static final String TOKEN = "secret";
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
-    /// An API server process with an HTTP client.
-    private static final class ApiServer implements AutoCloseable {
-        private final String url;
-        private final BackgroundProcess process;
-        private final HttpClient client;
-
-        ApiServer(Path dir, RealCluster cluster) throws IOException, GeneralSecurityException {
-            this(dir, List.of("--etcd-servers=" + String.join(",", cluster.members.stream().map(m -> m.clientUrl).toList())));
-        }
-
-        /// @param storeFlags the flags with which it connects to the store
-        ApiServer(Path dir, List<String> storeFlags) throws IOException, GeneralSecurityException {
-            int port = Dist.freePorts(1).getFirst();
-            url = "https://127.0.0.1:" + port;
-            Path tokens = Files.writeString(dir.resolve("tokens.csv"), TOKEN + ",admin,1,\"system:masters\"\n");
-            String key = signingKey(dir).toString();
-            process = new BackgroundProcess(Stream.concat(
-                    Stream.of(PROGRAM, "--secure-port=" + port, "--bind-address=127.0.0.1", "--cert-dir=" + dir.resolve("certificates"),
-                            "--service-account-issuer=https://kubernetes.default.svc", "--service-account-key-file=" + key,
-                            "--service-account-signing-key-file=" + key, "--token-auth-file=" + tokens, "--authorization-mode=RBAC",
-                            "--service-cluster-ip-range=10.96.0.0/16", "--endpoint-reconciler-type=none"),
-                    storeFlags.stream()).toList());
-            SSLContext tls = SSLContext.getInstance("TLS");
-            tls.init(null, new TrustManager[]{new TrustAll()}, new SecureRandom());
-            client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls).build();
-        }
-
-        private static Path signingKey(Path dir) throws IOException, GeneralSecurityException {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-            generator.initialize(2048);
-            return Files.writeString(dir.resolve("signing.key"), "-----BEGIN PRIVATE KEY-----\n"
-                    + Base64.getMimeEncoder(64, new byte[]{'\n'}).encodeToString(generator.generateKeyPair().getPrivate().getEncoded())
-                    + "\n-----END PRIVATE KEY-----\n");
-        }
-
-        void awaitReady() {
-            RealCluster.await("the API server", () -> status("GET", "/readyz", "") == 200, this::log);
-        }
-
-        /// Returns 0 if there is no response, because the server is starting or waits for a leader.
-        private int status(String method, String path, String body) throws InterruptedException {
-            try {
-                return send(method, path, body).statusCode();
-            } catch (IOException e) {
-                return 0;
-            }
-        }
-
-        String log() throws IOException {
-            return process.err();
-        }
-
-        private HttpRequest request(String method, String path, String body) {
-            return HttpRequest.newBuilder(URI.create(url + path)).header("Authorization", "Bearer " + TOKEN)
-                    .header("Content-Type", "application/json").timeout(REQUEST_TIMEOUT)
-                    .method(method, HttpRequest.BodyPublishers.ofString(body)).build();
-        }
-
-        HttpResponse<String> send(String method, String path, String body) throws IOException, InterruptedException {
-            return client.send(request(method, path, body), HttpResponse.BodyHandlers.ofString());
-        }
-
-        JsonNode get(String path) throws IOException, InterruptedException {
-            HttpResponse<String> response = send("GET", path, "");
-            assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-            return Member.JSON.readTree(response.body());
-        }
-
-        /// Creates an object, with retries while the cluster elects a leader. A failed attempt may have created it already.
-        void create(String path, String name) {
-            RealCluster.await(name, () -> {
-                int status = status("POST", path, "{\"metadata\":{\"name\":\"" + name + "\"}}");
-                return status == 201 || status == 409;
-            }, this::log);
-        }
-
-        /// Watches for new objects after a resource version and returns their names.
-        List<String> watch(String path, String version, int count) throws IOException, InterruptedException {
-            List<String> names = new ArrayList<>();
-            String from = version;
-            while (names.size() < count) {
-                try (Stream<String> lines = client.send(request("GET", path + "?watch=1&resourceVersion=" + from, ""),
-                        HttpResponse.BodyHandlers.ofLines()).body()) {
-                    Iterator<String> events = lines.iterator();
-                    while (names.size() < count && events.hasNext()) {
-                        JsonNode event = Member.JSON.readTree(events.next());
-                        if (event.at("/object/code").asInt() == 410) {
-                            // after a long time without a leader, the API server lists all objects again and discards older changes
-                            return names(this);
-                        }
-                        assertThat(event.path("type").asText()).as(event.toString()).isEqualTo("ADDED");
-                        names.add(event.at("/object/metadata/name").asText());
-                        from = event.at("/object/metadata/resourceVersion").asText();
+    /// Watches for new objects after a resource version and returns their names.
+    private static List<String> watch(ApiServer api, String path, String version, int count) throws IOException, InterruptedException {
+        List<String> names = new ArrayList<>();
+        String from = version;
+        while (names.size() < count) {
+            try (Stream<String> lines = api.lines(path + "?watch=1&resourceVersion=" + from)) {
+                Iterator<String> events = lines.iterator();
+                while (names.size() < count && events.hasNext()) {
+                    JsonNode event = Member.JSON.readTree(events.next());
+                    if (event.at("/object/code").asInt() == 410) {
+                        // after a long time without a leader, the API server lists all objects again and discards older changes
+                        return names(api);
                     }
+                    assertThat(event.path("type").asText()).as(event.toString()).isEqualTo("ADDED");
+                    names.add(event.at("/object/metadata/name").asText());
+                    from = event.at("/object/metadata/resourceVersion").asText();
                 }
             }
-            return names;
         }
-
-        @Override
-        public void close() throws IOException {
-            client.shutdownNow();
-            process.close();
-        }
-    }
-
-    /// Accepts the API server's self-signed certificate.
-    private static final class TrustAll extends X509ExtendedTrustManager {
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {}
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type) {}
-
-        @Override
-        public X509Certificate[] getAcceptedIssuers() {
-            return new X509Certificate[0];
-        }
+        return names;
     }
 
     private static String version(JsonNode list) {
@@ -212,7 +83,7 @@ final class KubernetesIT {
                 api.create(MAPS, name);
             }
             assertThat(names(api)).isEqualTo(created);
-            assertThat(api.watch(MAPS, before, OBJECTS)).isEqualTo(created);
+            assertThat(watch(api, MAPS, before, OBJECTS)).isEqualTo(created);
             RealCluster.await("the objects to be deleted", () -> api.status("DELETE", MAPS, "") == 200, api::log);
             assertThat(names(api)).isEmpty();
             assertThat(api.send("GET", "/metrics", "").body()).as("lists are consistent without reading all keys: raftd reports progress")
@@ -265,7 +136,7 @@ final class KubernetesIT {
                 api.create(NAMESPACES, "test");
                 String before = version(api.get(MAPS));
                 api.create(MAPS, "map");
-                assertThat(api.watch(MAPS, before, 1)).containsExactly("map");
+                assertThat(watch(api, MAPS, before, 1)).containsExactly("map");
             }
             assertThat(probes.get("/readyz").statusCode()).isEqualTo(200);
             assertThat(probes.get("/livez").statusCode()).isEqualTo(200);
@@ -309,9 +180,6 @@ final class KubernetesIT {
     }
 
     private static void assumeInstalled() {
-        for (String program : List.of(PROGRAM, "kubeadm")) {
-            assumeTrue(List.of(System.getenv("PATH").split(":")).stream().anyMatch(d -> Files.isExecutable(Path.of(d, program))),
-                    program + " is not installed (conda-forge: kubernetes-server)");
-        }
+        KubernetesTools.assumeInstalled(ApiServer.PROGRAM, "kubeadm");
     }
 }

@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,7 +53,7 @@ record ListenAddresses(RaftdConfig config, MemberTls tls) {
                 new AddressGroup("--listen-peer", all(config.addresses().listenPeer(), extra.peers()), tls.peer(), ListenerRole.PEERS),
                 new AddressGroup("--listen-client", all(config.addresses().listenClient(), extra.clients()), tls.client(),
                         ListenerRole.CLIENTS),
-                new AddressGroup("--listen-metrics-urls", extra.metrics(), tls.client(), ListenerRole.METRICS));
+                new AddressGroup("--listen-metrics", extra.metrics(), tls.client(), ListenerRole.METRICS));
     }
 
     private static List<Address> all(Address first, List<Address> others) {
@@ -61,6 +62,17 @@ record ListenAddresses(RaftdConfig config, MemberTls tls) {
 
     /// Checked before anything is opened, so that accidentally starting a member twice has no side effects.
     void requireUsable() throws UnavailableException, UsageException {
+        requireCertificates();
+        for (AddressGroup group : groups()) {
+            for (Address address : group.sockets()) {
+                if (!address.isUnix()) {
+                    requireFree(group.option, address);
+                }
+            }
+        }
+    }
+
+    void requireCertificates() throws UsageException {
         for (AddressGroup group : groups()) {
             TlsSettings.TlsPort port = group.tls.settings().port();
             for (Address address : group.sockets()) {
@@ -69,9 +81,6 @@ record ListenAddresses(RaftdConfig config, MemberTls tls) {
                             group.option + ": " + address.url() + " needs a certificate; add " + port.flag("cert-file") + " and "
                                     + port.flag("key-file") + ", which 'raftd certs' can create"
                                     + (group.role == ListenerRole.METRICS ? ETCD_METRICS_TEXT : ""));
-                }
-                if (!address.isUnix()) {
-                    requireFree(group.option, address);
                 }
             }
         }
@@ -112,6 +121,15 @@ record ListenAddresses(RaftdConfig config, MemberTls tls) {
                 }
             }
             group.addresses.forEach(address -> warnIfUnprotected(group, address));
+        }
+    }
+
+    /// Binds all addresses to ports that stand in for the real ones.
+    void bind(Function<ListenerRole, SecurablePort> ports) throws UnavailableException {
+        for (AddressGroup group : groups()) {
+            for (Address address : group.sockets()) {
+                bind(group.option, address, () -> ports.apply(group.role).bind(address.host(), address.port(), group.security(address)));
+            }
         }
     }
 

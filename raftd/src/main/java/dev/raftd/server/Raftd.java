@@ -2,10 +2,12 @@ package dev.raftd.server;
 
 import dev.raftd.api.Evidence;
 import dev.raftd.api.IncidentsResponse.Incident;
+import dev.raftd.server.admin.ArchiveEndpoint;
 import dev.raftd.server.audit.AuditLog;
 import dev.raftd.server.etcd.EtcdServices;
 import dev.raftd.server.gate.Gate;
 import dev.raftd.server.http.ClientServer;
+import dev.raftd.server.http.Route;
 import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.incarnation.IncarnationHistory;
 import dev.raftd.server.incarnation.KnownPeers;
@@ -57,6 +59,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -65,6 +68,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,23 +111,39 @@ public final class Raftd {
         ReadPool.reserveCarriers();
         MemberTls tls = RaftdConfig.openTls(config.tls());
         PeerDialer dialer = new PeerDialer(tls.peer());
-        ProcessExit exit = new ProcessExit(config.id(), config.storage().dataDir(), config.clients().etcd().process().removedStatus(),
-                config.otherPeerUrls(), dialer);
-        StopSignal.onSignal(exit::reportStoppedWhileStarting);
-        Raftd raftd;
-        try {
-            raftd = new Raftd(config, tls, dialer, exit);
-        } catch (Exception e) {
-            exit.reportStartFailure(e);
-            throw e;
-        }
+        Raftd raftd = start(config, tls, dialer);
         StopSignal.onSignal(raftd::stop);
         onListening.accept(raftd.readyLine());
         new CountDownLatch(1).await();
         return ExitStatus.OK;
     }
 
-    private Raftd(RaftdConfig config, MemberTls tls, PeerDialer dialer, ProcessExit exit) throws Exception {
+    /// With `--self-repair`, waits until the member may run, and starts again after it has found its data unusable.
+    private static Raftd start(RaftdConfig given, MemberTls tls, PeerDialer dialer) throws Exception {
+        RaftdConfig.RepairSettings settings = given.cluster().repair();
+        SelfRepairStart repair = settings == null ? null : new SelfRepairStart(given, settings, tls, dialer);
+        while (true) {
+            RaftdConfig config = repair == null ? given : repair.await();
+            ProcessExit exit = new ProcessExit(config.id(), config.storage().dataDir(), config.clients().etcd().process().removedStatus(),
+                    config.otherPeerUrls(), dialer);
+            if (repair != null) {
+                exit.onHalt(SelfRepairStart::exitReason, repair::noteFault);
+            }
+            StopSignal.onSignal(exit::reportStoppedWhileStarting);
+            try {
+                return new Raftd(config, tls, dialer, exit, repair);
+            } catch (Exception e) {
+                exit.reportStartFailure(e);
+                StopSignal.onSignal(() -> {});
+                if (repair == null || !repair.isRepairable(e)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private Raftd(RaftdConfig config, MemberTls tls, PeerDialer dialer, ProcessExit exit, @Nullable SelfRepairStart repair)
+            throws Exception {
         this.config = config;
         this.dialer = dialer;
         plan = config.memoryPlan();
@@ -139,19 +159,23 @@ public final class Raftd {
         addresses.requireUsable();
         // opened before the start counter is incremented, because an invalid recording directory aborts startup
         recordings = recordings();
-        audit = AuditLog.open(config.clients().users().audit());
         identity = stored == null ? entry.initialIdentity() : new Identity(config.id(), stored.clusterId());
         ComponentConfigs configs = new ComponentConfigs(config, plan, clusterId());
         Disk disk = config.clients().etcd().fsync()
                 ? RealDisk.open(config.storage().dataDir())
                 : RealDisk.openUnsynced(config.storage().dataDir());
         try (ResourceStack opened = new ResourceStack()) {
+            audit = AuditLog.open(config.clients().users().audit());
+            opened.add((AutoCloseable) audit::close);
             dir = opened.add(DataDir.open(disk, identity));
             String previousExit = exit.onDataDirOpened(dir);
             SnapshotPreload preload = opened
                     .add(new SnapshotPreload(RealDisk.openReadOnly(config.storage().dataDir()), identity.clusterId()));
             Recovery.Recovered recovered = Recovery.open(dir, configs.log(), preload::isVerified);
             opened.add(recovered.log());
+            if (repair != null) {
+                repair.opened(recovered.log().lastIndex());
+            }
             SecureRandom random = new SecureRandom();
             StartRecord start = dir.start(random.nextLong(), random.nextLong());
             IncarnationHistory history = new IncarnationHistory(new Incarnation(start.directoryId(), start.startCount(), start.startId()),
@@ -187,7 +211,8 @@ public final class Raftd {
             replica.onLevel(level -> background.execute(() -> markFormatLevel(level)));
             timer.scheduleWithFixedDelay(new RepeatedTask("the watch progress report", etcd::tick), EtcdServices.TICK.toMillis(),
                     EtcdServices.TICK.toMillis(), TimeUnit.MILLISECONDS);
-            clients = opened.add(ClientPort.create(http, gate, etcd.methods(), etcd.jsonPaths(), etcd.routes(), registry));
+            List<Route> routes = Stream.concat(etcd.routes().stream(), ArchiveEndpoint.routes(gate, null).stream()).toList();
+            clients = opened.add(ClientPort.create(http, gate, etcd.methods(), etcd.jsonPaths(), routes, registry));
             budgets.exportTo(registry);
             audit.exportTo(registry);
             ProcessMetrics.register(registry);
@@ -204,7 +229,7 @@ public final class Raftd {
             }, background);
             historyFiles = new HistoryFiles(dir, replica.inspection().savedRecords());
             historyFiles.restore();
-            replica.inspection().started(previousExit);
+            replica.inspection().started(repair == null ? previousExit : repair.describeStart(previousExit));
             // this process may end before the next regular save, and the previous exit reason is stored nowhere else
             historyFiles.save();
             threads = new ReplicaThreads(replica, recovered.log(), exit, config.timing().election().toMillis() * 2);
@@ -216,6 +241,11 @@ public final class Raftd {
                 recordings.start();
             }
             scheduleHashChecks(replica);
+            if (repair != null) {
+                checks.scheduleWithFixedDelay(new RepeatedTask("the check of the log", () -> repair.checkLog(replica, identity, exit)), 1,
+                        1,
+                        TimeUnit.SECONDS);
+            }
             scheduleIncidentTasks(replica.inspection());
             timer.scheduleWithFixedDelay(
                     new RepeatedTask("the connection check",

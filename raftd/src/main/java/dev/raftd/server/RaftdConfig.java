@@ -33,7 +33,22 @@ public record RaftdConfig(long id, String name, ClusterOptions cluster, Addresse
     /// @param peers members of a new cluster, by id; empty when joining
     /// @param join  peer URLs of members of an existing cluster; empty otherwise
     /// @param token distinguishes clusters with the same members
-    public record ClusterOptions(SortedMap<Long, Address> peers, List<Address> join, String token) {}
+    /// @param repair null without `--self-repair`; with it, every start uses these options
+    public record ClusterOptions(SortedMap<Long, Address> peers, List<Address> join, String token, @Nullable RepairSettings repair) {
+        public ClusterOptions(SortedMap<Long, Address> peers, List<Address> join, String token) {
+            this(peers, join, token, null);
+        }
+    }
+
+    /// @param peerUrl      the URL at which the others reach this member
+    /// @param limit        maximum number of new ids for one member in an hour
+    /// @param usesStoredId whether the member takes any id from its data directory, as with `raftd etcd`
+    public record RepairSettings(Address peerUrl, int limit, boolean usesStoredId) {}
+
+    /// A copy with another id and other members.
+    public RaftdConfig withMember(long newId, ClusterOptions newCluster) {
+        return new RaftdConfig(newId, name, newCluster, addresses, timing, storage, recording, clients, tls);
+    }
 
     /// @param listenClient    address to listen on for clients
     /// @param advertiseClient client URL to advertise
@@ -109,8 +124,8 @@ public record RaftdConfig(long id, String name, ClusterOptions cluster, Addresse
                 ProcessOptions.DEFAULT);
 
         /// A copy that also listens at these addresses.
-        public EtcdOptions listening(List<Address> clients, List<Address> peers) {
-            return new EtcdOptions(new ExtraAddresses(clients, extra.metrics, peers, extra.advertised), origins, fsync, requests, limits,
+        public EtcdOptions listening(List<Address> clients, List<Address> metrics, List<Address> peers) {
+            return new EtcdOptions(new ExtraAddresses(clients, metrics, peers, extra.advertised), origins, fsync, requests, limits,
                     streamsMax, snapshotEntries, quotaBytes, process);
         }
     }

@@ -3,6 +3,9 @@ package dev.raftd.server;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.server.process.LostDataException;
 import dev.raftd.server.process.ProcessExit;
+import dev.raftd.server.repair.RepairAnswer;
+import dev.raftd.server.repair.RepairRequest;
+import dev.raftd.server.repair.RepairRules;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.Transport;
 import dev.raftd.server.statecheck.HashRequest;
@@ -11,6 +14,8 @@ import dev.raftd.server.transport.ClusterView;
 import dev.raftd.server.transport.HttpTransport;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Connects the transport and the replica, which need each other. The replica's constructor creates the transport, which uses the
@@ -81,6 +86,27 @@ final class TransportHolder implements ClusterView {
     @Override
     public void dataRolledBack(long reportedBy) {
         exit.halt(LostDataException.rolledBack(config.id(), reportedBy, config.storage().dataDir()));
+    }
+
+    @Override
+    public void acknowledgedIndex(long member, LongConsumer reply) {
+        Replica r = replica;
+        if (r == null) {
+            reply.accept(0);
+        } else {
+            r.acknowledgedIndex(member, reply);
+        }
+    }
+
+    @Override
+    public void repair(RepairRequest request, Consumer<RepairAnswer> reply) {
+        Replica r = replica;
+        RaftdConfig.RepairSettings settings = config.cluster().repair();
+        if (r == null || settings == null) {
+            reply.accept(RepairAnswer.waiting("the leader runs without --self-repair; set that option on all members"));
+        } else {
+            r.repair(request, new RepairRules.RepairPolicy(config.cluster().token(), settings.limit()), reply);
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.raftd.ctl.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.raftd.api.ArchiveFrame;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ChangePreview;
 import dev.raftd.api.CompactRequest;
@@ -327,6 +328,11 @@ public final class Cluster {
     /// Streams the connected member's new Readys.
     public JsonLines<ReadyTrace> followReadys() throws RequestException {
         return open(endpoint -> transport.stream(endpoint, Paths.READY_STREAM, ReadyTrace.class, timeout));
+    }
+
+    /// Streams the result of a job on the archive; see [ArchiveClient].
+    JsonLines<ArchiveFrame> archive(String target) throws RequestException {
+        return open(endpoint -> transport.stream(endpoint, target, ArchiveFrame.class, timeout));
     }
 
     /// Streams key changes from one member; see [KeyWatch].

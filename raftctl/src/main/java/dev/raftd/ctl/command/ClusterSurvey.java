@@ -12,11 +12,12 @@ import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.NetworkClock;
 import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.ctl.client.RequestException;
-import dev.raftd.why.ClusterEvidence.ForeignMember;
-import dev.raftd.why.ClusterEvidence.SilentMember.FailureKind;
-import dev.raftd.why.ClusterEvidence.SilentMember;
 import dev.raftd.why.ClusterEvidence;
+import dev.raftd.why.ClusterEvidence.ForeignMember;
+import dev.raftd.why.ClusterEvidence.SilentMember;
+import dev.raftd.why.ClusterEvidence.SilentMember.FailureKind;
 import dev.raftd.why.ReportedLeader;
+import dev.raftd.why.WaitingMembers;
 import dev.raftd.why.Why;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -83,6 +84,29 @@ final class ClusterSurvey {
     /// @throws CommandException if no member answers
     ClusterEvidence collect() throws CommandException {
         askAll();
+        return evidence();
+    }
+
+    /// Like [#collect], but a member that waits to repair itself is enough. The evidence is then empty.
+    ClusterEvidence collectOrWaiting() throws CommandException {
+        askAll();
+        if (evidenceById().isEmpty() && asked.stream().anyMatch(endpoint -> waitingProblem(endpoint) != null)) {
+            return new ClusterEvidence(List.of(), asked.stream().filter(attempts::containsKey).map(endpoint -> {
+                Attempt<Evidence> attempt = Objects.requireNonNull(attempts.get(endpoint));
+                return new SilentMember(0, endpoint.url(), failureKind(attempt), reason(endpoint, attempt));
+            }).toList());
+        }
+        return evidence();
+    }
+
+    private @Nullable Problem waitingProblem(Endpoint endpoint) {
+        return attempts.get(endpoint) instanceof Attempt.RefusedRequest<Evidence>(Problem problem)
+                && WaitingMembers.isWaiting(problem.code())
+                        ? problem
+                        : null;
+    }
+
+    private ClusterEvidence evidence() throws CommandException {
         Map<Long, Evidence> answered = evidenceById();
         if (answered.isEmpty()) {
             throw noAnswer();
@@ -99,6 +123,10 @@ final class ClusterSurvey {
 
     private CommandException noAnswer() {
         for (Endpoint endpoint : asked) {
+            Problem waiting = waitingProblem(endpoint);
+            if (waiting != null) {
+                return new CommandException(ExitCode.UNREACHABLE, waiting.code(), waiting.detail(), waiting.next());
+            }
             if (attempts.get(endpoint) instanceof Attempt.RefusedRequest<Evidence>(Problem problem) && isAboutIdentity(problem)) {
                 return new CommandException(ExitCode.REFUSED, problem.code(), problem.detail(), problem.next());
             }
@@ -331,7 +359,8 @@ final class ClusterSurvey {
             case Attempt.Lost<Evidence>(String reason) -> reason;
             case Attempt.RefusedRequest<Evidence>(var problem) -> problem.kind().uri().startsWith(PEER_PROBLEM_PREFIX)
                     ? "this is a member's peer URL; use its client URL"
-                    : problem.code() + (isAboutIdentity(problem) ? ": " + problem.detail() : "");
+                    : problem.code()
+                            + (isAboutIdentity(problem) || WaitingMembers.isWaiting(problem.code()) ? ": " + problem.detail() : "");
             case Attempt.Answered<Evidence>(Evidence evidence) -> MemberIds.member(evidence.id()) + " answers at this URL";
             case Attempt.Cancelled<Evidence> _ -> "no answer within " + attemptMillis.get(endpoint) + " ms";
         };

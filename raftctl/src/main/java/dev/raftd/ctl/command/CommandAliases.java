@@ -17,7 +17,7 @@ final class CommandAliases {
             Map.entry("alarm", "status"), Map.entry("info", "status"), Map.entry("keys", "get --prefix --keys-only"),
             Map.entry("scan", "get --prefix"), Map.entry("exists", "get --count"), Map.entry("cas", "put --if-revision"),
             Map.entry("multi", "txn"), Map.entry("subscribe", "watch"), Map.entry("expire", "lease"), Map.entry("ttl", "lease ttl"),
-            Map.entry("unlock", "lease revoke"), Map.entry("campaign", "elect"), Map.entry("backup", "snapshot save"),
+            Map.entry("unlock", "lease revoke"), Map.entry("campaign", "elect"), Map.entry("undo", "revert"),
             Map.entry("peers", "members"), Map.entry("monitor", "top"));
 
     private CommandAliases() {}

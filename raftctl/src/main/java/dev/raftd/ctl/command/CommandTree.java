@@ -12,15 +12,15 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine;
-import picocli.CommandLine.Help;
-import picocli.CommandLine.Model.CommandSpec;
 
 /// The tree of all commands. Parses a command line and runs its command.
 public final class CommandTree implements CommandRunner {
@@ -45,6 +45,7 @@ public final class CommandTree implements CommandRunner {
         commands.put("lock", LockCommand::new);
         commands.put("elect", ElectCommand::new);
         commands.put("history", HistoryCommand::new);
+        commands.put("revert", RevertCommand::new);
         commands.put("compact", CompactCommand::new);
         commands.put("export", ExportCommand::new);
         commands.put("import", ImportCommand::new);
@@ -65,6 +66,7 @@ public final class CommandTree implements CommandRunner {
         commands.put("replay", ReplayCommand::new);
         commands.put("journey", JourneyCommand::new);
         commands.put("snapshot", SnapshotCommand::new);
+        commands.put("backup", BackupCommand::new);
         commands.put("bench", BenchCommand::new);
         commands.put("lab", LabCommand::new);
         commands.put("dev", DevCommand::new);

@@ -181,8 +181,10 @@ final class DevCluster implements AutoCloseable {
             if (certificates != null) {
                 command.addAll(certificates.memberFlags(id));
             }
-            Process process = new ProcessBuilder(command).redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
+            ProcessBuilder builder = new ProcessBuilder(command);
+            // the settings of a real member, such as its backup target, must not reach a cluster for experiments
+            builder.environment().keySet().removeIf(name -> name.matches("RAFTD_(?!JAVA_OPTS$|LOG(_LEVEL)?$).*"));
+            Process process = builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
             process.getOutputStream().close();
             members.add(new DevMember(id, process, log, new Endpoint(member.clientUrl(tls))));
         }

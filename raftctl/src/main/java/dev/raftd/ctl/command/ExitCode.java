@@ -19,7 +19,7 @@ final class ExitCode {
     static final int BUG = 70;
     /// A file cannot be read or written.
     static final int IO_ERROR = 74;
-    /// A local file is damaged or has the wrong format.
+    /// A local file or the archive is damaged or has the wrong format.
     static final int DAMAGED = 78;
     /// Interrupted by Ctrl-C: 128 + SIGINT, as in shells.
     static final int INTERRUPTED = 130;

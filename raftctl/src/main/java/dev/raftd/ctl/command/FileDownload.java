@@ -1,5 +1,6 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.api.ArchiveProgress;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Download;
 import dev.raftd.ctl.client.RequestException;
@@ -117,8 +118,7 @@ final class FileDownload {
 
     /// @return the connection failure, or null if the download is complete
     private @Nullable RequestException copy(Download download, Path temporary) throws CommandException, RequestException {
-        DownloadProgress progress = new DownloadProgress(invocation.session().err(),
-                invocation.session().isTerminal() && !invocation.isJson());
+        ProgressLine progress = new ProgressLine(invocation);
         byte[] buffer = new byte[BUFFER_BYTES];
         try (FileChannel out = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
             long bytes = download.fromBytes();
@@ -128,7 +128,7 @@ final class FileDownload {
                 for (ByteBuffer rest = ByteBuffer.wrap(buffer, 0, n); rest.hasRemaining();) {
                     out.write(rest);
                 }
-                progress.update(bytes, download.sizeBytes());
+                progress.update(new ArchiveProgress("downloading", bytes, download.sizeBytes()));
             }
             sync.sync(out);
             return null;
@@ -140,7 +140,7 @@ final class FileDownload {
         } catch (IOException e) {
             throw ioError("cannot write " + file, e);
         } finally {
-            progress.clear();
+            progress.close();
         }
     }
 

@@ -146,7 +146,7 @@ final class ImportCommand implements Callable<Integer> {
         try {
             return cluster.put(line.key(), line.value(), null, line.lease()).revision();
         } catch (RequestException e) {
-            if (!hasCode(e, ErrorCode.VALUE_TOO_LARGE)) {
+            if (!hasCode(e, ErrorCode.VALUE_TOO_LARGE) && !hasCode(e, ErrorCode.BODY_TOO_LARGE)) {
                 throw e;
             }
             long lease = line.lease() == null ? 0 : KvOperation.leaseId(line.lease());

@@ -9,11 +9,10 @@ import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.view.IncidentsView.IncidentReport;
 import dev.raftd.ctl.view.IncidentsView;
+import dev.raftd.text.TimeText;
 import dev.raftd.why.ClusterEvidence;
 import java.time.LocalDateTime;
-import java.time.LocalTime;
 import java.time.ZoneId;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -76,15 +75,10 @@ final class IncidentSurvey {
 
     /// Parses a time such as `02:50` or `02:50:30`, or a duration such as `30m` (30 minutes ago). A time in the future means yesterday.
     static long millis(String since, LocalDateTime now) {
-        ZoneId zone = ZoneId.systemDefault();
-        if (!since.contains(":")) {
-            return now.atZone(zone).toInstant().toEpochMilli() - new DurationConverter().convert(since).toMillis();
-        }
-        try {
-            LocalDateTime today = now.toLocalDate().atTime(LocalTime.parse(since));
-            return (today.isAfter(now) ? today.minusDays(1) : today).atZone(zone).toInstant().toEpochMilli();
-        } catch (DateTimeParseException e) {
+        Long millis = TimeText.millis(since, now.atZone(ZoneId.systemDefault()));
+        if (millis == null) {
             throw new TypeConversionException("'" + since + "' is not a time such as 02:50 or a duration such as 30m");
         }
+        return millis;
     }
 }

@@ -24,6 +24,7 @@ final class MembersCommand implements Callable<Integer>, Configured {
         self.addSubcommand("replace", new MembersReplaceCommand(invocation));
         self.addSubcommand("promote", new MembersPromoteCommand(invocation));
         self.addSubcommand("remove", new MembersRemoveCommand(invocation));
+        self.addSubcommand("shrink", new MembersShrinkCommand(invocation));
     }
 
     @Override

@@ -27,7 +27,7 @@ import picocli.CommandLine.TypeConversionException;
                 "5:a condition of a write or transaction did not hold",
                 "6:the key, lease, member, user or role does not exist",
                 "7:a lock, an election or a lease was lost while it was held", "70:a bug in raftctl",
-                "74:a local file cannot be read or written", "78:a local file is damaged or has the wrong format",
+                "74:a local file cannot be read or written", "78:a local file or the archive is damaged or has the wrong format",
                 "130:interrupted with Ctrl-C"}, footer = {"", "Environment:", "  RAFTCTL_ENDPOINTS  default for -e",
                         "  RAFTCTL_CACERT     default for --cacert", "  RAFTCTL_CERT       default for --cert",
                         "  RAFTCTL_KEY_FILE   default for --key", "  RAFTCTL_USER       default for --user",

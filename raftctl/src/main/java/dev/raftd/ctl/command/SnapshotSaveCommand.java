@@ -29,7 +29,8 @@ final class SnapshotSaveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
-        SnapshotView.SnapshotSummary saved = new FileDownload(invocation, file, force).save(Cluster::snapshot, SnapshotVerifier::verify);
+        SnapshotView.SnapshotSummary saved = new FileDownload(invocation, file, force).save(Cluster::snapshot,
+                (temporary, name) -> SnapshotVerifier.verify(temporary, name, new ProgressLine(invocation)));
         return invocation.show(saved, SnapshotView::print);
     }
 }

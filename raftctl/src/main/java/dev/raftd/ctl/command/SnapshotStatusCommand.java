@@ -20,6 +20,6 @@ final class SnapshotStatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException {
-        return invocation.show(SnapshotVerifier.verify(file, file), SnapshotView::print);
+        return invocation.show(SnapshotVerifier.verify(file, file, new ProgressLine(invocation)), SnapshotView::print);
     }
 }

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.api.ArchiveProgress;
 import dev.raftd.backup.BackupException;
 import dev.raftd.backup.BackupReader;
 import dev.raftd.backup.StoreTally;
@@ -23,16 +24,19 @@ final class SnapshotVerifier {
     /// Reads the whole file and checks it.
     ///
     /// @param name name to show to the user; the file itself may still have a temporary name
-    static SnapshotView.SnapshotSummary verify(Path file, Path name) throws CommandException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+    static SnapshotView.SnapshotSummary verify(Path file, Path name, ProgressLine progress) throws CommandException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ); progress) {
             if (isEtcdSnapshot(channel)) {
                 throw new CommandException(ExitCode.DAMAGED, "etcd_snapshot", name + " is in etcd's format, which raftctl cannot verify",
                         "restore it with 'raftd restore', or inspect it with 'etcdutl snapshot status'");
             }
             BackupReader reader = new BackupReader(channel::read, channel.size());
             StoreTally tally = new StoreTally();
+            long bytes = 0;
             for (byte[] piece = reader.next(); piece != null; piece = reader.next()) {
                 tally.add(piece);
+                bytes += piece.length;
+                progress.update(new ArchiveProgress("verifying", bytes, reader.sizeBytes()));
             }
             tally.requireKnownFormat();
             return new SnapshotView.SnapshotSummary(name.toString(), String.format(Locale.ROOT, "%016x", reader.clusterId()),

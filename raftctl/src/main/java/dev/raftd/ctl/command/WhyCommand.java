@@ -99,10 +99,12 @@ final class WhyCommand implements Callable<Integer> {
         if (follow) {
             return new DiagnosisWatcher(invocation, question).run();
         }
-        ClusterEvidence evidence = new ClusterSurvey(invocation.cluster(), index == null ? 0 : index).collect();
+        ClusterEvidence evidence = new ClusterSurvey(invocation.cluster(), index == null ? 0 : index).collectOrWaiting();
         return invocation.show(Why.diagnose(evidence, question), (diagnosis, out) -> {
             WhyView.print(diagnosis, out);
-            StatusView.slowWatches(ClusterStatus.of(evidence), out);
+            if (!evidence.evidence().isEmpty()) {
+                StatusView.slowWatches(ClusterStatus.of(evidence), out);
+            }
         });
     }
 

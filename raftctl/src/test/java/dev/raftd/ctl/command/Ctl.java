@@ -3,16 +3,18 @@ package dev.raftd.ctl.command;
 import dev.raftd.ctl.output.LineOutput;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /// Runs raftctl in this process, by default without a terminal.
 final class Ctl {
     private final List<String> endpoints;
-    private byte[] input = {};
+    private Supplier<InputStream> input = InputStream::nullInputStream;
     private Map<String, String> environment = Map.of();
     private boolean terminal;
     private boolean patient;
@@ -36,7 +38,12 @@ final class Ctl {
     }
 
     Ctl input(byte[] bytes) {
-        input = bytes;
+        input = () -> new ByteArrayInputStream(bytes);
+        return this;
+    }
+
+    Ctl input(InputStream stream) {
+        input = () -> stream;
         return this;
     }
 
@@ -69,7 +76,7 @@ final class Ctl {
         }
         line.addAll(List.of(words));
         int status;
-        try (Session session = new Session(new ByteArrayInputStream(input), out(out), out(err), terminal, environment)) {
+        try (Session session = new Session(input.get(), out(out), out(err), terminal, environment)) {
             status = new CommandTree(session).execute(line);
         }
         return new Run(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));

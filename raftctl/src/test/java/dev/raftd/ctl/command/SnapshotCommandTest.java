@@ -138,9 +138,10 @@ class SnapshotCommandTest {
         LineOutput nowhere = new LineOutput(new PrintStream(OutputStream.nullOutputStream()), false);
         try (Session session = new Session(InputStream.nullInputStream(), nowhere, nowhere, false,
                 Map.of("RAFTCTL_ENDPOINTS", member.url()))) {
-            new FileDownload(new RootCommand(session, null).invocation(), file, false,
+            Invocation invocation = new RootCommand(session, null).invocation();
+            new FileDownload(invocation, file, false,
                     channel -> synced.add(channel.size() == SNAPSHOT.length ? "file, named: " + Files.exists(file) : "directory"))
-                    .save(Cluster::snapshot, SnapshotVerifier::verify);
+                    .save(Cluster::snapshot, (temporary, name) -> SnapshotVerifier.verify(temporary, name, new ProgressLine(invocation)));
         }
         assertThat(synced).containsExactly("file, named: false", "directory");
         assertThat(file).exists();

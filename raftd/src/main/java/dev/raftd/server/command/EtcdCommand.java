@@ -211,11 +211,14 @@ final class EtcdCommand implements Callable<Integer> {
     private List<String> logOutputs = new ArrayList<>();
 
     @Option(names = "--log-format", paramLabel = "FORMAT", defaultValue = "json", description = {
-            "Log format: json or console (default: ${DEFAULT-VALUE})."})
+            "Log format: json, or console or text for plain lines (default: ${DEFAULT-VALUE})."})
     private String logFormat = "";
 
     @Mixin
     private TlsOptions tls = new TlsOptions();
+
+    @Mixin
+    private RepairOptions repair = new RepairOptions();
 
     private Map<String, String> environment;
     private final List<String> ignored = new ArrayList<>();
@@ -244,7 +247,7 @@ final class EtcdCommand implements Callable<Integer> {
         ignored.clear();
     }
 
-    /// The flags that were given, by name, for the log.
+    /// The flags that were given, by name and without secrets, for the log.
     Map<String, String> flags() {
         return flags;
     }
@@ -273,7 +276,6 @@ final class EtcdCommand implements Callable<Integer> {
         flags.forEach((flag, value) -> line.addKeyValue(flag, switch (flag) {
             // etcd enforces this value
             case "v2-deprecation" -> "write-only";
-            case "discovery-password" -> "(hidden)";
             default -> value.matches("\\d{1,18}") ? (Object) Long.valueOf(value) : value;
         }));
         line.log("starting with these flags");
@@ -314,21 +316,31 @@ final class EtcdCommand implements Callable<Integer> {
         List<Address> advertised = advertisedClients(clients.getFirst());
         Path data = dataPath();
         InitialCluster initial = initialCluster();
-        Identity stored = RealDisk.exists(data) ? DataDir.identityOf(RealDisk.openReadOnly(data)) : null;
-        if (stored == null) {
+        Identity stored = storedIdentity(data);
+        if (stored == null || repair.isEnabled()) {
             // later, the member knows its cluster, and its peer URL may have changed (`etcdctl member update`)
             initial.requireOwnUrl(name, InitialCluster.advertised(advertisePeers));
         }
-        long id = stored != null ? stored.memberId() : isJoining() ? joiningId(initial) : initial.id(name);
+        long id = stored != null ? stored.memberId() : isJoining() && !repair.isEnabled() ? joiningId(initial) : initial.id(name);
 
         RaftdConfig.Addresses addresses = new RaftdConfig.Addresses(clients.getFirst(), advertised.getFirst(), peers.getFirst());
-        return startCommand(id, data, initial, addresses).config().withTls(tls.settings()).forEtcd(name, addresses,
+        RaftdConfig config = startCommand(id, data, initial, addresses).config().withTls(tls.settings()).forEtcd(name, addresses,
                 new RaftdConfig.EtcdOptions(new RaftdConfig.ExtraAddresses(clients.subList(1, clients.size()), metricsAddresses(),
                         peers.subList(1, peers.size()), advertised.stream().skip(1).map(Address::url).toList()), Set.copyOf(origins),
                         !noFsync,
                         new RequestLimits(requestBytes(), operationsMax), limits(), streams(), snapshotEntries(), quota(),
                         processOptions()),
                 auth.config());
+        return repair.addTo(config, initial.urls().getOrDefault(name, peers.getFirst()), true);
+    }
+
+    private @Nullable Identity storedIdentity(Path data) {
+        if (!RealDisk.exists(data)) {
+            return null;
+        }
+        return repair.isEnabled()
+                ? DataDir.identityUnlessDamaged(RealDisk.openReadOnly(data))
+                : DataDir.identityOf(RealDisk.openReadOnly(data));
     }
 
     private EtcdServices.Limits limits() throws UsageException {
@@ -355,10 +367,10 @@ final class EtcdCommand implements Callable<Integer> {
         addAddress("--listen-peer", addresses.listenPeer(), options);
         if (isJoining() && initial.urls().size() > 1) {
             options.addAll(List.of("--join", String.join(",", initial.others(name).stream().map(Address::url).toList())));
-        } else if (initial.id(name) == id) {
+        } else if (repair.isEnabled() ? !isJoining() : initial.id(name) == id) {
             options.addAll(List.of("--peers", initial.peers()));
         }
-        StartCommand start = new StartCommand();
+        StartCommand start = new StartCommand(Map.of());
         new CommandLine(start).setCaseInsensitiveEnumValuesAllowed(true).setAllowOptionsAsOptionParameters(true)
                 .parseArgs(options.toArray(String[]::new));
         return start;

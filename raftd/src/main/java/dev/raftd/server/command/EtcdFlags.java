@@ -1,25 +1,19 @@
 package dev.raftd.server.command;
 
-import dev.raftd.server.command.EtcdConfigFile.FileSetting;
+import dev.raftd.server.command.ConfigFile.FileSetting;
+import dev.raftd.server.command.EtcdConfigFile.EtcdSetting;
+import dev.raftd.server.command.Settings.GivenValue;
+import dev.raftd.server.command.Settings.SourceKind;
 import dev.raftd.server.process.UsageException;
-import dev.raftd.server.storage.RealDisk;
-import dev.raftd.text.InvalidTextException;
-import dev.raftd.text.TextInput;
-import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.Stack;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
@@ -36,7 +30,6 @@ import picocli.CommandLine.ParameterException;
 final class EtcdFlags implements IParameterPreprocessor {
     private static final String VARIABLE_PREFIX = "ETCD_";
     private static final String EXPERIMENTAL = "experimental-";
-    private static final String CONFIG_FILE = "config-file";
 
     /// Flags that need no value.
     private static final Set<String> SWITCHES = Set.of("audit-writes", "auto-tls", "client-cert-auth", "compact-hash-check-enabled",
@@ -44,7 +37,8 @@ final class EtcdFlags implements IParameterPreprocessor {
             "discovery-insecure-skip-tls-verify", "discovery-insecure-transport", "enable-distributed-tracing", "enable-grpc-gateway",
             "enable-lease-checkpoint", "enable-lease-checkpoint-persist", "enable-log-rotation", "enable-pprof", "enable-v2",
             "force-new-cluster", "initial-corrupt-check", "initial-election-tick-advance", "memory-mlock", "peer-auto-tls",
-            "peer-client-cert-auth", "peer-skip-client-san-verification", "pre-vote", "socket-reuse-address", "socket-reuse-port",
+            "peer-client-cert-auth", "peer-skip-client-san-verification", "pre-vote", "self-repair", "socket-reuse-address",
+            "socket-reuse-port",
             "stop-grpc-service-on-defrag", "strict-reconfig-check", "txn-mode-write-with-shared-buffer", "unsafe-no-fsync");
 
     /// More flags that need no value and have no effect: those of etcd 0.4, which etcd still accepts, and some that its help omits.
@@ -65,9 +59,6 @@ final class EtcdFlags implements IParameterPreprocessor {
             "log-rotation-config-json", "logger", "max-wals", "metrics", "proxy-dial-timeout", "proxy-failure-wait", "proxy-read-timeout",
             "proxy-refresh-interval",
             "proxy-write-timeout", "raft-read-timeout", "raft-write-timeout", "warning-apply-duration");
-
-    /// Options whose empty value differs from their default.
-    private static final Set<String> MAY_BE_EMPTY = Set.of("--initial-cluster-token", "--auth-token");
 
     /// Duration flags. In a configuration file, etcd reads a plain number for these as nanoseconds.
     private static final Set<String> DURATIONS = Set.of("wait-cluster-ready-timeout", "warning-unary-request-duration",
@@ -116,12 +107,6 @@ final class EtcdFlags implements IParameterPreprocessor {
         return IGNORED.contains(name) || NOTICES.containsKey(name) || REFUSED.containsKey(name) || isSwitch(name);
     }
 
-    /// The option for a flag; null for `--help` and `--version`, which are not settings.
-    private static @Nullable OptionSpec option(CommandSpec command, String name) {
-        OptionSpec option = command.findOption("--" + name);
-        return option == null || option.usageHelp() || option.versionHelp() ? null : option;
-    }
-
     /// The log message for a flag or variable that has no effect.
     static String notice(String given) {
         String name = canonical(given.startsWith(VARIABLE_PREFIX) ? flag(given) : given.substring(2));
@@ -139,20 +124,17 @@ final class EtcdFlags implements IParameterPreprocessor {
                 args.push(help);
                 return false;
             }
-            String file = flags.values.getOrDefault(CONFIG_FILE, "");
-            file = file.isEmpty() ? target.environment().getOrDefault(variable(CONFIG_FILE), "") : file;
-            if (file.isEmpty()) {
-                addVariables(target.environment(), command, flags);
-            } else {
-                flags = fromFile(file, command, target);
+            flags.settings.addVariables(target.environment(), name -> List.of(name, EXPERIMENTAL + name));
+            GivenValue file = flags.settings.configFile(target.environment());
+            if (file != null) {
+                flags = fromFile(file.value(), command, target);
             }
-            // a value may look like a flag
-            command.parser().allowOptionsAsOptionParameters(true);
-            flags.arguments().reversed().forEach(args::push);
+            flags.requireSupported();
+            Settings.push(flags.settings.arguments(flags.settings.given(), EtcdFlags::translate), args, command);
         } catch (UsageException e) {
             throw new ParameterException(command.commandLine(), e.getMessage());
         }
-        target.flags().putAll(flags.values);
+        flags.settings.given().forEach(given -> target.flags().put(given.name(), given.shown()));
         return false;
     }
 
@@ -170,58 +152,37 @@ final class EtcdFlags implements IParameterPreprocessor {
                     return "--version";
                 }
             } else if (value != null || isSwitch(canonical(given))) {
-                flags.add(given, value == null ? "true" : value, "--" + given);
+                flags.add(given, value == null ? "true" : value, SourceKind.FLAG, "--" + given);
             } else {
-                flags.add(given, args.isEmpty() ? null : args.pop(), "--" + given);
+                flags.add(given, args.isEmpty() ? null : args.pop(), SourceKind.FLAG, "--" + given);
             }
         }
         return null;
-    }
-
-    private static void addVariables(Map<String, String> environment, CommandSpec command, GivenFlags flags) throws UsageException {
-        for (OptionSpec option : command.options()) {
-            String name = option.longestName().substring(2);
-            for (String variable : List.of(variable(name), variable(EXPERIMENTAL + name))) {
-                String value = environment.getOrDefault(variable, "");
-                if (!value.isEmpty() && option(command, name) != null && !flags.values.containsKey(name)) {
-                    flags.add(name, value, variable);
-                }
-            }
-        }
     }
 
     /// As in etcd, a configuration file replaces all other flags and the environment variables.
     private static GivenFlags fromFile(String path, CommandSpec command, EtcdCommand target) throws UsageException {
         target.useConfigFile();
         GivenFlags flags = new GivenFlags(command, target);
-        EtcdConfigFile file = EtcdConfigFile.parse(read(path));
+        ConfigFile file = ConfigFile.read(path, "--config-file", ConfigFile.Dialect.ETCD);
         if (file.hasMoreDocuments()) {
             target.ignore("--config-file: the text after the first YAML document");
         }
-        for (FileSetting setting : file.settings()) {
+        for (EtcdSetting entry : EtcdConfigFile.settings(file)) {
+            FileSetting setting = entry.setting();
             String name = canonical(setting.flag());
-            boolean isMisplaced = setting.inSection() != SECTION_ONLY.matcher(name).matches() && !ANYWHERE.matcher(name).matches();
-            OptionSpec option = isMisplaced || name.equals(CONFIG_FILE) ? null : option(command, name);
+            boolean isMisplaced = entry.inSection() != SECTION_ONLY.matcher(name).matches() && !ANYWHERE.matcher(name).matches();
+            OptionSpec option = isMisplaced || name.equals(Settings.CONFIG_FILE) ? null : flags.settings.option(name);
             if (option != null) {
-                flags.add(setting.flag(), value(setting, option), setting.where());
+                flags.add(setting.flag(), value(setting, option), SourceKind.FILE, setting.position());
             } else if (REFUSED.containsKey(name) && !isMisplaced) {
-                flags.add(setting.flag(), setting.bool(), setting.where());
+                flags.add(setting.flag(), setting.bool(), SourceKind.FILE, setting.position());
             } else {
                 // etcd ignores unknown names in the file, and settings for TLS outside of their sections
                 target.ignore("--" + setting.flag());
             }
         }
         return flags;
-    }
-
-    private static String read(String path) throws UsageException {
-        try {
-            return TextInput.decode(RealDisk.readSmallFile(Path.of(path)), path);
-        } catch (InvalidTextException e) {
-            throw new UsageException("--config-file: " + e.getMessage());
-        } catch (IOException | InvalidPathException e) {
-            throw new UsageException("--config-file: cannot read '" + path + "': " + e.getMessage());
-        }
     }
 
     private static String value(FileSetting setting, OptionSpec option) throws UsageException {
@@ -231,114 +192,80 @@ final class EtcdFlags implements IParameterPreprocessor {
         if (DURATIONS.contains(canonical(setting.flag()))) {
             return setting.duration();
         }
-        return isBoolean(option) ? setting.bool() : isNumber(option) ? setting.number() : setting.text();
+        return Settings.isBoolean(option) ? setting.bool() : Settings.isNumber(option) ? setting.number() : setting.text();
     }
 
-    private static boolean isBoolean(OptionSpec option) {
-        return option.type() == boolean.class || option.type() == Boolean.class;
-    }
-
-    private static boolean isNumber(OptionSpec option) {
-        return option.type() == long.class || option.type() == Long.class || isInt(option);
-    }
-
-    private static boolean isInt(OptionSpec option) {
-        return option.type() == int.class || option.type() == Integer.class;
-    }
-
-    /// Translates a value from Go's spelling to picocli's. Returns null if it stands for the default.
-    ///
-    /// @param where the flag, the variable or the line of the file, for the error message
-    private static @Nullable String translate(OptionSpec option, String value, String where) throws UsageException {
-        if (option.isMultiValue()) {
-            List<String> items = Stream.of(value.split(",", -1)).map(String::strip).filter(item -> !item.isEmpty()).distinct().toList();
-            return items.isEmpty() ? null : String.join(",", items);
-        }
-        if (isBoolean(option)) {
+    /// Translates a value from Go's spelling to picocli's.
+    private static String translate(OptionSpec option, GivenValue given) throws UsageException {
+        String value = given.value();
+        if (Settings.isBoolean(option)) {
             Boolean bool = GoValues.bool(value);
             if (bool == null) {
-                throw new UsageException(where + ": '" + value + "' is not true or false");
+                throw new UsageException(given.where() + ": '" + value + "' is not true or false");
             }
             return bool.toString();
         }
-        if (isNumber(option)) {
+        if (Settings.isNumber(option)) {
             BigInteger number = GoValues.integer(value);
             if (number == null) {
-                throw new UsageException(where + ": '" + value + "' is not a whole number of at most 64 bits");
+                throw new UsageException(given.where() + ": '" + value + "' is not a whole number of at most 64 bits");
             }
             // etcd's numbers are wider; in practice, the largest one of this type is no limit either
-            BigInteger max = BigInteger.valueOf(isInt(option) ? Integer.MAX_VALUE : Long.MAX_VALUE);
+            BigInteger max = BigInteger.valueOf(Settings.numberMax(option));
             return number.min(max).max(max.negate()).toString();
         }
-        return value.isEmpty() && !MAY_BE_EMPTY.contains(option.longestName()) ? null : value;
+        return value;
     }
 
-    /// The flags that were given, keyed by name without the `experimental-` prefix.
+    /// The flags that were given, including those that have no effect, by name without the `experimental-` prefix.
     private static final class GivenFlags {
-        private final CommandSpec command;
+        private final Settings settings;
         private final EtcdCommand target;
         private final Map<String, String> givenNames = new HashMap<>();
-        /// The values of all flags, including those that have no effect.
-        private final Map<String, String> values = new LinkedHashMap<>();
-        /// Where each value comes from, for error messages.
-        private final Map<String, String> sources = new HashMap<>();
 
         private GivenFlags(CommandSpec command, EtcdCommand target) {
-            this.command = command;
+            settings = new Settings(command, VARIABLE_PREFIX);
             this.target = target;
         }
 
-        /// @param value null if it is missing
-        /// @param where the flag, the variable or the line of the file, for error messages
-        private void add(String given, @Nullable String value, String where) throws UsageException {
+        /// @param value  null if it is missing
+        /// @param source the flag or the line of the file, for error messages
+        private void add(String given, @Nullable String value, SourceKind kind, String source) throws UsageException {
             String name = canonical(given);
-            boolean hasEffect = option(command, name) != null;
+            boolean hasEffect = settings.option(name) != null;
             if (!hasEffect && !isIgnored(name)) {
                 throw new UsageException("Unknown option: '--" + given + "'");
             }
             if (value == null) {
-                throw new UsageException(where + ": the value is missing; write it as --" + given + "=VALUE");
+                throw new UsageException(source + ": the value is missing; write it as --" + given + "=VALUE");
             }
             String previous = givenNames.put(name, given);
             if (previous != null && !previous.equals(given)) {
                 throw new UsageException("--" + previous + " and --" + given + " are the same flag; use only --" + name);
             }
-            values.put(name, value);
-            sources.put(name, where);
+            settings.put(new GivenValue(name, value, kind, source));
             if (!hasEffect) {
                 target.ignore("--" + given);
             }
         }
 
-        /// The arguments for picocli.
-        private List<String> arguments() throws UsageException {
-            List<String> arguments = new ArrayList<>();
-            for (Map.Entry<String, String> flag : values.entrySet()) {
-                String where = sources.getOrDefault(flag.getKey(), "");
-                String refusal = refusal(flag.getKey(), flag.getValue());
+        private void requireSupported() throws UsageException {
+            for (GivenValue given : settings.given()) {
+                String refusal = refusal(given.name(), given.value());
                 if (refusal != null) {
-                    throw new UsageException(where + ": " + refusal);
-                }
-                OptionSpec option = option(command, flag.getKey());
-                String value = option == null ? null : translate(option, flag.getValue(), where);
-                if (value != null) {
-                    arguments.add("--" + flag.getKey() + "=" + value);
+                    throw new UsageException(given.where() + ": " + refusal);
                 }
             }
-            return arguments;
         }
     }
 
     private static String flag(String variable) {
-        return variable.substring(VARIABLE_PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
-    private static String variable(String flag) {
-        return VARIABLE_PREFIX + flag.replace('-', '_').toUpperCase(Locale.ROOT);
+        return Settings.flagOf(variable.substring(VARIABLE_PREFIX.length()));
     }
 
     /// The environment variables that have no effect.
     static List<String> ignoredVariables(Map<String, String> environment, CommandSpec command) {
+        Settings settings = new Settings(command, VARIABLE_PREFIX);
         List<String> ignored = new ArrayList<>();
         for (String variable : new TreeSet<>(environment.keySet())) {
             if (variable.startsWith(VARIABLE_PREFIX) && !environment.get(variable).isEmpty()) {
@@ -347,7 +274,7 @@ final class EtcdFlags implements IParameterPreprocessor {
                 if (refusal != null) {
                     throw new ParameterException(command.commandLine(), variable + ": " + refusal);
                 }
-                if (option(command, name) == null) {
+                if (settings.option(name) == null) {
                     ignored.add(variable);
                 }
             }

@@ -67,7 +67,7 @@ final class EtcdLog extends LayoutBase<ILoggingEvent> {
         return switch (format) {
             // etcd treats an empty format as the default
             case "json", "" -> new EtcdLog();
-            case "console" -> {
+            case "console", "text" -> {
                 OutputStreamAppender<ILoggingEvent> stderr = (OutputStreamAppender<ILoggingEvent>) root.getAppender("STDERR");
                 yield ((LayoutWrappingEncoder<ILoggingEvent>) stderr.getEncoder()).getLayout();
             }
@@ -75,12 +75,18 @@ final class EtcdLog extends LayoutBase<ILoggingEvent> {
         };
     }
 
-    private static Level level(String name) throws UsageException {
+    /// Sets the level, and keeps the format and the outputs.
+    static void setLevel(String name) throws UsageException {
+        ((LoggerContext) LoggerFactory.getILoggerFactory()).getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).setLevel(level(name));
+    }
+
+    static Level level(String name) throws UsageException {
         return switch (name.toLowerCase(Locale.ROOT)) {
-            case "debug" -> Level.DEBUG;
+            case "debug", "trace", "all" -> Level.DEBUG;
             case "info" -> Level.INFO;
-            case "warn" -> Level.WARN;
+            case "warn", "warning" -> Level.WARN;
             case "error", "dpanic", "panic", "fatal" -> Level.ERROR;
+            case "off" -> Level.OFF;
             default -> throw new UsageException("--log-level: '" + name + "' is not debug, info, warn, error, panic or fatal");
         };
     }

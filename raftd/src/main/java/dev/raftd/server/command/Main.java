@@ -2,6 +2,7 @@ package dev.raftd.server.command;
 
 import dev.raftd.server.BuildVersion;
 import dev.raftd.server.net.NameCache;
+import dev.raftd.server.process.ErrorLine;
 import dev.raftd.server.process.ExitReason;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.StopSignal;
@@ -18,7 +19,7 @@ import picocli.CommandLine;
 
 /// The command line of `raftd`.
 @Command(name = "raftd", description = "Runs a member of a replicated key-value store.", versionProvider = Main.VersionText.class, mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", exitCodeListHeading = "%nExit status:%n", exitCodeList = {
-        "0:stopped normally", "1:'log verify' or 'recover inspect' found damage, or 'simulate' found a violation",
+        "0:stopped normally", "1:'log verify', 'backup verify' or 'recover inspect' found damage, or 'simulate' found a violation",
         "3:out of memory", "64:invalid command line",
         "69:an address cannot be bound, or a joining member cannot reach the cluster", "70:bug: an invariant is broken",
         "73:the data directory is in use, missing, or cannot be created", "74:reading, writing or syncing a file failed",
@@ -28,8 +29,9 @@ import picocli.CommandLine;
         "77:no permission to write to the data directory",
         "78:durable data is damaged", "79:the member was removed from its cluster"})
 public final class Main {
-    private static final List<Class<?>> COMMANDS = List.of(StartCommand.class, EtcdCommand.class, LogFilesCommand.class,
-            RecoverCommand.class, RestoreCommand.class, CertsCommand.class, SimulateCommand.class);
+    private static final List<Class<?>> COMMANDS = List.of(StartCommand.class, EtcdCommand.class, ConfigCommand.class,
+            LogFilesCommand.class,
+            RecoverCommand.class, RestoreCommand.class, ArchiveCommand.class, CertsCommand.class, SimulateCommand.class);
     /// The commands that run a member. They start faster without the models of the other commands.
     private static final Map<String, Class<?>> MEMBER_COMMANDS = Map.of("start", StartCommand.class, "etcd", EtcdCommand.class);
 
@@ -49,18 +51,20 @@ public final class Main {
         return commandLine(COMMANDS);
     }
 
-    private static CommandLine commandLine(List<Class<?>> commands) {
+    /// @param commands their classes or models
+    static CommandLine commandLine(List<?> commands) {
         CommandLine line = new CommandLine(new Main());
         commands.forEach(line::addSubcommand);
         line.setParameterExceptionHandler(Main::usageError);
-        line.setExecutionExceptionHandler((e, command, result) -> reportFailure(e, command.getErr()));
+        line.setExecutionExceptionHandler((e, command, result) -> reportFailure(e, command));
         line.setCaseInsensitiveEnumValuesAllowed(true);
         return line;
     }
 
     private static int usageError(ParameterException e, String[] args) {
         PrintWriter err = e.getCommandLine().getErr();
-        err.println("raftd: usage: " + usageMessage(e) + "; see '" + e.getCommandLine().getCommandSpec().qualifiedName()
+        err.println("raftd: usage: " + withSources(usageMessage(e), e.getCommandLine()) + "; see '"
+                + e.getCommandLine().getCommandSpec().qualifiedName()
                 + " --help'");
         return ExitStatus.USAGE;
     }
@@ -70,19 +74,22 @@ public final class Main {
             return (e.getCommandLine().getSubcommands().isEmpty() ? "unexpected argument " : "unknown command ") + "'"
                     + unmatched.getUnmatched().getFirst() + "'";
         }
-        return oneLine(e.getMessage()).replaceFirst("^Invalid value for option '([^']+)': ", "$1: ").replaceFirst(" is not a long$",
+        return oneLine(e.getMessage()).replaceFirst("^Invalid value for option '([^']+)'(?: \\([^)]*\\))?: ", "$1: ").replaceFirst(
+                " is not (a long|an int)$",
                 " is not a number");
     }
 
-    private static int reportFailure(Exception e, PrintWriter err) {
+    /// Names the variable or the line of the file behind each option in the message.
+    private static String withSources(String message, CommandLine command) {
+        return oneLine(StartSettings.table(command.getCommandSpec()).userObject() instanceof StartCommand start
+                ? start.sources().explain(message)
+                : message);
+    }
+
+    private static int reportFailure(Exception e, CommandLine command) {
         ExitReason reason = ExitReason.of(e);
-        err.println("raftd: " + reason.code() + ": " + oneLine(reason.message()));
-        if (e instanceof RecoveryException refusal) {
-            refusal.script().forEach(command -> err.println("  " + command));
-        }
-        if (reason.exitStatus() == ExitStatus.BUG) {
-            e.printStackTrace(err);
-        }
+        ErrorLine.print(command.getErr(), reason.code(), withSources(reason.message(), command),
+                e instanceof RecoveryException refusal ? refusal.script() : List.of(), reason.exitStatus() == ExitStatus.BUG ? e : null);
         return reason.exitStatus();
     }
 

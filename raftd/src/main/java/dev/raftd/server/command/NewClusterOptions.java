@@ -22,12 +22,16 @@ final class NewClusterOptions {
 
     @Option(names = "--bump-revision", paramLabel = "N", description = {
             "Amount by which to advance the store's revision; must exceed the number of lost writes. With 0, the revisions and the "
-                    + "history stay as they are (default: 1000000)."})
-    private long revisions = RevisionBump.DEFAULT.revisions();
+                    + "history stay as they are (default: 1000000, or more if an archive shows more lost writes)."})
+    private @Nullable Long bump;
 
     @Option(names = "--mark-compacted", description = {
             "Compact the history at the new revision, so that watchers read their keys again (default: true unless --bump-revision is 0)."})
     private @Nullable Boolean markCompacted;
+
+    boolean hasDefaultBump() {
+        return bump == null;
+    }
 
     /// Checks the directory without creating or changing it.
     ///
@@ -35,6 +39,7 @@ final class NewClusterOptions {
     /// @param cluster describes the new cluster in the commands that are printed if the directory holds etcd's data
     TargetDirectory target(Path path, Founders founders, List<Path> sources, EtcdDataDir.RestoreOptions cluster)
             throws UsageException, RecoveryException {
+        long revisions = bump == null ? RevisionBump.DEFAULT.revisions() : bump;
         if (revisions < 0 || revisions > REVISIONS_MAX) {
             throw new UsageException("--bump-revision: must be between 0 and 2^53");
         }

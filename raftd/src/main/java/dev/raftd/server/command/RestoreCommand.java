@@ -1,11 +1,17 @@
 package dev.raftd.server.command;
 
+import dev.raftd.server.archive.ArchiveOwner;
+import dev.raftd.server.archive.ArchiveTarget;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.BackupRestore.EtcdChecks;
 import dev.raftd.server.recovery.BackupRestore.HashPolicy;
 import dev.raftd.server.recovery.BackupRestore;
+import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.TargetDirectory;
+import dev.raftd.server.restore.ArchiveReader;
+import dev.raftd.server.restore.ArchiveRestore;
+import dev.raftd.server.restore.RestoreTarget;
 import dev.raftd.server.storage.RealDisk;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,15 +28,17 @@ import picocli.CommandLine;
 /// `raftd restore`: creates a new cluster from a backup.
 @Command(name = "restore", mixinStandardHelpOptions = true, description = {
         "Creates the data directory of a new cluster's member from a backup.",
-        "Accepts files written by 'raftctl snapshot save' or 'etcdctl snapshot save', including backups of an etcd cluster, and the flags "
-                + "of 'etcdutl snapshot restore'. For a cluster with several members, restore the same file on each of them.",
-        "The file is verified first. The cluster gets a new id, and the store's revision is advanced and marked as compacted, so that "
+        "Restores an archive that a cluster wrote with --backup-to, up to a revision, a time, or its end.",
+        "Also accepts files written by 'raftctl snapshot save' or 'etcdctl snapshot save', including backups of an etcd cluster, and the flags "
+                + "of 'etcdutl snapshot restore'. For a cluster with several members, restore the same backup on each of them.",
+        "The backup is verified first. The cluster gets a new id, and the store's revision is advanced and marked as compacted, so that "
                 + "watchers and caches notice the restore."})
 final class RestoreCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "Backup file, or member/snap/db of a stopped etcd.")
+    @Parameters(index = "0", paramLabel = "FILE", description = {
+            "Backup file, archive (a directory or s3://BUCKET/PREFIX), or member/snap/db of a stopped etcd."})
     private String file = "";
 
     @Option(names = "--data-dir", paramLabel = "NEW", description = {
@@ -42,6 +50,16 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Mixin
     private NewClusterOptions newCluster = new NewClusterOptions();
+
+    @Mixin
+    private MomentOptions moment = new MomentOptions();
+
+    @Mixin
+    private ArchiveOptions archive = new ArchiveOptions();
+
+    @Option(names = "--temp-dir", paramLabel = "DIR", description = {
+            "Directory for a temporary file of about the store's size, to replay an archive (default: the new data directory or its parent)."})
+    private @Nullable String tempDir;
 
     @Option(names = "--skip-hash-check", description = {
             "Do not verify the SHA-256 at the end of a file in etcd's format. Needed for member/snap/db, which has none."})
@@ -59,22 +77,60 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        CommandLine line = spec.commandLine();
+        List<String> report;
+        try (TerminalProgress progress = new TerminalProgress(line.getErr())) {
+            report = isArchive() ? restoreArchive(progress) : restoreFile(progress);
+        }
+        report.forEach(line.getOut()::println);
+        line.getOut().flush();
+        return ExitStatus.OK;
+    }
+
+    private boolean isArchive() throws UsageException {
+        if (ArchiveOptions.isUrl(file)) {
+            return true;
+        }
+        Path path = NewClusterOptions.path("FILE", file);
+        boolean isFile = RealDisk.exists(path) && !RealDisk.isDirectory(path);
+        if (isFile && moment.isGiven()) {
+            throw new UsageException("--to-revision and --to-time need an archive, but " + path
+                    + " is a file; use the directory or URL of the cluster's --backup-to, or omit the option");
+        }
+        return moment.isGiven() || RealDisk.exists(path.resolve(ArchiveOwner.NAME));
+    }
+
+    private List<String> restoreArchive(TerminalProgress progress) throws UsageException, RecoveryException {
+        RestoreTarget to = moment.target();
+        Path directory = directory();
+        // a URL is no part of the data directory
+        Path source = ArchiveOptions.isUrl(file) ? directory.getRoot() : RealDisk.resolve(NewClusterOptions.path("FILE", file));
+        TargetDirectory target = newCluster.target(directory, members.founders(), List.of(source), members.options());
+        Path existing = directory;
+        while (!RealDisk.isDirectory(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        try (ArchiveTarget files = archive.open("FILE", file)) {
+            ArchiveReader reader = ArchiveReader.open(files, ArchiveCommand.scratch(tempDir, existing), progress);
+            return ArchiveRestore.run(reader, to, target, newCluster.hasDefaultBump(), progress);
+        }
+    }
+
+    private List<String> restoreFile(TerminalProgress progress) throws UsageException, RecoveryException {
         Path given = NewClusterOptions.path("FILE", file);
         Path path = RealDisk.resolve(given);
         Path parent = path.getParent();
         if (parent == null || RealDisk.isDirectory(path)) {
             EtcdDataDir.refuse(given, null, members.options());
-            throw new UsageException(
-                    "FILE: " + given + " is a directory; specify a backup file, or use 'raftd recover' for a data directory");
+            throw new UsageException("FILE: " + given + " is a directory; specify a backup file or the archive of --backup-to, "
+                    + "or use 'raftd recover' for a data directory");
         }
-        Path directory = NewClusterOptions.path("--data-dir", dataDir == null ? members.defaultDataDir() : dataDir);
-        TargetDirectory target = newCluster.target(directory, members.founders(), List.of(path), members.options());
-        CommandLine line = spec.commandLine();
-        for (String text : BackupRestore.run(RealDisk.openReadOnly(parent), path.getFileName().toString(), checks(path), target)) {
-            line.getOut().println(text);
-        }
-        line.getOut().flush();
-        return ExitStatus.OK;
+        TargetDirectory target = newCluster.target(directory(), members.founders(), List.of(path), members.options());
+        return BackupRestore.run(RealDisk.openReadOnly(parent), path.getFileName().toString(), checks(path), target, progress);
+    }
+
+    private Path directory() throws UsageException {
+        return NewClusterOptions.path("--data-dir", dataDir == null ? members.defaultDataDir() : dataDir);
     }
 
     private EtcdChecks checks(Path path) throws UsageException {

@@ -1,6 +1,7 @@
 package dev.raftd.server.command;
 
 import dev.raftd.server.Address;
+import dev.raftd.server.BuildVersion;
 import dev.raftd.server.Raftd;
 import dev.raftd.server.RaftdConfig;
 import dev.raftd.server.kv.FormatLevel;
@@ -16,21 +17,25 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine;
 
 /// `raftd start`: parses and validates the options.
-@Command(name = "start", description = "Starts a member and runs until it is stopped.", mixinStandardHelpOptions = true, footer = {"",
+@Command(name = "start", description = "Starts a member and runs until it is stopped.", mixinStandardHelpOptions = true, preprocessor = StartSettings.class, footer = {
+        "",
+        "Each option is also an environment variable, such as RAFTD_DATA_DIR, and a key",
+        "of the --config-file, such as data-dir. A flag overrides a variable, and a",
+        "variable overrides the file. 'raftd config check' shows the result.", "",
         "Example: a new cluster with three members, each in its own terminal:",
         "  P=1=http://127.0.0.1:2380,2=http://127.0.0.1:2480,3=http://127.0.0.1:2580",
         "  raftd start --id 1 --peers $P --listen-client http://127.0.0.1:2379",
@@ -48,8 +53,8 @@ final class StartCommand implements Callable<Integer> {
         revision
     }
 
-    @Spec
-    private CommandSpec spec;
+    @Option(names = "--config-file", paramLabel = "FILE", description = "YAML file with options, as NAME: VALUE.")
+    private @Nullable String configFile;
 
     @Option(names = "--id", required = true, paramLabel = "ID", description = "Id of this member, 1 or more. The id of a removed member cannot be used again.")
     private String id = "";
@@ -78,6 +83,11 @@ final class StartCommand implements Callable<Integer> {
     @Option(names = "--listen-peer", paramLabel = "URL", split = ",", description = {
             "URLs to listen on for other members (default: this member's URL in --peers, else", "http://127.0.0.1:2380)."})
     private List<String> listenPeers = new ArrayList<>();
+
+    @Option(names = "--listen-metrics", paramLabel = "URL", split = ",", description = {
+            "URLs that serve only /metrics, /health, /livez and /readyz, for probes and Prometheus (default: none).",
+            "They expose no keys, so http needs no --i-accept-plaintext."})
+    private List<String> listenMetrics = new ArrayList<>();
 
     @Option(names = "--data-dir", paramLabel = "DIR", description = "Data directory (default: raftd-ID in the current directory).")
     private @Nullable String dataDir;
@@ -204,21 +214,52 @@ final class StartCommand implements Callable<Integer> {
     @Mixin
     private TlsOptions tls = new TlsOptions();
 
+    @Mixin
+    private RepairOptions repair = new RepairOptions();
+
+    @Mixin
+    private LogOptions log = new LogOptions();
+
+    private final StartSources sources;
+
+    StartCommand() {
+        this(System.getenv());
+    }
+
+    StartCommand(Map<String, String> environment) {
+        sources = new StartSources(environment);
+    }
+
+    StartSources sources() {
+        return sources;
+    }
+
+    LogOptions log() {
+        return log;
+    }
+
     @Override
     public Integer call() throws Exception {
+        log.apply();
+        warnings().forEach(warning -> LoggerFactory.getLogger(StartCommand.class).warn("{}", warning));
         return Raftd.run(prepare(), ready -> {
-            System.out.println(ready);
-            System.out.flush();
-            LoggerFactory.getLogger(StartCommand.class).info("heap {} MiB, arguments: {}", MemoryPlan.processHeapBytes() >> 20,
-                    String.join(" ", spec.commandLine().getParseResult().originalArgs()));
+            log.announce(ready);
+            LoggerFactory.getLogger(StartCommand.class).info("version {}, heap {} MiB, arguments: {}", BuildVersion.NUMBER,
+                    MemoryPlan.processHeapBytes() >> 20, sources.summary());
         });
+    }
+
+    /// Warnings about settings that are unknown or deprecated.
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>(sources.unknownVariables());
+        if (snapshotEvery != null) {
+            warnings.add("--snapshot-every is deprecated; use --snapshot-log-size");
+        }
+        return warnings;
     }
 
     /// The configuration, after the data directory was checked against it.
     RaftdConfig prepare() throws UsageException, RecoveryException {
-        if (snapshotEvery != null) {
-            LoggerFactory.getLogger(StartCommand.class).warn("--snapshot-every is deprecated; use --snapshot-log-size");
-        }
         RaftdConfig config = config();
         List<String> restoreOptions = new ArrayList<>(List.of("--id", id));
         if (!peers.isEmpty()) {
@@ -231,6 +272,14 @@ final class StartCommand implements Callable<Integer> {
 
     /// The validated configuration; throws for the first invalid option.
     RaftdConfig config() throws UsageException {
+        RaftdConfig config = memberConfig();
+        Map<Long, Address> members = config.cluster().peers();
+        check(!repair.isEnabled() || members.isEmpty() || members.containsKey(config.id()),
+                "--id: " + id + " is not in --peers; with --self-repair, list every member, including this one");
+        return repair.addTo(config, members.getOrDefault(config.id(), config.addresses().listenPeer()), false);
+    }
+
+    private RaftdConfig memberConfig() throws UsageException {
         long self = parseId("--id", id);
         SortedMap<Long, Address> members = parsePeers();
         checkJoinOrPeers(members);
@@ -267,6 +316,7 @@ final class StartCommand implements Callable<Integer> {
                 new RaftdConfig.StorageOptions(parseDataDir(self), tuning, retention(parseDataDir(self)), features()), recording(),
                 new RaftdConfig.ClientOptions(new HttpConfig.Connections(maxConnections, maxConnectionsPerAddress), Set.copyOf(hosts),
                         RaftdConfig.EtcdOptions.DEFAULT.listening(clients.subList(1, clients.size()),
+                                metricsAddresses(clients, peerAddresses),
                                 peerAddresses.subList(1, peerAddresses.size())),
                         auth.config()),
                 tls.settings());
@@ -352,6 +402,15 @@ final class StartCommand implements Callable<Integer> {
         }
         Address ownUrl = members.get(self);
         return List.of(ownUrl != null ? ownUrl : Address.parse("--listen-peer", "http://127.0.0.1:2380"));
+    }
+
+    private List<Address> metricsAddresses(List<Address> clients, List<Address> peerAddresses) throws UsageException {
+        List<Address> metrics = parseAll("--listen-metrics", listenMetrics);
+        for (Address address : metrics) {
+            check(Stream.concat(clients.stream(), peerAddresses.stream()).noneMatch(other -> other.clearText().equals(address.clearText())),
+                    "--listen-metrics: " + address.url() + " already serves clients or members; use another port");
+        }
+        return metrics.stream().distinct().toList();
     }
 
     private void checkAddresses(List<Address> clients, List<Address> peerAddresses) throws UsageException {

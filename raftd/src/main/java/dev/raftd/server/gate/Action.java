@@ -118,6 +118,7 @@ sealed interface Action {
         SET_ALARM(Access.ROOT),
         HASH(Access.ROOT),
         BACK_UP(Access.ROOT),
+        READ_ARCHIVE(Access.ROOT),
         /// The log, Readys, journeys, recordings and the live view, which can show any key.
         INSPECT(Access.ROOT);
 

@@ -66,6 +66,12 @@ public final class MaintenanceGate {
         guard.administer(caller, Action.Administration.HASH, null, reply, (requests, audited) -> requests.read(true, audited));
     }
 
+    /// The store, for a caller who wants to read the archive. The receiver must close the view.
+    public void storeForArchive(Caller caller, boolean serializable, Reply<StoreView> reply) {
+        guard.administer(caller, Action.Administration.READ_ARCHIVE, null, reply,
+                (requests, audited) -> requests.read(serializable, audited));
+    }
+
     /// Answers with a body that sends this member's whole store.
     ///
     /// @param encoder creates the body; it must not read the view before the body is written

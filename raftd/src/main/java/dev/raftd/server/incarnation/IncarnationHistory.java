@@ -27,6 +27,11 @@ public record IncarnationHistory(Incarnation current, List<Long> previous) {
         return loss == Loss.NOTHING && !descendsFrom(seen) ? Loss.NEWEST : loss;
     }
 
+    /// Whether a peer that has seen `seen` would reject this incarnation.
+    public boolean hasLostDataSince(Incarnation seen) {
+        return lossSince(seen) != Loss.NOTHING;
+    }
+
     /// Whether `seen` is this incarnation or an earlier one in its history. Also true if `seen` is too old to be in the history.
     private boolean descendsFrom(Incarnation seen) {
         long back = current.startCount() - seen.startCount() - 1;

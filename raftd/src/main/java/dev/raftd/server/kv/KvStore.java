@@ -139,6 +139,11 @@ public final class KvStore {
         return appliedIndex;
     }
 
+    /// The revision after the last applied entry.
+    public long revision() {
+        return revision;
+    }
+
     /// The hash of all states up to the last applied entry.
     public long hash() {
         return hash;

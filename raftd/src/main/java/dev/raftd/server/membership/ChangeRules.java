@@ -65,6 +65,7 @@ public final class ChangeRules {
         Failure failure = switch (change) {
             case MemberChange.Add add -> checkNewMember(add, 0);
             case MemberChange.Replace replace -> checkReplacement(replace);
+            case MemberChange.ReplaceLearner replace -> checkLearner(replace.old());
             case MemberChange.Promote promote -> checkLearner(promote.id());
             case MemberChange.UpdatePeerUrl move ->
                 view.isMember(move.id()) ? checkPeerUrl(move.peerUrl(), move.id()) : unknownMember(move.id());
@@ -186,6 +187,7 @@ public final class ChangeRules {
                 case MemberChange.Replace r -> addStages(new MemberChange.CompleteReplacement(r.old(), r.id()), r.id(), next, stages);
                 case MemberChange.CompleteReplacement t ->
                     stages.add(new Electorate(AFTER_THAT, Restore.after(next, ConfChangeV2.leaveJoint()), this::isHealthy));
+                case MemberChange.ReplaceLearner r -> {}
                 case MemberChange.Promote p -> {}
                 case MemberChange.UpdatePeerUrl r -> {}
                 case MemberChange.Remove r -> {}
@@ -217,7 +219,7 @@ public final class ChangeRules {
 
     private ChangeAssessment checkHealth(ChangeAssessment a) {
         return switch (a.change()) {
-            case MemberChange.MemberToAdd _,MemberChange.UpdatePeerUrl _ -> a;
+            case MemberChange.MemberToAdd _,MemberChange.ReplaceLearner _,MemberChange.UpdatePeerUrl _ -> a;
             case MemberChange.Promote promote -> checkCaughtUp(checkQuorum(a), promote.id());
             case MemberChange.CompleteReplacement completion -> checkCaughtUp(checkQuorum(a), completion.id());
             case MemberChange.Remove remove -> checkQuorum(a);

@@ -66,6 +66,14 @@ public sealed interface MemberChange {
         }
     }
 
+    /// Swaps a learner that lost its data for a new one at the same URL, in one joint change, so that the URL always has a member.
+    record ReplaceLearner(long old, long id, String peerUrl, PlannedRole plannedRole) implements MemberChange {
+        @Override
+        public String description() {
+            return "replace the learner " + MemberIds.text(old) + " with " + MemberIds.member(id) + " at " + peerUrl;
+        }
+    }
+
     /// Promotes a learner to a voter.
     record Promote(long id) implements MemberChange {
         @Override
@@ -104,6 +112,10 @@ public sealed interface MemberChange {
         return switch (this) {
             case MemberToAdd a ->
                 new ConfChange(0, ConfChangeType.ADD_LEARNER_NODE, a.id(), new MemberContext(a.peerUrl(), a.plannedRole()).encode());
+            case ReplaceLearner r -> new ConfChangeV2(ConfChangeTransition.AUTO,
+                    List.of(new ConfChangeSingle(ConfChangeType.ADD_LEARNER_NODE, r.id),
+                            new ConfChangeSingle(ConfChangeType.REMOVE_NODE, r.old)),
+                    new MemberContext(r.peerUrl, r.plannedRole).encode());
             case Promote p -> new ConfChange(0, ConfChangeType.ADD_NODE, p.id, none);
             case UpdatePeerUrl r ->
                 new ConfChange(0, ConfChangeType.UPDATE_NODE, r.id, new MemberContext(r.peerUrl, PlannedRole.STAYS).encode());

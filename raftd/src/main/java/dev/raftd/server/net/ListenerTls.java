@@ -6,4 +6,12 @@ import dev.raftd.server.tls.PortTls;
 ///
 /// @param allowsClearText whether the address is also listed without TLS
 /// @param checksAddress   whether a certificate must name the address that it connects from
-public record ListenerTls(PortTls port, boolean allowsClearText, boolean checksAddress) {}
+public record ListenerTls(PortTls port, boolean allowsClearText, boolean checksAddress, boolean offersHttp2) {
+    public ListenerTls(PortTls port, boolean allowsClearText, boolean checksAddress) {
+        this(port, allowsClearText, checksAddress, true);
+    }
+
+    public ListenerTls withoutHttp2() {
+        return new ListenerTls(port, allowsClearText, checksAddress, false);
+    }
+}

@@ -112,6 +112,9 @@ public final class TlsHandshake extends ByteToMessageDecoder {
     private void createSession(ChannelHandlerContext ctx) {
         try {
             TlsSession session = tls.port().accept(remote, tls.checksAddress() ? address : null);
+            if (!tls.offersHttp2()) {
+                session.engine().setHandshakeApplicationProtocolSelector((_, _) -> "");
+            }
             ctx.executor().execute(() -> start(session));
         } catch (RejectedExecutionException e) {
             LOG.debug("the port was closed during a handshake");

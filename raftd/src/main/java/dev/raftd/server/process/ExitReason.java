@@ -46,10 +46,11 @@ public record ExitReason(String code, String message, int exitStatus) {
 
     private static int exitStatus(RecoveryException e) {
         return switch (e.code()) {
-            case REFUSED, MIXED, UNUSABLE, NOT_A_SNAPSHOT -> ExitStatus.USAGE;
+            case REFUSED, MIXED, UNUSABLE, NOT_A_SNAPSHOT, NOT_IN_ARCHIVE -> ExitStatus.USAGE;
             case EXISTS, MISSING -> ExitStatus.CANNOT_CREATE;
             case NEWER_FORMAT, ETCD_DATA, OTHER_MEMBERS -> ExitStatus.OTHER_IDENTITY;
-            case CONTRADICTION, CORRUPT -> ExitStatus.CORRUPT;
+            case CONTRADICTION, CORRUPT, GAP, HASH_DIFFERS -> ExitStatus.CORRUPT;
+            case UNREADABLE, NO_ROOM -> ExitStatus.IO_ERROR;
         };
     }
 

@@ -32,6 +32,12 @@ public final class LostDataException extends Exception {
                         + replaceAdvice(id));
     }
 
+    /// The leader has an acknowledgement for an entry that the log lacks.
+    public static LostDataException entriesMissing(long acknowledgedIndex, long lastIndex) {
+        return new LostDataException("data_rolled_back",
+                "this member has acknowledged entry " + acknowledgedIndex + ", but its log ends at " + lastIndex);
+    }
+
     /// The peer ports have no authentication, so another program can connect with a member's id.
     private static String impersonationAdvice(long id) {
         return "If it never had another directory, another program connected to the peer ports as " + MemberIds.member(id)

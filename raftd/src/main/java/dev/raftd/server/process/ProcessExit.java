@@ -7,11 +7,14 @@ import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.transport.PeerDialer;
 import dev.raftd.server.transport.ProcessNotice;
 import java.nio.file.Path;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,6 +26,8 @@ public final class ProcessExit implements FatalHandler {
     private static final Duration NOTICE_TIMEOUT = Duration.ofMillis(300);
     /// Limits the time for reporting the reason, because a stalled disk must not keep the process alive.
     private static final Duration HALT_TIMEOUT = Duration.ofMillis(500);
+    /// Applies instead if the next start depends on what this process stores.
+    private static final Duration STORE_TIMEOUT = Duration.ofSeconds(10);
 
     private final PeerDialer dialer;
     private final long id;
@@ -31,6 +36,8 @@ public final class ProcessExit implements FatalHandler {
     private volatile Supplier<Collection<String>> peerUrls;
     private volatile Runnable disconnect = () -> {};
     private volatile @Nullable DataDir dir;
+    private volatile Function<Throwable, ExitReason> reasons = ExitReason::of;
+    private volatile Consumer<Throwable> beforeReport = _ -> {};
 
     /// @param others the peer URLs that the options name
     public ProcessExit(long id, Path dataDirPath, int exitStatusIfRemoved, List<String> others, PeerDialer dialer) {
@@ -66,25 +73,31 @@ public final class ProcessExit implements FatalHandler {
         disconnect = disconnector;
     }
 
+    /// @param explain gives the reason to report for the cause of a halt
+    /// @param store   runs before the report, and may block on the disk
+    public void onHalt(Function<Throwable, ExitReason> explain, Consumer<Throwable> store) {
+        reasons = explain;
+        beforeReport = store;
+    }
+
     /// Terminates the process immediately, because the member cannot continue safely. No request is answered and nothing is flushed. If
     /// there are several causes, only the first one is reported.
     @Override
     public synchronized void halt(Throwable cause) {
-        ExitReason reason = ExitReason.of(cause);
+        ExitReason reason = reasons.apply(cause);
         try {
             Thread reporter = Thread.ofPlatform().daemon().name("exit").start(() -> {
                 // disconnect first, so that this member sends no more Raft messages
                 disconnect.run();
+                beforeReport.accept(cause);
                 report(reason);
             });
-            reporter.join(HALT_TIMEOUT);
+            reporter.join(reason.equals(ExitReason.of(cause)) ? HALT_TIMEOUT : STORE_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            System.err.println("raftd: " + reason.code() + ": " + reason.message());
-            if (reason.exitStatus() == ExitStatus.BUG) {
-                cause.printStackTrace();
-            }
+            ErrorLine.print(new PrintWriter(System.err, true, System.err.charset()), reason.code(), reason.message(), List.of(),
+                    reason.exitStatus() == ExitStatus.BUG ? cause : null);
             Runtime.getRuntime().halt(reason.exitStatus() == ExitStatus.REMOVED ? exitStatusIfRemoved : reason.exitStatus());
         }
     }

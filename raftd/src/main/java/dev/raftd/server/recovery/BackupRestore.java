@@ -1,18 +1,21 @@
 package dev.raftd.server.recovery;
 
+import dev.raftd.api.ArchiveProgress;
 import dev.raftd.backup.BackupException;
 import dev.raftd.backup.BackupReader;
 import dev.raftd.server.bolt.BoltException;
 import dev.raftd.server.bolt.BoltReader;
+import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.DiskException;
 import dev.raftd.server.storage.DiskFile;
-import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.storage.SourceFile;
+import dev.raftd.server.storage.StorageException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Creates a data directory of a new cluster from a backup.
@@ -29,11 +32,19 @@ public final class BackupRestore {
     /// @param wal the log of the etcd member whose database the file is; null for a backup
     public record EtcdChecks(HashPolicy hash, @Nullable Disk wal) {}
 
+    /// A store that was read from a backup.
+    ///
+    /// @param term      the term of its last entry
+    /// @param clusterId 0 if it is unknown
+    /// @param source    where it came from, for the report
+    /// @param details   further lines of the report
+    public record FormerStore(KvStore store, long term, long clusterId, String source, List<String> details) {}
+
     private BackupRestore() {}
 
     /// Restores a backup with all checks.
     public static List<String> run(Disk disk, String name, TargetDirectory target) throws RecoveryException {
-        return run(disk, name, new EtcdChecks(HashPolicy.REQUIRE, null), target);
+        return run(disk, name, new EtcdChecks(HashPolicy.REQUIRE, null), target, _ -> {});
     }
 
     /// @param disk the directory that contains the backup
@@ -41,15 +52,22 @@ public final class BackupRestore {
     /// @return the report, which is also written to the new directory
     /// @throws StorageException  NO_SPACE, NOT_WRITABLE, LOCKED, MISSING, IO; CORRUPT if the file changes meanwhile
     /// @throws RecoveryException MISSING, NOT_A_SNAPSHOT, NEWER_FORMAT, CORRUPT, UNUSABLE, REFUSED, EXISTS
-    public static List<String> run(Disk disk, String name, EtcdChecks checks, TargetDirectory target) throws RecoveryException {
+    public static List<String> run(Disk disk, String name, EtcdChecks checks, TargetDirectory target, Consumer<ArchiveProgress> progress)
+            throws RecoveryException {
         String path = disk.path(name);
         try (DiskFile file = disk.open(name, Disk.OpenMode.READ)) {
             if (isEtcdDatabase(file)) {
-                return restoreEtcd(file, path, checks, target);
+                return run(readEtcd(file, path, checks, progress), target, progress);
             }
-            BackupReader backup = new BackupReader(file::read, file.size());
-            ClusterSeed seed = ClusterSeed.of(RecoveredStore.of(backup, SourceFile.snapshot(file, path)), backup.metadata().term(), target);
-            return create(target, seed, target.report("the snapshot " + path, backup.clusterId(), seed, List.of()));
+            long sizeBytes = file.size();
+            BackupReader.ByteSource source = (buffer, offset) -> {
+                progress.accept(new ArchiveProgress("reading", offset, sizeBytes));
+                return file.read(buffer, offset);
+            };
+            BackupReader backup = new BackupReader(source, sizeBytes);
+            KvStore store = RecoveredStore.of(backup, SourceFile.snapshot(file, path));
+            return run(new FormerStore(store, backup.metadata().term(), backup.clusterId(), "the snapshot " + path, List.of()), target,
+                    progress);
         } catch (BoltException e) {
             throw new RecoveryException(RecoveryFault.CORRUPT,
                     path + " cannot be restored: " + e.getMessage() + "; nothing was created; use another backup");
@@ -72,8 +90,9 @@ public final class BackupRestore {
         }
     }
 
-    private static List<String> restoreEtcd(DiskFile file, String path, EtcdChecks checks, TargetDirectory target)
+    private static FormerStore readEtcd(DiskFile file, String path, EtcdChecks checks, Consumer<ArchiveProgress> progress)
             throws IOException, RecoveryException {
+        progress.accept(new ArchiveProgress("reading", 0, 0));
         boolean hasNoHash = EtcdBackup.hasNoHash(file);
         if (hasNoHash && checks.hash() == HashPolicy.REQUIRE) {
             throw new RecoveryException(RecoveryFault.CORRUPT, path + " does not end with a hash, so it is truncated or was copied from "
@@ -99,12 +118,15 @@ public final class BackupRestore {
         if (!isVerified) {
             details.add("the file was not verified with a hash");
         }
-        ClusterSeed seed = ClusterSeed.of(backup.store(), 1, target);
-        return create(target, seed, target.report("the etcd snapshot " + path, 0, seed, details));
+        return new FormerStore(backup.store(), 1, 0, "the etcd snapshot " + path, details);
     }
 
-    private static List<String> create(TargetDirectory target, ClusterSeed seed, List<String> report) throws RecoveryException {
-        NewCluster.make(target, seed, report);
+    /// @return the report, which is also written to the new directory
+    public static List<String> run(FormerStore former, TargetDirectory target, Consumer<ArchiveProgress> progress)
+            throws RecoveryException {
+        ClusterSeed seed = ClusterSeed.of(former.store(), former.term(), target);
+        List<String> report = target.report(former.source(), former.clusterId(), seed, former.details());
+        NewCluster.make(target, seed, report, bytes -> progress.accept(new ArchiveProgress("writing the data directory", bytes, 0)));
         return report;
     }
 

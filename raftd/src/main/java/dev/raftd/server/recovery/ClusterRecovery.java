@@ -42,7 +42,7 @@ public final class ClusterRecovery {
     public static List<String> run(List<Survivor> survivors, Survivor from, Consent consent, TargetDirectory target)
             throws RecoveryException {
         RecoveryPlan plan = plan(survivors, from, consent, target);
-        NewCluster.make(target, plan.seed(), plan.report());
+        NewCluster.make(target, plan.seed(), plan.report(), _ -> {});
         return plan.report();
     }
 

@@ -12,7 +12,9 @@ import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.SnapshotWriter;
 import dev.raftd.server.storage.StorageException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /// Fills a data directory with a log that starts after a snapshot of the store. [DataDirRewrite] makes this safe against crashes.
 final class NewCluster {
@@ -23,9 +25,10 @@ final class NewCluster {
 
     /// Overwrites what an interrupted attempt left behind, unless another process is still writing it.
     ///
+    /// @param written receives the size of the snapshot while it grows
     /// @throws StorageException  NO_SPACE, NOT_WRITABLE, LOCKED (by a concurrent attempt), IO
     /// @throws RecoveryException EXISTS
-    static void make(TargetDirectory target, ClusterSeed seed, List<String> report) throws RecoveryException {
+    static void make(TargetDirectory target, ClusterSeed seed, List<String> report, LongConsumer written) throws RecoveryException {
         try {
             Disk dir = target.opener().open();
             try (DataDirRewrite rewrite = DataDirRewrite.lock(dir)) {
@@ -33,7 +36,7 @@ final class NewCluster {
                     throw RecoveryException.holdsData(target.path());
                 }
                 rewrite.begin();
-                write(rewrite, dir, seed, report);
+                write(rewrite, dir, seed, report, written);
                 rewrite.writeFounders(target.founders().text());
                 rewrite.commit();
             }
@@ -43,9 +46,9 @@ final class NewCluster {
     }
 
     /// Writes the snapshot, the log and the report durably. Frees their space again if that fails.
-    static void write(DataDirRewrite rewrite, Disk dir, ClusterSeed seed, List<String> report) throws IOException {
+    static void write(DataDirRewrite rewrite, Disk dir, ClusterSeed seed, List<String> report, LongConsumer written) throws IOException {
         try (DataDir data = rewrite.create(seed.identity())) {
-            fill(data, seed);
+            fill(data, seed, written);
             ReportFile.write(dir, DataDirRewrite.REPORT, report);
         } catch (StorageException e) {
             try {
@@ -57,12 +60,30 @@ final class NewCluster {
         }
     }
 
-    private static void fill(DataDir data, ClusterSeed seed) {
+    private static OutputStream counting(SnapshotWriter writer, LongConsumer written) {
+        return new OutputStream() {
+            private long count;
+
+            @Override
+            public void write(int b) {
+                write(new byte[]{(byte) b}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int from, int length) {
+                writer.write(bytes, from, length);
+                count += length;
+                written.accept(count);
+            }
+        };
+    }
+
+    private static void fill(DataDir data, ClusterSeed seed, LongConsumer written) {
         SnapshotMetadata metadata = seed.metadata();
         Recovery.Recovered fresh = Recovery.open(data, SIZES);
         try (var log = fresh.log(); SnapshotWriter writer = fresh.snapshots().begin(metadata)) {
             try (StoreView store = seed.store().view()) {
-                SnapshotEncoder.encode(store, writer);
+                SnapshotEncoder.encode(store, counting(writer, written));
             }
             writer.commit();
             log.installSnapshot(metadata);

@@ -29,13 +29,23 @@ public final class RecoveryException extends Exception {
         /// The data was written by a newer version of raftd.
         NEWER_FORMAT,
         /// The data is damaged.
-        CORRUPT
+        CORRUPT,
+        /// The moment to restore lies before or after the archive.
+        NOT_IN_ARCHIVE,
+        /// The archive lacks entries that lead to the moment to restore.
+        GAP,
+        /// A replay gives another store than the cluster had.
+        HASH_DIFFERS,
+        /// The place that holds the archive does not answer, or refuses access.
+        UNREADABLE,
+        /// A replay lacks disk space or memory.
+        NO_ROOM
     }
 
     private final RecoveryFault code;
     private final transient List<String> script;
 
-    RecoveryException(RecoveryFault code, String message) {
+    public RecoveryException(RecoveryFault code, String message) {
         this(code, message, List.of());
     }
 

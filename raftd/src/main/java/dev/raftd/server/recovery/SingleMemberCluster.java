@@ -54,7 +54,7 @@ public final class SingleMemberCluster {
             }
             try (Survivor member = Survivor.open(directory.path(kept), rewrite.keepFormer(kept))) {
                 ClusterRecovery.RecoveryPlan plan = plan(member, directory, clusterId, time);
-                NewCluster.write(rewrite, directory, plan.seed(), plan.report());
+                NewCluster.write(rewrite, directory, plan.seed(), plan.report(), _ -> {});
             }
             rewrite.commit();
             return directory.path(kept);

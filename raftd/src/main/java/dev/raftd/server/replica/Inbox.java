@@ -83,6 +83,11 @@ final class Inbox {
                 .toList();
     }
 
+    /// 0 if the member was never heard from.
+    long lastHeardTick(long id) {
+        return lastHeardTicks.getOrDefault(id, 0L);
+    }
+
     /// Whether a member was heard from within the last election timeout; always true for this member.
     boolean isActive(long id, long tick) {
         Long heard = lastHeardTicks.get(id);

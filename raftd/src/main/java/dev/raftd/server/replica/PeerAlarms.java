@@ -21,7 +21,7 @@ final class PeerAlarms {
     static final long QUIET_MILLIS = 600_000;
 
     private static final String TERM_JUMP = "term_jump";
-    private static final String ENTRIES_MISSING = "entries_missing";
+    static final String ENTRIES_MISSING = "entries_missing";
     private static final String INVALID_MESSAGE = "invalid_message";
 
     /// @param tick when the alarm was last raised

@@ -377,10 +377,14 @@ final class ReadyProcessor implements ReadyHandler {
                 changes.pending(view.store().appliedIndex()));
     }
 
+    /// A leader does not know its predecessors' unfinished changes before it has applied an entry of its own term.
+    boolean leadsWithCurrentMembers() {
+        return view.leads() && closed == null && applier.term() == view.term();
+    }
+
     /// Continues unfinished membership changes; see [Promotions].
     private void promote() {
-        // a leader does not know its predecessors' unfinished changes before it has applied an entry of its own term
-        if (!view.leads() || closed != null || applier.term() != view.term()) {
+        if (!leadsWithCurrentMembers()) {
             promotions.idle(tick);
             return;
         }

@@ -18,8 +18,8 @@ import dev.raftd.server.inspect.Inspector;
 import dev.raftd.server.inspect.Instruments;
 import dev.raftd.server.inspect.Observation;
 import dev.raftd.server.inspect.ObservedMember;
-import dev.raftd.server.journey.JourneyRecorder.DurableBatch;
 import dev.raftd.server.journey.JourneyRecorder;
+import dev.raftd.server.journey.JourneyRecorder.DurableBatch;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.MemberInfo;
@@ -28,6 +28,9 @@ import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.membership.PeerProbe;
 import dev.raftd.server.memory.Budgets;
+import dev.raftd.server.repair.RepairAnswer;
+import dev.raftd.server.repair.RepairRequest;
+import dev.raftd.server.repair.RepairRules;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.statecheck.HashRequest;
 import dev.raftd.server.statecheck.HashResponse;
@@ -43,6 +46,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -106,6 +110,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     private final StateComparison comparison;
     private final RequestLimiter limiter;
     private final ClientRequests requests;
+    private final RepairRequests repairs;
     private volatile boolean diskFull;
     /// Completed once there are no pending requests.
     private volatile @Nullable CompletableFuture<Void> allAnswered;
@@ -159,6 +164,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
                         inbox, instruments, fatal, environment.removed),
                 store, hashes, start.conf(), bootstrap.peerUrls());
         requests = new ClientRequests(this, limiter, files, environment);
+        repairs = new RepairRequests(config, processor, inbox);
         node = new Node(NodeConfig.of(config.timing().tickNanos()), raft, processor,
                 () -> WakeUpBatch.atEnd(() -> LockSupport.unpark(loop)));
         inspector = new Inspector(
@@ -373,6 +379,25 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     /// Another member reports that this one was removed.
     public void removalConfirmedBy(long reportedBy) {
         runOnLoop(() -> processor.removalConfirmedBy(reportedBy));
+    }
+
+    /// Whether a message claimed that this member has lost entries that it acknowledged.
+    public boolean mayHaveLostEntries() {
+        return instruments.alarms().list().stream().anyMatch(alarm -> alarm.code().equals(PeerAlarms.ENTRIES_MISSING));
+    }
+
+    /// Reports the last committed entry that a member has acknowledged, or 0 if this member does not lead. May reply on the raft loop.
+    public void acknowledgedIndex(long member, LongConsumer reply) {
+        if (!processor.view().leads() || !onLoop(raft -> reply.accept(RepairRequests.acknowledgedIndex(raft, member)))) {
+            reply.accept(0);
+        }
+    }
+
+    /// Handles the request of a member that lost its data or wants to join. The answer may arrive on the raft loop.
+    public void repair(RepairRequest request, RepairRules.RepairPolicy policy, Consumer<RepairAnswer> reply) {
+        if (!onLoop(_ -> reply.accept(repairs.answer(request, policy)))) {
+            reply.accept(RepairAnswer.waiting("the leader is overloaded"));
+        }
     }
 
     /// Whether the id belongs to a removed member, according to this member's applied entries.

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///     reserve     space for essential writes on a full disk; see [SpaceReserve]
 ///     founders    the members with which `raftd restore` or `raftd recover` created the directory; read before the first start
 ///     unfinished  the directory is being created from a backup, or replaced; see [DataDirRewrite]
+///     self-repair the progress of a repair; see [RepairFiles]
 ///     wal/        the segmented log
 ///     snap/       snapshots
 public final class DataDir implements AutoCloseable {
@@ -126,6 +127,18 @@ public final class DataDir implements AutoCloseable {
             return read(root);
         } catch (IOException e) {
             throw StorageException.of(e, "cannot read " + root.path(IDENTITY));
+        }
+    }
+
+    /// Like [#identityOf], but also returns null if the file is damaged.
+    public static @Nullable Identity identityUnlessDamaged(Disk root) {
+        try {
+            return identityOf(root);
+        } catch (StorageException e) {
+            if (e.code() != StorageFault.CORRUPT) {
+                throw e;
+            }
+            return null;
         }
     }
 
@@ -258,6 +271,22 @@ public final class DataDir implements AutoCloseable {
             StartRecord start = StartRecord.decode(file.content()).next(startId);
             file.replace(start.encode());
             return start;
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot open " + root.path(INCARNATION));
+        }
+    }
+
+    /// What [#start] would return, with the start id 0. Null if the member has never started on this directory.
+    ///
+    /// @throws StorageException CORRUPT, NO_SPACE, IO
+    public @Nullable StartRecord nextStart() {
+        try {
+            if (!DataDirRewrite.has(root, incarnationFile())) {
+                return null;
+            }
+            try (SmallFile file = SmallFile.open(root, incarnationFile(), identity.clusterId(), StartRecord.BYTES_MAX, new byte[0])) {
+                return StartRecord.decode(file.content()).next(0);
+            }
         } catch (IOException e) {
             throw StorageException.of(e, "cannot open " + root.path(INCARNATION));
         }

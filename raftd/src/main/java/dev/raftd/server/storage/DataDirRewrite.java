@@ -45,7 +45,8 @@ public final class DataDirRewrite implements AutoCloseable {
 
     /// Whether raftd creates a file or subdirectory with this name in a data directory.
     public static boolean isOwnName(String name) {
-        return isMemberFile(name) || DIRECTORIES.contains(name) || name.equals(DataDir.LOCK) || name.startsWith(UNFINISHED);
+        return isMemberFile(name) || DIRECTORIES.contains(name) || name.equals(DataDir.LOCK) || name.startsWith(UNFINISHED)
+                || RepairFiles.isRepairName(name);
     }
 
     private static boolean isMemberFile(String name) {
@@ -98,7 +99,7 @@ public final class DataDirRewrite implements AutoCloseable {
         }
     }
 
-    private static boolean has(Disk directory, String name) throws IOException {
+    static boolean has(Disk directory, String name) throws IOException {
         return DiskIo.listIfExists(directory).stream().anyMatch(file -> file.name().equals(name));
     }
 
@@ -124,25 +125,29 @@ public final class DataDirRewrite implements AutoCloseable {
         Disk kept = root.directory(name);
         root.sync();
         if (!has(kept, DataDir.IDENTITY)) {
-            for (String directory : DIRECTORIES) {
-                Disk from = root.directory(directory);
-                Disk to = kept.directory(directory);
-                kept.sync();
-                for (Disk.FileSize file : from.list()) {
-                    keep(from, file.name(), to);
-                }
-                to.sync();
-            }
-            for (Disk.FileSize file : root.list()) {
-                if (isMemberFile(file.name()) && !file.name().equals(DataDir.IDENTITY)) {
-                    keep(root, file.name(), kept);
-                }
-            }
-            kept.sync();
+            keepAllButIdentity(root, kept);
             root.move(DataDir.IDENTITY, kept);
         }
         kept.sync();
         return kept;
+    }
+
+    static void keepAllButIdentity(Disk root, Disk kept) throws IOException {
+        for (String directory : DIRECTORIES) {
+            Disk from = root.directory(directory);
+            Disk to = kept.directory(directory);
+            kept.sync();
+            for (Disk.FileSize file : from.list()) {
+                keep(from, file.name(), to);
+            }
+            to.sync();
+        }
+        for (Disk.FileSize file : root.list()) {
+            if (isMemberFile(file.name()) && !file.name().equals(DataDir.IDENTITY)) {
+                keep(root, file.name(), kept);
+            }
+        }
+        kept.sync();
     }
 
     /// Files that only reserve space are deleted, which makes room for the new data.
@@ -187,6 +192,10 @@ public final class DataDirRewrite implements AutoCloseable {
     }
 
     private void write(String name, String text) throws IOException {
+        write(root, name, text);
+    }
+
+    static void write(Disk root, String name, String text) throws IOException {
         String temporary = name + SegmentFormat.TEMPORARY_SUFFIX;
         try (DiskFile file = root.open(temporary, Disk.OpenMode.CREATE)) {
             DiskIo.write(file, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);

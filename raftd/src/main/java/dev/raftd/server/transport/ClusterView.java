@@ -1,8 +1,12 @@
 package dev.raftd.server.transport;
 
 import dev.raftd.api.MembersResponse;
+import dev.raftd.server.repair.RepairAnswer;
+import dev.raftd.server.repair.RepairRequest;
 import dev.raftd.server.statecheck.HashRequest;
 import dev.raftd.server.statecheck.HashResponse;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The interface through which the transport queries and notifies the local member. Called on the transport's threads.
@@ -31,6 +35,16 @@ public interface ClusterView {
 
     /// Another member knows a later state of this member's data directory, so this member must stop. May be called repeatedly.
     void dataRolledBack(long reportedBy);
+
+    /// Reports the last committed entry that a member has acknowledged, or 0 if this member does not lead. Must not block.
+    default void acknowledgedIndex(long member, LongConsumer reply) {
+        reply.accept(0);
+    }
+
+    /// A starting member asks for a new id. Must not block; the answer may arrive on any thread.
+    default void repair(RepairRequest request, Consumer<RepairAnswer> reply) {
+        reply.accept(RepairAnswer.waiting("the leader does not accept repairs"));
+    }
 
     /// The known incarnations of other members cannot be stored, so this member must stop.
     void failed(Throwable cause);

@@ -9,10 +9,12 @@ import dev.raftd.api.Problem;
 import dev.raftd.raftpb.Codec;
 import dev.raftd.raftpb.CodecException;
 import dev.raftd.raftpb.Message;
-import dev.raftd.server.incarnation.KnownPeers.HandshakeVerdict;
 import dev.raftd.server.incarnation.KnownPeers;
+import dev.raftd.server.incarnation.KnownPeers.HandshakeVerdict;
 import dev.raftd.server.net.BrowserCheck;
 import dev.raftd.server.net.TlsHandshake;
+import dev.raftd.server.repair.PeerState;
+import dev.raftd.server.repair.RepairRequest;
 import dev.raftd.server.statecheck.HashRequest;
 import dev.raftd.server.statecheck.HashResponse;
 import dev.raftd.server.transport.ActiveStreams.PeerStream;
@@ -42,6 +44,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.NetUtil;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -169,6 +172,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             hashes(ctx, HashClient.parse(request.uri()));
         } else if (isPost && request.uri().equals(PeerPaths.NOTICE)) {
             notice(ctx, request);
+        } else if (HttpMethod.GET.equals(request.method()) && RepairClient.memberOf(request.uri()) != 0) {
+            ownState(ctx, RepairClient.memberOf(request.uri()));
+        } else if (isPost && request.uri().equals(PeerPaths.REPAIR)) {
+            repair(ctx, RepairClient.requestOf(request.headers()));
         } else {
             refuse(ctx, PeerRejection.NOT_FOUND,
                     "the peer port serves /raft/v1/stream, /raft/v1/snapshot, /raft/v1/cluster and /raft/v1/hashes");
@@ -431,6 +438,34 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         FullHttpResponse response = response(HttpResponseStatus.OK, "application/json", json(MEMBERS, members));
         response.headers().set(PeerPaths.MEMBER, Long.toUnsignedString(server.config().id()));
         respond(ctx, response);
+    }
+
+    private void ownState(ChannelHandlerContext ctx, long asker) {
+        state = PeerConnectionState.DONE;
+        MembersResponse members = server.member().view().members();
+        server.member().view().acknowledgedIndex(asker,
+                index -> respondLater(ctx, new PeerState(PeerState.Phase.RUNNING, Long.parseUnsignedLong(server.config().clusterId(), 16),
+                        members == null ? List.of() : members.members(), server.senders().known().of(asker), index)));
+    }
+
+    private void repair(ChannelHandlerContext ctx, @Nullable RepairRequest request) {
+        if (request == null) {
+            refuse(ctx, PeerRejection.MALFORMED, "the repair header is missing or invalid");
+            return;
+        }
+        state = PeerConnectionState.DONE;
+        server.member().view().repair(request, answer -> respondLater(ctx, answer));
+    }
+
+    /// Responds with JSON, from any thread.
+    private void respondLater(ChannelHandlerContext ctx, Object body) {
+        try {
+            ctx.executor()
+                    .execute(
+                            () -> respond(ctx, HttpResponseStatus.OK, "application/json", Unpooled.wrappedBuffer(RepairClient.json(body))));
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the peer port was closed before it could respond to a peer");
+        }
     }
 
     private void hashes(ChannelHandlerContext ctx, @Nullable HashRequest request) {

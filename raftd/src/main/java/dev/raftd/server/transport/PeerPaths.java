@@ -18,5 +18,8 @@ final class PeerPaths {
     /// Receives a [ProcessNotice].
     static final String NOTICE = "/raft/v1/notice";
 
+    /// `GET ?member=ID` returns the state of the responding member, and `POST` asks the leader for an id; see [RepairClient].
+    static final String REPAIR = "/raft/v1/repair";
+
     private PeerPaths() {}
 }

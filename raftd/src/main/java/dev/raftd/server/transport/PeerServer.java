@@ -79,7 +79,7 @@ final class PeerServer {
     }
 
     /// The response to a peer that uses the wrong scheme, from which it can tell that.
-    private static byte[] refusal(String reason) {
+    static byte[] refusal(String reason) {
         return ("HTTP/1.1 400 Bad Request\r\n" + PeerPaths.REFUSAL + ": " + reason + "\r\nContent-Length: 0\r\nConnection: close\r\n\r\n")
                 .getBytes(StandardCharsets.US_ASCII);
     }

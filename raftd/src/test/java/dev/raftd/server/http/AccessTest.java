@@ -31,7 +31,7 @@ final class AccessTest extends UsersServerTest {
             "{\"id\":2,\"learner\":true,\"peerUrl\":\"http://127.0.0.1:1\"}",
             "member_replace", "{\"id\":2,\"peerUrl\":\"http://127.0.0.1:1\"}", "transfer", "{\"to\":2}");
     private static final Map<String, String> QUERIES = Map.of("kv_delete_prefix", "?prefix=a", "history", "?key=a", "watch", "?key=a",
-            "journey", "?index=1", "journey_cluster", "?index=1");
+            "journey", "?index=1", "journey_cluster", "?index=1", "backup_revision", "?time=1", "backup_keys", "?revision=1");
 
     /// Requests that pass validation, which comes before the check of permissions.
     private static final Map<String, String> GATEWAY_BODIES = Map.of("Txn", "{'compare':[{'key':'YQ=='}]}", "Watch",
@@ -114,7 +114,8 @@ final class AccessTest extends UsersServerTest {
     @Test
     void routesThatCanShowAnyKeyNeedEveryPermission() {
         assertThat(paths(route -> route.access() == Access.ROOT)).contains(Paths.LOG, Paths.READY, Paths.READY_STREAM, Paths.JOURNEY,
-                Paths.JOURNEY_CLUSTER, Paths.LIVE, Paths.SNAPSHOT, Paths.RECORD, Paths.PROCESS_LOG, "/v3/maintenance/snapshot");
+                Paths.JOURNEY_CLUSTER, Paths.LIVE, Paths.SNAPSHOT, Paths.RECORD, Paths.PROCESS_LOG, Paths.BACKUP,
+                Paths.BACKUP_VERIFY, Paths.BACKUP_REVISION, Paths.BACKUP_KEYS, "/v3/maintenance/snapshot");
     }
 
     @Test

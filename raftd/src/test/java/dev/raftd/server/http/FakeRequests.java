@@ -39,6 +39,7 @@ import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
 import dev.raftd.recording.SavedRing;
 import dev.raftd.server.ClientPort;
+import dev.raftd.server.admin.ArchiveEndpoint;
 import dev.raftd.server.audit.AuditLog;
 import dev.raftd.server.auth.AuthConfig;
 import dev.raftd.server.auth.Bcrypt;
@@ -91,6 +92,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A member without Raft. It applies writes immediately and responds on the calling thread, or when the test runs the delayed response.
@@ -179,7 +181,8 @@ public final class FakeRequests implements Requests, Inspection {
     public ClientServer port(HttpConfig config) {
         Gate gate = gate(config);
         services = etcd(gate, config.id(), false, _ -> -1);
-        return ClientPort.create(config, gate, services.methods(), services.jsonPaths(), services.routes(), new PrometheusRegistry());
+        return ClientPort.create(config, gate, services.methods(), services.jsonPaths(),
+                Stream.concat(services.routes().stream(), ArchiveEndpoint.routes(gate, null).stream()).toList(), new PrometheusRegistry());
     }
 
     public ClientServer port(long id) {

@@ -1,11 +1,13 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.api.ArchiveProgress;
 import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.output.Printable;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
+import java.util.function.Supplier;
 
-/// Shows the progress of a download on a terminal. Confined to one thread.
-final class DownloadProgress {
+/// Shows the progress of a long command on a terminal. Confined to one thread.
+final class ProgressLine implements AutoCloseable {
     private static final long PERIOD_NANOS = 200_000_000L;
     private static final String CLEAR = "\r\u001b[K";
 
@@ -14,27 +16,27 @@ final class DownloadProgress {
     private long lastDrawNanos = System.nanoTime();
     private boolean hasDrawn;
 
-    /// @param enabled false if the output is not a terminal
-    DownloadProgress(LineOutput out, boolean enabled) {
-        this.out = out;
-        this.enabled = enabled;
+    ProgressLine(Invocation invocation) {
+        out = invocation.session().err();
+        enabled = invocation.session().isTerminal() && !invocation.isJson();
     }
 
-    void update(long bytes, long totalBytes) {
+    void update(ArchiveProgress progress) {
+        update(progress::text);
+    }
+
+    void update(Supplier<String> text) {
         long now = System.nanoTime();
         if (enabled && now - lastDrawNanos >= PERIOD_NANOS) {
             lastDrawNanos = now;
             hasDrawn = true;
-            write(CLEAR + String.format(Locale.ROOT, "%.1f of %.1f MiB", mebibytes(bytes), mebibytes(totalBytes)));
+            write(CLEAR + Printable.line(text.get()));
         }
     }
 
-    private static double mebibytes(long bytes) {
-        return bytes / (double) (1 << 20);
-    }
-
     /// Clears the line.
-    void clear() {
+    @Override
+    public void close() {
         if (hasDrawn) {
             write(CLEAR);
         }
@@ -42,6 +44,6 @@ final class DownloadProgress {
     }
 
     private void write(String text) {
-        out.raw(text.getBytes(StandardCharsets.US_ASCII));
+        out.raw(text.getBytes(StandardCharsets.UTF_8));
     }
 }

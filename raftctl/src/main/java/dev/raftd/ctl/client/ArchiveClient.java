@@ -1,0 +1,71 @@
+package dev.raftd.ctl.client;
+
+import dev.raftd.api.ArchiveFrame;
+import dev.raftd.api.ArchiveProgress;
+import dev.raftd.api.ArchiveReport;
+import dev.raftd.api.Bytes;
+import dev.raftd.api.Paths;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Asks a member about the archive that the cluster writes with `--backup-to`.
+public final class ArchiveClient {
+    private final Cluster cluster;
+    private final Consumer<ArchiveProgress> progress;
+
+    public ArchiveClient(Cluster cluster, Consumer<ArchiveProgress> progress) {
+        this.cluster = cluster;
+        this.progress = progress;
+    }
+
+    public ArchiveReport list() throws RequestException {
+        return result(Paths.BACKUP, ArchiveFrame::report);
+    }
+
+    public ArchiveReport verify() throws RequestException {
+        return result(Paths.BACKUP_VERIFY, ArchiveFrame::report);
+    }
+
+    /// The store's revision at a time, in milliseconds since 1970.
+    public long revisionAt(long millis) throws RequestException {
+        return result(new RequestTarget(Paths.BACKUP_REVISION).parameter("time", Math.max(0, millis)).toString(), ArchiveFrame::revision);
+    }
+
+    /// The keys with a prefix as of a revision.
+    public KeyCursor keys(Bytes prefix, long revision) throws RequestException {
+        JsonLines<ArchiveFrame> frames = cluster
+                .archive(new RequestTarget(Paths.BACKUP_KEYS).parameter("prefix", prefix).parameter("revision", revision).toString());
+        return new KeyCursor(() -> next(frames, ArchiveFrame::kvs), frames::close);
+    }
+
+    private <T> T result(String target, Function<ArchiveFrame, @Nullable T> field) throws RequestException {
+        try (JsonLines<ArchiveFrame> frames = cluster.archive(target)) {
+            T result = next(frames, field);
+            if (result == null) {
+                throw RequestException.unreachable("the member's answer has no result; it may need a newer raftctl");
+            }
+            return result;
+        }
+    }
+
+    /// The field of the next frame that has it; null at the end of a complete response.
+    private <T> @Nullable T next(JsonLines<ArchiveFrame> frames, Function<ArchiveFrame, @Nullable T> field) throws RequestException {
+        while (true) {
+            ArchiveFrame frame = frames.next();
+            if (frame == null) {
+                throw RequestException.interrupted(false);
+            }
+            if (frame.problem() != null) {
+                throw RequestException.refused(frame.problem());
+            }
+            if (frame.progress() != null) {
+                progress.accept(frame.progress());
+            }
+            T value = field.apply(frame);
+            if (value != null || frame.done()) {
+                return value;
+            }
+        }
+    }
+}

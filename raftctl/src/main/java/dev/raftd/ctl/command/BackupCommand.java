@@ -1,0 +1,58 @@
+package dev.raftd.ctl.command;
+
+import dev.raftd.api.ArchiveReport;
+import dev.raftd.ctl.client.ArchiveClient;
+import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.command.CommandTree.Configured;
+import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.output.Printable;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine;
+
+@Command(name = "backup", description = {"Lists and verifies the archive that the cluster writes with --backup-to.",
+        "A member reads the archive. Without a running cluster, use 'raftd backup'. To save a single file, use 'raftctl snapshot save'."})
+final class BackupCommand implements Configured {
+    private final Invocation invocation;
+
+    BackupCommand(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    @Override
+    public void configure(CommandLine self) {
+        self.addSubcommand("list", new ListArchive(invocation));
+        self.addSubcommand("verify", new VerifyArchive(invocation));
+    }
+
+    private static void print(ArchiveReport report, LineOutput out) {
+        report.lines().forEach(line -> out.line(Printable.line(line)));
+    }
+
+    @Command(name = "list", description = {"Shows the revisions and times that can be restored, the snapshots, the gaps and the size.",
+            "Does not read the contents of the files; 'raftctl backup verify' does."})
+    private record ListArchive(Invocation invocation) implements Callable<Integer> {
+        @Override
+        public Integer call() throws CommandException, RequestException {
+            ArchiveReport report;
+            try (ProgressLine progress = new ProgressLine(invocation)) {
+                report = new ArchiveClient(invocation.cluster(), progress::update).list();
+            }
+            return invocation.show(report, BackupCommand::print);
+        }
+    }
+
+    @Command(name = "verify", description = {"Checks every file, replays the archive, and compares its hash with the cluster's.",
+            "Names each gap and each damaged file, and then exits with status 78."})
+    private record VerifyArchive(Invocation invocation) implements Callable<Integer> {
+        @Override
+        public Integer call() throws CommandException, RequestException {
+            ArchiveReport report;
+            try (ProgressLine progress = new ProgressLine(invocation)) {
+                report = new ArchiveClient(invocation.cluster(), progress::update).verify();
+            }
+            invocation.show(report, BackupCommand::print);
+            return report.faults().isEmpty() ? ExitCode.OK : ExitCode.DAMAGED;
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package dev.raftd.ctl.command;
+
+import dev.raftd.api.Bytes;
+import dev.raftd.ctl.client.RequestException;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+
+/// The writes that put keys back, in key order. They are kept in a temporary file, so their number and size are not limited by the heap.
+/// The file is readable only by its owner, and has no name once it is open. Confined to one thread.
+final class RevertPlan implements AutoCloseable {
+    /// What happens to a key.
+    enum Effect {
+        CREATE,
+        CHANGE,
+        DELETE,
+        /// The key is left as it is, because its lease has ended.
+        SKIP;
+
+        String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /// @param modRevision the revision of the key's last change when the plan was made; 0 if the key did not exist
+    /// @param lease       0 for none
+    record Step(Effect effect, Bytes key, Bytes value, long lease, long modRevision) {
+        int bytes() {
+            // the key is in the guard, too
+            return 2 * key.size() + value.size();
+        }
+
+        Step withoutLease() {
+            return new Step(effect, key, value, 0, modRevision);
+        }
+    }
+
+    interface StepVisitor {
+        void visit(Step step) throws RequestException;
+    }
+
+    private final FileChannel file;
+    private final DataOutputStream out;
+    private final Map<Effect, Long> counts = new EnumMap<>(Effect.class);
+
+    RevertPlan() throws IOException {
+        file = FileChannel.open(Files.createTempFile("raftctl-revert", null), StandardOpenOption.READ, StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE);
+        out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file)));
+    }
+
+    void add(Step step) throws IOException {
+        counts.merge(step.effect, 1L, Long::sum);
+        out.writeUTF(step.effect.name());
+        write(step.key);
+        write(step.value);
+        out.writeLong(step.lease);
+        out.writeLong(step.modRevision);
+    }
+
+    private void write(Bytes bytes) throws IOException {
+        out.writeInt(bytes.size());
+        out.write(bytes.array());
+    }
+
+    long count(Effect effect) {
+        return counts.getOrDefault(effect, 0L);
+    }
+
+    long writes() {
+        return count(Effect.CREATE) + count(Effect.CHANGE) + count(Effect.DELETE);
+    }
+
+    /// Visits the first steps. No step may be added afterwards.
+    void forEach(long limit, StepVisitor visitor) throws IOException, RequestException {
+        out.flush();
+        DataInputStream in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0))));
+        for (long left = Math.min(limit, writes() + count(Effect.SKIP)); left > 0; left--) {
+            visitor.visit(new Step(Effect.valueOf(in.readUTF()), read(in), read(in), in.readLong(), in.readLong()));
+        }
+    }
+
+    private static Bytes read(DataInputStream in) throws IOException {
+        byte[] bytes = new byte[in.readInt()];
+        in.readFully(bytes);
+        return Bytes.of(bytes);
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

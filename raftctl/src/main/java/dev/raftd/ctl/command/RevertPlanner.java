@@ -1,0 +1,87 @@
+package dev.raftd.ctl.command;
+
+import dev.raftd.api.Bytes;
+import dev.raftd.api.KeyValue;
+import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.EtcdGateway;
+import dev.raftd.ctl.client.KeyCursor;
+import dev.raftd.ctl.client.KeySelection;
+import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.command.RevertPlan.Effect;
+import dev.raftd.ctl.command.RevertPlan.Step;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Compares the keys of an earlier revision with the current ones.
+final class RevertPlanner {
+    private static final int KNOWN_LEASES_MAX = 10_000;
+
+    private final Cluster cluster;
+    private final boolean deletedOnly;
+    private final boolean detachEndedLeases;
+    private final ProgressLine progress;
+    private final Map<Long, Boolean> leaseExists = new HashMap<>();
+
+    /// @param deletedOnly       whether keys that exist now are left alone
+    /// @param detachEndedLeases whether a key whose lease has ended is put back without a lease, instead of being skipped
+    RevertPlanner(Cluster cluster, boolean deletedOnly, boolean detachEndedLeases, ProgressLine progress) {
+        this.cluster = cluster;
+        this.deletedOnly = deletedOnly;
+        this.detachEndedLeases = detachEndedLeases;
+        this.progress = progress;
+    }
+
+    /// Adds a step for each key that differs.
+    void compare(Bytes prefix, KeyCursor past, RevertPlan plan) throws RequestException, IOException {
+        try (KeyCursor present = KeyCursor.of(cluster, KeySelection.of(prefix))) {
+            KeyValue then = past.next();
+            KeyValue now = present.next();
+            for (long count = 0; then != null || now != null; count++) {
+                int order = then == null ? 1 : now == null ? -1 : then.key().compareTo(now.key());
+                if (then != null && order <= 0) {
+                    putBack(then, order == 0 ? now : null, plan);
+                    then = past.next();
+                } else if (now != null && !deletedOnly) {
+                    plan.add(new Step(Effect.DELETE, now.key(), Bytes.EMPTY, 0, now.modRevision()));
+                }
+                if (order >= 0) {
+                    now = present.next();
+                }
+                long compared = count;
+                progress.update(() -> "comparing: " + compared + " keys");
+            }
+        }
+    }
+
+    private void putBack(KeyValue then, @Nullable KeyValue now, RevertPlan plan) throws RequestException, IOException {
+        boolean hasSameValue = now != null && now.value().equals(then.value());
+        long currentLease = now == null ? 0 : now.lease();
+        if ((deletedOnly && now != null) || (hasSameValue && currentLease == then.lease())) {
+            return;
+        }
+        Step step = new Step(now == null ? Effect.CREATE : Effect.CHANGE, then.key(), then.value(), then.lease(),
+                now == null ? 0 : now.modRevision());
+        if (then.lease() == 0 || exists(then.lease())) {
+            plan.add(step);
+        } else if (hasSameValue && currentLease == 0) {
+            // an earlier revert has put the key back without its lease
+            return;
+        } else {
+            plan.add(detachEndedLeases ? step.withoutLease() : new Step(Effect.SKIP, then.key(), Bytes.EMPTY, then.lease(), 0));
+        }
+    }
+
+    private boolean exists(long lease) throws RequestException {
+        Boolean exists = leaseExists.get(lease);
+        if (exists == null) {
+            if (leaseExists.size() == KNOWN_LEASES_MAX) {
+                leaseExists.clear();
+            }
+            exists = new EtcdGateway(cluster).lease(lease, false).path("TTL").asLong() >= 0;
+            leaseExists.put(lease, exists);
+        }
+        return exists;
+    }
+}

@@ -1,0 +1,154 @@
+{{/* At most 52 characters, because Kubernetes appends a hash to a StatefulSet's name in a label. A service's name has no dots. */}}
+{{- define "raftd.name" -}}
+{{- $name := ternary .Release.Name (print .Release.Name "-raftd") (contains "raftd" .Release.Name) -}}
+{{- $name = ternary $name (print "raftd-" .Release.Name) (regexMatch "^[a-z]" $name) -}}
+{{- .Values.fullnameOverride | default $name | replace "." "-" | trunc 52 | trimAll "-" -}}
+{{- end -}}
+
+{{- define "raftd.labels" -}}
+app.kubernetes.io/name: raftd
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service | quote }}
+{{- end -}}
+
+{{/* Takes a list: the root context, the object's name after the common prefix, and optionally further labels. */}}
+{{- define "raftd.metadata" -}}
+{{- $root := first . -}}
+name: {{ print (include "raftd.name" $root) (index . 1) | quote }}
+namespace: {{ $root.Release.Namespace | quote }}
+labels:
+  {{- merge (include "raftd.labels" $root | fromYaml) (index (append . dict) 2) | toYaml | nindent 2 }}
+{{- end -}}
+
+{{- define "raftd.memberLabels" -}}
+app.kubernetes.io/name: raftd
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/component: member
+{{- end -}}
+
+{{- define "raftd.image" -}}
+image: {{ print .Values.image.repository ":" (.Values.image.tag | default .Chart.AppVersion) | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy | quote }}
+securityContext:
+  {{- toYaml .Values.securityContext | nindent 2 }}
+{{- end -}}
+
+{{/* What the members' pods and the hook's pod have in common. */}}
+{{- define "raftd.pod" -}}
+enableServiceLinks: false
+automountServiceAccountToken: false
+securityContext:
+  {{- toYaml .Values.podSecurityContext | nindent 2 }}
+{{- range $key := list "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" }}
+{{- with get $.Values $key }}
+{{ dict $key . | toYaml }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* The secrets' names; empty without TLS. */}}
+{{- define "raftd.memberSecret" -}}
+{{- ternary (print (include "raftd.name" .) "-member") .Values.tls.secret .Values.tls.certManager.enabled -}}
+{{- end -}}
+
+{{- define "raftd.rootSecret" -}}
+{{- ternary (print (include "raftd.name" .) "-client-root") .Values.tls.rootSecret .Values.tls.certManager.enabled -}}
+{{- end -}}
+
+{{- define "raftd.scheme" -}}
+{{- if include "raftd.memberSecret" . }}https{{ else }}http{{ end -}}
+{{- end -}}
+
+{{/* The domain of the pods' host names. */}}
+{{- define "raftd.domain" -}}
+{{- include "raftd.name" . }}-headless.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain -}}
+{{- end -}}
+
+{{/* Takes a list: the root context, a pod's name, and a key of .Values.ports. */}}
+{{- define "raftd.url" -}}
+{{- $root := first . -}}
+{{- include "raftd.scheme" $root }}://{{ index . 1 }}.{{ include "raftd.domain" $root }}:{{ get $root.Values.ports (last .) | int -}}
+{{- end -}}
+
+{{- define "raftd.members" -}}
+{{- range $ordinal := until (int .Values.replicas) -}}
+{{- $pod := print (include "raftd.name" $) "-" $ordinal -}}
+{{- if $ordinal }},{{ end }}{{ $pod }}={{ include "raftd.url" (list $ $pod "peer") -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "raftd.clientUrls" -}}
+{{- range $ordinal := until (int .Values.replicas) -}}
+{{- if $ordinal }},{{ end }}{{ include "raftd.url" (list $ (print (include "raftd.name" $) "-" $ordinal) "client") -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "raftd.memberEnv" -}}
+- name: POD_NAME
+  valueFrom:
+    fieldRef: {fieldPath: metadata.name}
+- name: MEMBERS
+  valueFrom:
+    configMapKeyRef: {name: {{ include "raftd.name" . | quote }}, key: members}
+{{- with .Values.s3.credentialsSecret }}
+{{- $secret := . }}
+{{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" }}
+- name: {{ . }}
+  valueFrom:
+    secretKeyRef: {name: {{ $secret | quote }}, key: {{ . }}}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* The flags that 'raftd etcd' and 'raftd restore' must agree on. */}}
+{{- define "raftd.identityArgs" -}}
+- --name=$(POD_NAME)
+- --data-dir=/var/lib/raftd/data
+- --initial-cluster=$(MEMBERS)
+- {{ print "--initial-cluster-token=" .Release.Namespace "/" (include "raftd.name" .) | quote }}
+- {{ print "--initial-advertise-peer-urls=" (include "raftd.url" (list . "$(POD_NAME)" "peer")) | quote }}
+{{- end -}}
+
+{{- define "raftd.s3Args" -}}
+{{- with .Values.s3.endpoint }}
+- {{ print "--backup-s3-endpoint=" . | quote }}
+{{- end }}
+{{- with .Values.s3.region }}
+- {{ print "--backup-s3-region=" . | quote }}
+{{- end }}
+{{- if .Values.s3.caSecret }}
+- --backup-s3-ca-file=/etc/raftd/s3/ca.crt
+{{- end }}
+{{- end -}}
+
+{{/* raftctl's certificates. Without a secret for root, it takes only the CA from the members' secret. */}}
+{{- define "raftd.clientEnv" -}}
+{{- if include "raftd.memberSecret" . }}
+- {name: RAFTCTL_CACERT, value: /etc/raftd/client/ca.crt}
+{{- if include "raftd.rootSecret" . }}
+- {name: RAFTCTL_CERT, value: /etc/raftd/client/tls.crt}
+- {name: RAFTCTL_KEY_FILE, value: /etc/raftd/client/tls.key}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{- define "raftd.clientMounts" -}}
+- {name: tmp, mountPath: /tmp}
+{{- if include "raftd.memberSecret" . }}
+- {name: client-tls, mountPath: /etc/raftd/client, readOnly: true}
+{{- end }}
+{{- end -}}
+
+{{- define "raftd.clientVolumes" -}}
+- name: tmp
+  emptyDir: {}
+{{- if include "raftd.memberSecret" . }}
+- name: client-tls
+  secret:
+    secretName: {{ include "raftd.rootSecret" . | default (include "raftd.memberSecret" .) | quote }}
+    {{- if not (include "raftd.rootSecret" .) }}
+    items: [{key: ca.crt, path: ca.crt}]
+    {{- end }}
+{{- end }}
+{{- end -}}

@@ -1,0 +1,184 @@
+{{- $name := include "raftd.name" . }}
+{{- $scheme := include "raftd.scheme" . }}
+{{- $memberLabels := include "raftd.memberLabels" . | fromYaml }}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  {{- include "raftd.metadata" (list . "") | nindent 2 }}
+spec:
+  replicas: {{ int .Values.replicas }}
+  serviceName: {{ print $name "-headless" | quote }}
+  # No member is ready before the others run. A rolling update still replaces one pod at a time.
+  podManagementPolicy: Parallel
+  minReadySeconds: 5
+  selector:
+    matchLabels:
+      {{- toYaml $memberLabels | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- merge dict $memberLabels .Values.podLabels | toYaml | nindent 8 }}
+      {{- with .Values.podAnnotations }}
+      annotations:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+    spec:
+      {{- include "raftd.pod" . | nindent 6 }}
+      {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $memberLabels) }}
+      {{- $affinity := dict }}
+      {{- if eq .Values.antiAffinity "required" }}
+      {{- $affinity = dict "podAntiAffinity" (dict "requiredDuringSchedulingIgnoredDuringExecution" (list $term)) }}
+      {{- else if eq .Values.antiAffinity "preferred" }}
+      {{- $affinity = dict "podAntiAffinity" (dict "preferredDuringSchedulingIgnoredDuringExecution" (list (dict "weight" 100 "podAffinityTerm" $term))) }}
+      {{- end }}
+      {{- with mergeOverwrite $affinity .Values.affinity }}
+      affinity:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with .Values.topologySpreadConstraints }}
+      topologySpreadConstraints:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- if .Values.restore.from }}
+      initContainers:
+        - name: restore
+          {{- include "raftd.image" . | nindent 10 }}
+          command: [raftd, restore]
+          args:
+            - {{ .Values.restore.from | quote }}
+            {{- include "raftd.identityArgs" . | nindent 12 }}
+            {{- if hasPrefix "s3://" .Values.restore.from }}
+            {{- include "raftd.s3Args" . | indent 12 }}
+            {{- end }}
+            {{- range .Values.restore.args }}
+            - {{ quote . }}
+            {{- end }}
+          env:
+            {{- include "raftd.memberEnv" . | nindent 12 }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          resources:
+            {{- toYaml .Values.resources | nindent 12 }}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/raftd}
+            - {name: tmp, mountPath: /tmp}
+            {{- if .Values.restore.claim }}
+            - {name: restore, mountPath: /restore, readOnly: true}
+            {{- end }}
+            {{- if .Values.s3.caSecret }}
+            - {name: s3-ca, mountPath: /etc/raftd/s3, readOnly: true}
+            {{- end }}
+      {{- end }}
+      containers:
+        - name: raftd
+          {{- include "raftd.image" . | nindent 10 }}
+          command: [raftd, etcd]
+          args:
+            - --self-repair
+            {{- include "raftd.identityArgs" . | nindent 12 }}
+            - {{ print "--advertise-client-urls=" (include "raftd.url" (list . "$(POD_NAME)" "client")) | quote }}
+            - --listen-client-urls={{ $scheme }}://0.0.0.0:{{ int .Values.ports.client }}
+            - --listen-peer-urls={{ $scheme }}://0.0.0.0:{{ int .Values.ports.peer }}
+            - --listen-metrics-urls=http://0.0.0.0:{{ int .Values.ports.metrics }}
+            {{- if eq $scheme "https" }}
+            - --cert-file=/etc/raftd/member/tls.crt
+            - --key-file=/etc/raftd/member/tls.key
+            {{- if .Values.tls.clientAuth }}
+            - --trusted-ca-file=/etc/raftd/member/ca.crt
+            - --client-cert-auth
+            {{- end }}
+            - --peer-cert-file=/etc/raftd/member/tls.crt
+            - --peer-key-file=/etc/raftd/member/tls.key
+            - --peer-trusted-ca-file=/etc/raftd/member/ca.crt
+            - --peer-client-cert-auth
+            # The name keeps clients off the peer port. A pod's address proves nothing, and DNS learns it late.
+            - {{ print "--peer-cert-allowed-hostname=" $name "-0." (include "raftd.domain" .) | quote }}
+            - --peer-skip-client-san-verification
+            {{- end }}
+            {{- with .Values.backup.to }}
+            - {{ print "--backup-to=" . | quote }}
+            {{- with $.Values.backup.retention }}
+            - {{ print "--backup-retention=" . | quote }}
+            {{- end }}
+            {{- if hasPrefix "s3://" . }}
+            {{- include "raftd.s3Args" $ | indent 12 }}
+            {{- end }}
+            {{- end }}
+            {{- range .Values.extraArgs }}
+            - {{ quote . }}
+            {{- end }}
+          env:
+            {{- include "raftd.memberEnv" . | nindent 12 }}
+            - name: RAFTCTL_ENDPOINTS
+              value: {{ include "raftd.url" (list . "$(POD_NAME)" "client") | quote }}
+            {{- include "raftd.clientEnv" . | indent 12 }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          ports:
+            {{- range $portName, $port := .Values.ports }}
+            - {name: {{ $portName }}, containerPort: {{ int $port }}}
+            {{- end }}
+          # Only readiness depends on a quorum, because a restart does not help a member that waits for the others.
+          startupProbe:
+            httpGet: {path: /livez, port: metrics}
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 900
+          livenessProbe:
+            httpGet: {path: /livez, port: metrics}
+            periodSeconds: 10
+            timeoutSeconds: 10
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /readyz, port: metrics}
+            periodSeconds: 2
+            timeoutSeconds: 10
+            failureThreshold: 3
+          resources:
+            {{- toYaml .Values.resources | nindent 12 }}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/raftd}
+            {{- include "raftd.clientMounts" . | nindent 12 }}
+            {{- if eq $scheme "https" }}
+            - {name: member-tls, mountPath: /etc/raftd/member, readOnly: true}
+            {{- end }}
+            {{- if .Values.backup.claim }}
+            - {name: backup, mountPath: /backup}
+            {{- end }}
+            {{- if .Values.s3.caSecret }}
+            - {name: s3-ca, mountPath: /etc/raftd/s3, readOnly: true}
+            {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+      volumes:
+        {{- include "raftd.clientVolumes" . | nindent 8 }}
+        {{- range $volume, $secret := dict "member-tls" (include "raftd.memberSecret" .) "s3-ca" .Values.s3.caSecret }}
+        {{- if $secret }}
+        - name: {{ $volume }}
+          secret: {secretName: {{ quote $secret }}}
+        {{- end }}
+        {{- end }}
+        {{- range $volume, $claim := dict "backup" .Values.backup.claim "restore" .Values.restore.claim }}
+        {{- if $claim }}
+        - name: {{ $volume }}
+          persistentVolumeClaim: {claimName: {{ quote $claim }}}
+        {{- end }}
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+  # The claims outlive their pods. With 'whenScaled: Delete', 'kubectl scale --replicas=0' would delete all data.
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.persistence.storageClass }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ .Values.persistence.size | quote }}

@@ -1,0 +1,126 @@
+# docs/kubernetes.md in raftd's distribution describes the chart.
+
+# Number of members. Change it with 'helm upgrade', not with 'kubectl scale'.
+replicas: 3
+
+image:
+  repository: raftd
+  # Default: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# Name of the StatefulSet and prefix of all other names. Default: the release's name, followed by -raftd unless it contains raftd.
+fullnameOverride: ""
+clusterDomain: cluster.local
+ports:
+  client: 2379
+  peer: 2380
+  # Serves only metrics and health checks, without TLS.
+  metrics: 2381
+
+service:
+  type: ClusterIP
+  annotations: {}
+
+# Kubernetes does not allow changing these after the installation.
+persistence:
+  # A member needs up to six times the size of the store.
+  size: 16Gi
+  # Default: the cluster's default class.
+  storageClass: ""
+
+# The Java heap can grow to 40 % of the memory limit. The limit must be at least 1Gi.
+resources:
+  requests: {cpu: 250m, memory: 1Gi}
+  limits: {memory: 2Gi}
+
+tls:
+  # A secret with ca.crt, tls.crt and tls.key for the members.
+  secret: ""
+  # A secret with the same keys and a client certificate for the user root, which raftctl uses in the pods.
+  rootSecret: ""
+  # Whether clients need a certificate. Members always need one.
+  clientAuth: true
+  certManager:
+    # Lets cert-manager create both secrets.
+    enabled: false
+    # An issuer that fills ca.crt, such as {name: my-ca, kind: ClusterIssuer}. Default: a new CA for this release.
+    issuerRef: {}
+    # Further host names under which clients reach the members.
+    dnsNames: []
+    # Users that get a client certificate, each in the secret NAME-client-USER.
+    clients: []
+
+auth:
+  # A secret with root's password in the key 'password'. Shrinking needs it if users are enabled and clients have no certificates.
+  rootPasswordSecret: ""
+
+backup:
+  # s3://BUCKET/PREFIX, or a directory below /backup.
+  to: ""
+  # A ReadWriteMany claim, which all members mount at /backup.
+  claim: ""
+  # Such as 168h. Default: raftd's.
+  retention: ""
+
+# For backup.to and restore.from.
+s3:
+  endpoint: ""
+  region: ""
+  # A secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  credentialsSecret: ""
+  # A secret with the endpoint's CA in ca.crt.
+  caSecret: ""
+
+# Only for 'helm install' with one replica.
+restore:
+  # s3://BUCKET/PREFIX, or a backup file or an archive below /restore.
+  from: ""
+  # A claim to mount at /restore.
+  claim: ""
+  # Further arguments of 'raftd restore', such as [--to-revision=1200].
+  args: []
+
+monitoring:
+  # These two need the Prometheus operator.
+  serviceMonitor: false
+  prometheusRule: false
+  # Labels by which Prometheus selects both.
+  labels: {}
+  interval: 15s
+  # A ConfigMap for Grafana's sidecar.
+  dashboard: false
+  dashboardLabels:
+    grafana_dashboard: "1"
+
+# Keeps a quorum during evictions. With one or two replicas, it blocks all evictions.
+podDisruptionBudget: true
+# Keeps the members on different nodes: preferred, required or none.
+antiAffinity: preferred
+# Merged over the anti-affinity.
+affinity: {}
+topologySpreadConstraints: []
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+podLabels: {}
+podAnnotations: {}
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+securityContext:
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL]}
+
+# Further flags of 'raftd etcd', such as [--auto-compaction-retention=1h].
+extraArgs: []
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []

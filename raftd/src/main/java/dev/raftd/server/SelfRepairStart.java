@@ -1,0 +1,299 @@
+package dev.raftd.server;
+
+import dev.raftd.MemberIds;
+import dev.raftd.api.Outcome;
+import dev.raftd.api.Problem;
+import dev.raftd.server.process.ExitReason;
+import dev.raftd.server.process.ExitStatus;
+import dev.raftd.server.process.LostDataException;
+import dev.raftd.server.process.ProcessExit;
+import dev.raftd.server.process.RemovedException;
+import dev.raftd.server.process.ServiceManager;
+import dev.raftd.server.process.UnavailableException;
+import dev.raftd.server.process.UsageException;
+import dev.raftd.server.repair.PeerState;
+import dev.raftd.server.repair.RepairAnswer;
+import dev.raftd.server.repair.RepairIds;
+import dev.raftd.server.repair.RepairPlan;
+import dev.raftd.server.repair.SelfRepair;
+import dev.raftd.server.repair.StartStep;
+import dev.raftd.server.repair.StartStep.AskLeader;
+import dev.raftd.server.repair.StartStep.KeepWaiting;
+import dev.raftd.server.repair.StartStep.RunMember;
+import dev.raftd.server.repair.StartStep.StartKind;
+import dev.raftd.server.repair.StartStep.StayRemoved;
+import dev.raftd.server.replica.Replica;
+import dev.raftd.server.storage.Disk;
+import dev.raftd.server.storage.Identity;
+import dev.raftd.server.storage.RealDisk;
+import dev.raftd.server.storage.StorageException;
+import dev.raftd.server.tls.MemberTls;
+import dev.raftd.server.transport.PeerDialer;
+import dev.raftd.server.transport.RepairClient;
+import dev.raftd.server.transport.WaitingPorts;
+import dev.raftd.why.CauseCode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs [SelfRepair] with real sockets and time, until it is known with which id the member starts.
+final class SelfRepairStart {
+    private static final Logger LOG = LoggerFactory.getLogger(SelfRepairStart.class);
+    private static final int REQUEST_MILLIS = 2_000;
+    /// Also limits the wait for name servers and TLS handshakes.
+    private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration PAUSE = Duration.ofMillis(300);
+    /// Running members reconnect every second, so by then one that is missing from the list has shown itself.
+    private static final long QUIET_MILLIS = 2_000;
+    private static final long QUIET_MILLIS_AFTER_STREAM = 10_000;
+    /// The leader has just failed, and the others do not know the new member yet.
+    private static final List<String> RETRIED_CODES = List.of("not_a_member", "no_member_answers");
+
+    private final RaftdConfig config;
+    private final RaftdConfig.RepairSettings settings;
+    private final PeerDialer dialer;
+    private final ListenAddresses addresses;
+    private final RepairPlan plan;
+    private final SelfRepair repair;
+    private final Map<String, String> failures = new ConcurrentHashMap<>();
+    private @Nullable WaitingPorts ports;
+    private @Nullable String leaderUrl;
+    private String lastReport = "";
+    private @Nullable String summary;
+    private boolean isJoining;
+
+    SelfRepairStart(RaftdConfig config, RaftdConfig.RepairSettings settings, MemberTls tls, PeerDialer dialer)
+            throws UnavailableException, UsageException {
+        this.config = config;
+        this.settings = settings;
+        this.dialer = dialer;
+        addresses = new ListenAddresses(config, tls);
+        addresses.requireUsable();
+        RaftdConfig.ClusterOptions cluster = config.cluster();
+        long founderId = cluster.peers().entrySet().stream().filter(e -> e.getValue().equals(settings.peerUrl())).map(Map.Entry::getKey)
+                .findFirst().orElse(config.id());
+        plan = new RepairPlan(config.name(), settings.peerUrl().url(),
+                Stream.concat(cluster.peers().values().stream(), cluster.join().stream()).filter(url -> !url.equals(settings.peerUrl()))
+                        .map(Address::url).toList(),
+                cluster.token(), founderId, cluster.peers().isEmpty() ? 0 : DerivedIds.cluster(cluster.peers(), cluster.token()));
+        Disk disk = RealDisk.open(config.storage().dataDir());
+        addresses.selfSign(disk);
+        repair = new SelfRepair(plan, disk);
+    }
+
+    /// Waits until the member may run, and returns its configuration. Meanwhile, it serves the member's ports.
+    RaftdConfig await() throws UsageException, UnavailableException, RemovedException, InterruptedException {
+        try {
+            while (true) {
+                switch (round()) {
+                    case RunMember run -> {
+                        return configFor(run);
+                    }
+                    case StayRemoved(long id) -> throw new RemovedException(id);
+                    case KeepWaiting waiting -> report(waiting);
+                    case AskLeader _ -> throw new IllegalStateException("the round has not sent its request");
+                }
+                Thread.sleep(PAUSE);
+            }
+        } finally {
+            if (ports != null) {
+                ports.close();
+                ports = null;
+            }
+        }
+    }
+
+    private StartStep round() throws InterruptedException, UsageException {
+        long id;
+        try {
+            id = repair.inspect();
+        } catch (StorageException e) {
+            // an exit would end the container in which an operator runs the restore
+            if (ports != null
+                    && (e.code() == StorageException.StorageFault.UNFINISHED || e.code() == StorageException.StorageFault.LOCKED)) {
+                return new KeepWaiting(String.valueOf(e.getMessage()));
+            }
+            throw e;
+        }
+        if (plan.clusterId() == 0 && plan.others().isEmpty() && repair.state().phase() == PeerState.Phase.EMPTY) {
+            throw new UsageException("--self-repair: the data directory " + config.storage().dataDir()
+                    + " is empty, and no other member is listed; list all members of the cluster");
+        }
+        StartStep step = repair.decide(survey(id), objection());
+        if (!(step instanceof AskLeader ask)) {
+            return step;
+        }
+        leaderUrl = ask.leaderUrl();
+        return repair.answered(ask, send(ask));
+    }
+
+    private Map<String, PeerState> survey(long id) throws InterruptedException {
+        Map<String, PeerState> answers = new ConcurrentHashMap<>();
+        List<Thread> threads = plan.others().stream().map(url -> Thread.ofVirtual().name("repair-survey").start(() -> {
+            try {
+                answers.put(url, RepairClient.state(dialer, url, id, REQUEST_MILLIS));
+                failures.remove(url);
+            } catch (IOException e) {
+                failures.put(url, String.valueOf(e.getMessage()));
+            }
+        })).toList();
+        long endNanos = System.nanoTime() + SURVEY_TIMEOUT.toNanos();
+        for (Thread thread : threads) {
+            thread.join(Duration.ofNanos(Math.max(1, endNanos - System.nanoTime())));
+        }
+        return Map.copyOf(answers);
+    }
+
+    private RepairAnswer send(AskLeader ask) {
+        try {
+            return RepairClient.ask(dialer, ask.leaderUrl(), ask.request(), REQUEST_MILLIS);
+        } catch (IOException e) {
+            return RepairAnswer.waiting("the leader at " + ask.leaderUrl() + " does not answer: " + e.getMessage());
+        }
+    }
+
+    /// Why a cluster may exist although all listed members are empty; null if nothing suggests that.
+    private @Nullable String objection() {
+        if (ports != null && ports.hasSeenStream() && ports.quietMillis() < QUIET_MILLIS_AFTER_STREAM) {
+            return "a running member that is not listed connects to this one, so a cluster exists; list all its members, or stop it";
+        }
+        if (ports == null || ports.quietMillis() < QUIET_MILLIS) {
+            return "listening for members of an existing cluster";
+        }
+        return null;
+    }
+
+    private void report(KeepWaiting waiting) throws UnavailableException {
+        CauseCode code = waiting.isMajorityLost() ? CauseCode.MAJORITY_LOST : CauseCode.REPAIR_WAITING;
+        String detail = "the data directory of " + plan.name() + " is " + repair.condition() + ", and " + waiting.detail();
+        Problem problem = Problem.of(503, code.toString(), detail, Outcome.NOT_APPLIED, code.next());
+        if (ports == null) {
+            WaitingPorts opened = new WaitingPorts(repair.state(), problem);
+            ports = opened;
+            addresses.bind(opened::port);
+        }
+        ports.publish(repair.state(), problem);
+        if (!detail.equals(lastReport)) {
+            lastReport = detail;
+            String silent = new TreeMap<>(failures).entrySet().stream().map(e -> " (" + e.getKey() + ": " + e.getValue() + ")")
+                    .collect(Collectors.joining());
+            if (waiting.isMajorityLost()) {
+                LOG.error("self-repair: {}: {}; {}{}", code, detail, code.next(), silent);
+            } else {
+                LOG.info("self-repair: {}{}", detail, silent);
+            }
+            ServiceManager.notify("STATUS=" + detail);
+        }
+    }
+
+    private RaftdConfig configFor(RunMember run) throws UsageException {
+        isJoining = run.kind() == StartKind.JOIN;
+        if (isJoining) {
+            summary = "its data directory was " + repair.condition() + ", so it joined with a new id by self-repair";
+            LOG.warn("self-repair: the data directory of {} was {}; joining as {}", plan.name(), repair.condition(),
+                    MemberIds.member(run.id()));
+        } else if (run.kind() == StartKind.FOUND) {
+            LOG.info("self-repair: starting as a founder of a new cluster");
+        } else if (run.id() != config.id() && run.id() != plan.founderId() && !RepairIds.isFor(plan.peerUrl(), run.id())
+                && !settings.usesStoredId()) {
+            // the start then reports that the directory belongs to another member
+            return config;
+        }
+        RaftdConfig.ClusterOptions cluster = config.cluster();
+        if (run.id() == plan.founderId() && run.clusterId() == plan.clusterId()) {
+            return config.withMember(run.id(), cluster);
+        }
+        // the leader comes first, because a follower may not know the new member yet
+        List<Address> join = new ArrayList<>();
+        for (String url : Stream.concat(Stream.ofNullable(leaderUrl), plan.others().stream()).distinct().toList()) {
+            join.add(Address.parse("peer URL", url));
+        }
+        return config.withMember(run.id(), new RaftdConfig.ClusterOptions(Collections.emptySortedMap(), join, cluster.token(), settings));
+    }
+
+    /// Call it when the member has opened its log, and before it contacts the others.
+    void opened(long lastIndex) throws LostDataException {
+        if (lastIndex < repair.acknowledgedIndex()) {
+            throw LostDataException.entriesMissing(repair.acknowledgedIndex(), lastIndex);
+        }
+        repair.opened();
+    }
+
+    /// What the member's history should say about this start.
+    String describeStart(String previousExit) {
+        return summary == null ? previousExit : summary;
+    }
+
+    /// Stops a running member whose log lacks entries that it has acknowledged. Anybody can send a message that claims this, so only the
+    /// answer of a listed member counts.
+    void checkLog(Replica replica, Identity identity, ProcessExit exit) {
+        try {
+            long acknowledged = replica.mayHaveLostEntries()
+                    ? SelfRepair.acknowledgedIndex(survey(identity.memberId()), identity.clusterId())
+                    : 0;
+            if (acknowledged > 0) {
+                var _ = replica.onLoop(raft -> {
+                    if (raft.logState().lastIndex() < acknowledged) {
+                        exit.halt(LostDataException.entriesMissing(acknowledged, raft.logState().lastIndex()));
+                    }
+                });
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Whether [#await] can deal with the reason for which a start failed.
+    boolean isRepairable(Exception failure) throws InterruptedException {
+        if (isLoss(failure)) {
+            LOG.error("self-repair: {}", failure.getMessage());
+            storeLoss(failure);
+        } else if (isJoining && RETRIED_CODES.contains(ExitReason.of(failure).code())) {
+            LOG.info("self-repair: no member confirms the new id yet");
+        } else {
+            return false;
+        }
+        Thread.sleep(PAUSE);
+        return true;
+    }
+
+    /// The reason to report for a fault of the running member. If the next start repairs it, service managers should restart the member.
+    static ExitReason exitReason(Throwable cause) {
+        ExitReason reason = ExitReason.of(cause);
+        return isLoss(cause)
+                ? new ExitReason(reason.code(), reason.message() + " (with --self-repair, restarting the member is enough)",
+                        ExitStatus.NEEDS_REPAIR)
+                : reason;
+    }
+
+    private static boolean isLoss(Throwable cause) {
+        return cause instanceof LostDataException || ExitReason.of(cause).exitStatus() == ExitStatus.CORRUPT;
+    }
+
+    /// Stores a fault of the running member for the next start.
+    void noteFault(Throwable cause) {
+        try {
+            storeLoss(cause);
+        } catch (StorageException e) {
+            LOG.warn("self-repair: {}", e.getMessage());
+        }
+    }
+
+    private void storeLoss(Throwable cause) {
+        if (cause instanceof LostDataException) {
+            repair.rolledBack();
+        } else if (isLoss(cause)) {
+            repair.damaged();
+        }
+    }
+}

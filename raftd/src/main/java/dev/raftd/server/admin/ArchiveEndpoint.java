@@ -1,0 +1,184 @@
+package dev.raftd.server.admin;
+
+import dev.raftd.api.ArchiveFrame;
+import dev.raftd.api.Bytes;
+import dev.raftd.api.ErrorCode;
+import dev.raftd.api.KeyValue;
+import dev.raftd.api.Paths;
+import dev.raftd.api.Problem;
+import dev.raftd.server.gate.Access;
+import dev.raftd.server.gate.Gate;
+import dev.raftd.server.http.BadRequestException;
+import dev.raftd.server.http.ClientRequest;
+import dev.raftd.server.http.Exchange;
+import dev.raftd.server.http.Query;
+import dev.raftd.server.http.Route;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.memory.Budget;
+import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.reply.Reply;
+import dev.raftd.server.restore.ClusterPosition;
+import dev.raftd.server.restore.MemberArchive;
+import dev.raftd.server.storage.StorageException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Serves the routes that read the member's archive. Each request runs on a thread of its own, because it can take minutes.
+public final class ArchiveEndpoint {
+    private static final Logger LOG = LoggerFactory.getLogger(ArchiveEndpoint.class);
+    private static final int JOBS_MAX = 4;
+    private static final int FRAME_BYTES = 128 << 10;
+    private static final int KEY_OVERHEAD_BYTES = 100;
+
+    private interface ArchiveJob {
+        /// Returns the last frame before `done`.
+        ArchiveFrame run(MemberArchive archive, ClusterPosition now, ArchiveStream out) throws RecoveryException, InterruptedException;
+    }
+
+    private final Gate gate;
+    private final @Nullable MemberArchive archive;
+    private final Budget jobs;
+
+    private ArchiveEndpoint(Gate gate, @Nullable MemberArchive archive) {
+        this.gate = gate;
+        this.archive = archive;
+        jobs = gate.budgets().count("archive_reads", JOBS_MAX);
+    }
+
+    /// @param archive null if the member has none
+    public static List<Route> routes(Gate gate, @Nullable MemberArchive archive) {
+        ArchiveEndpoint endpoint = new ArchiveEndpoint(gate, archive);
+        return List.of(Route.get(Paths.BACKUP, "backup", Access.ROOT, endpoint::list),
+                Route.get(Paths.BACKUP_VERIFY, "backup_verify", Access.ROOT, endpoint::verify),
+                Route.get(Paths.BACKUP_REVISION, "backup_revision", Access.ROOT, endpoint::revision),
+                Route.get(Paths.BACKUP_KEYS, "backup_keys", Access.ROOT, endpoint::keys));
+    }
+
+    /// Works without a quorum, when it is needed most.
+    private void list(ClientRequest request, Exchange exchange) throws BadRequestException {
+        request.query();
+        start(exchange, true, (files, now, out) -> ArchiveFrame.of(files.list(now, out::report)));
+    }
+
+    private void verify(ClientRequest request, Exchange exchange) throws BadRequestException {
+        request.query();
+        start(exchange, false, (files, now, out) -> ArchiveFrame.of(files.verify(now, out::report)));
+    }
+
+    private void revision(ClientRequest request, Exchange exchange) throws BadRequestException {
+        long millis = required(request.query("time"), "time", 0);
+        long nowMillis = System.currentTimeMillis();
+        start(exchange, false, (files, now, out) -> ArchiveFrame.ofRevision(files.revisionAt(millis, now, nowMillis, out::report)));
+    }
+
+    private void keys(ClientRequest request, Exchange exchange) throws BadRequestException {
+        Query query = request.query("prefix", "revision");
+        Bytes prefix = Objects.requireNonNullElse(query.bytes("prefix"), Bytes.EMPTY);
+        long revision = required(query, "revision", 1);
+        start(exchange, false, (files, now, out) -> {
+            KeyFrames frames = new KeyFrames(out);
+            files.keys(prefix, revision, now, out::report, frames);
+            return frames.take();
+        });
+    }
+
+    private static long required(Query query, String name, long min) throws BadRequestException {
+        long value = query.number(name, -1, min);
+        if (value < 0) {
+            throw query.invalidValue(name, "a number");
+        }
+        return value;
+    }
+
+    private void start(Exchange exchange, boolean serializable, ArchiveJob job) {
+        Reply<ClusterPosition> reply = exchange.reply(now -> {
+            MemberArchive files = archive;
+            if (files == null) {
+                exchange.problem(ErrorCode.NO_ARCHIVE, "this member has no archive, because it runs without --backup-to");
+            } else if (!jobs.tryAcquire(1)) {
+                exchange.problem(ErrorCode.OVERLOADED, jobs.max() + " requests are already reading the archive, which is the limit");
+            } else {
+                ArchiveStream out = new ArchiveStream(exchange.stream());
+                out.start();
+                Thread.ofPlatform().daemon().name("archive-read").start(() -> run(job, files, now, out));
+            }
+        });
+        gate.maintenance().storeForArchive(exchange.caller(), serializable, reply.after(view -> reply.ok(position(view))));
+    }
+
+    private static ClusterPosition position(StoreView view) {
+        try (view) {
+            return new ClusterPosition(view.appliedIndex(), view.revision(), view.hash(), view.usage().bytes());
+        }
+    }
+
+    private void run(ArchiveJob job, MemberArchive files, ClusterPosition now, ArchiveStream out) {
+        try {
+            ArchiveFrame result = result(job, files, now, out);
+            if (result.problem() == null) {
+                out.send(result);
+            }
+            out.end(result.problem() == null ? ArchiveFrame.DONE : result);
+        } catch (CancellationException | InterruptedException e) {
+            out.abort();
+        } catch (RuntimeException | Error e) {
+            LOG.error("cannot read the archive", e);
+            out.abort();
+        }
+    }
+
+    private ArchiveFrame result(ArchiveJob job, MemberArchive files, ClusterPosition now, ArchiveStream out) throws InterruptedException {
+        try {
+            return job.run(files, now, out);
+        } catch (RecoveryException e) {
+            boolean isOutside = e.code() == RecoveryException.RecoveryFault.NOT_IN_ARCHIVE
+                    || e.code() == RecoveryException.RecoveryFault.GAP;
+            return problem(isOutside ? ErrorCode.NOT_IN_ARCHIVE : ErrorCode.ARCHIVE_UNREADABLE, e);
+        } catch (StorageException e) {
+            return problem(ErrorCode.ARCHIVE_UNREADABLE, e);
+        } finally {
+            jobs.release(1);
+        }
+    }
+
+    /// The text after the message's last semicolon is the next step.
+    private static ArchiveFrame problem(ErrorCode code, Exception e) {
+        String message = String.valueOf(e.getMessage());
+        int split = message.lastIndexOf("; ");
+        return ArchiveFrame.of(Problem.of(code.httpStatus(), code.toString(), split < 0 ? message : message.substring(0, split), null,
+                split < 0 ? code.next() : message.substring(split + 2)));
+    }
+
+    /// Collects keys, and sends a frame whenever one is full.
+    private static final class KeyFrames implements Consumer<KeyValue> {
+        private final ArchiveStream out;
+        private final List<KeyValue> kvs = new ArrayList<>();
+        private long bytes;
+
+        KeyFrames(ArchiveStream out) {
+            this.out = out;
+        }
+
+        @Override
+        public void accept(KeyValue kv) {
+            kvs.add(kv);
+            bytes += KEY_OVERHEAD_BYTES + kv.key().size() + kv.value().size();
+            if (bytes >= FRAME_BYTES) {
+                out.send(take());
+            }
+        }
+
+        ArchiveFrame take() {
+            ArchiveFrame frame = ArchiveFrame.ofKeys(kvs);
+            kvs.clear();
+            bytes = 0;
+            return frame;
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package dev.raftd.server.archive;
+
+import java.net.URI;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Where an archive in S3 is, and how to reach it.
+///
+/// @param prefix      without a slash at either end; may be empty
+/// @param region      null to ask the server
+/// @param authorities empty to trust the system's authorities
+public record S3Settings(URI endpoint, @Nullable String region, String bucket, String prefix, S3Credentials.KeySource keys,
+        List<X509Certificate> authorities) {
+
+    public String location() {
+        return "s3://" + bucket + (prefix.isEmpty() ? "" : "/" + prefix);
+    }
+}

@@ -1,0 +1,99 @@
+package dev.raftd.server.command;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import dev.raftd.api.ApiJson;
+import dev.raftd.api.ArchiveReport;
+import dev.raftd.server.archive.ArchiveTarget;
+import dev.raftd.server.process.ExitStatus;
+import dev.raftd.server.process.UsageException;
+import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.restore.ArchiveReader;
+import dev.raftd.server.restore.ArchiveVerifier;
+import dev.raftd.server.restore.ScratchSpace;
+import dev.raftd.server.storage.RealDisk;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `raftd backup`: inspects an archive without a running cluster.
+@Command(name = "backup", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = {
+        "Lists and verifies an archive that a cluster wrote with --backup-to. Needs no running member, and changes nothing."})
+final class ArchiveCommand {
+    private static final String TEMP_DIR = "Directory for a temporary file of about the store's size (default: /tmp).";
+
+    enum ReportFormat {
+        TEXT,
+        JSON
+    }
+
+    /// The arguments of both subcommands.
+    static final class ArchiveArguments {
+        @Parameters(index = "0", paramLabel = "ARCHIVE", description = "Directory, or s3://BUCKET/PREFIX.")
+        private String location = "";
+
+        @Option(names = {"-o", "--output"}, paramLabel = "FORMAT", description = "Output format: text or json (default: text).")
+        private ReportFormat format = ReportFormat.TEXT;
+
+        @Mixin
+        private ArchiveOptions options = new ArchiveOptions();
+    }
+
+    @Spec
+    private CommandSpec spec;
+
+    @Command(name = "list", mixinStandardHelpOptions = true, description = {
+            "Shows the revisions and times that can be restored, the snapshots, the gaps and the size."})
+    int list(@Mixin ArchiveArguments arguments) throws UsageException, RecoveryException, JsonProcessingException {
+        ArchiveReport report;
+        try (ArchiveTarget target = arguments.options.open("ARCHIVE", arguments.location);
+                TerminalProgress progress = new TerminalProgress(spec.commandLine().getErr())) {
+            report = ArchiveReader.open(target, scratch(null, systemTemp()), progress).list();
+        }
+        print(report, arguments.format);
+        return ExitStatus.OK;
+    }
+
+    @Command(name = "verify", mixinStandardHelpOptions = true, description = {
+            "Checks every file, replays the archive, and compares the store with the hashes that the cluster recorded.",
+            "Names each gap and each damaged file, and then exits with status 1."})
+    int verify(@Mixin ArchiveArguments arguments,
+            @Option(names = "--temp-dir", paramLabel = "DIR", description = TEMP_DIR) @Nullable String tempDir)
+            throws UsageException, RecoveryException, JsonProcessingException {
+        ArchiveReport report;
+        try (ArchiveTarget target = arguments.options.open("ARCHIVE", arguments.location);
+                TerminalProgress progress = new TerminalProgress(spec.commandLine().getErr())) {
+            report = ArchiveVerifier.verify(ArchiveReader.open(target, scratch(tempDir, systemTemp()), progress), null);
+        }
+        print(report, arguments.format);
+        return report.faults().isEmpty() ? ExitStatus.OK : ExitStatus.FINDINGS;
+    }
+
+    private static Path systemTemp() {
+        return Path.of(System.getProperty("java.io.tmpdir"));
+    }
+
+    /// @param option the value of `--temp-dir`
+    static ScratchSpace scratch(@Nullable String option, Path fallback) throws UsageException {
+        Path directory = option == null ? fallback : NewClusterOptions.path("--temp-dir", option);
+        if (option != null && !RealDisk.isDirectory(directory)) {
+            throw new UsageException("--temp-dir: " + directory + " is not a directory; use an existing one");
+        }
+        return ScratchSpace.unlimited(() -> RealDisk.openUnsynced(directory));
+    }
+
+    private void print(ArchiveReport report, ReportFormat format) throws JsonProcessingException {
+        PrintWriter out = spec.commandLine().getOut();
+        if (format == ReportFormat.JSON) {
+            out.println(ApiJson.lenient().writeValueAsString(report));
+        } else {
+            report.lines().forEach(out::println);
+        }
+        out.flush();
+    }
+}

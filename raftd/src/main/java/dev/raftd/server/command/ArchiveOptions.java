@@ -1,0 +1,180 @@
+package dev.raftd.server.command;
+
+import dev.raftd.server.archive.ArchiveTarget;
+import dev.raftd.server.archive.DirectoryTarget;
+import dev.raftd.server.archive.S3Credentials;
+import dev.raftd.server.archive.S3Settings;
+import dev.raftd.server.archive.S3Target;
+import dev.raftd.server.process.UsageException;
+import dev.raftd.server.storage.RealDisk;
+import dev.raftd.tls.Pem;
+import dev.raftd.tls.PemException;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options for reaching an archive in S3, which all commands that write or read an archive share.
+final class ArchiveOptions {
+    private static final String AMAZON = "https://s3.amazonaws.com";
+    /// Servers other than Amazon's accept this region, unless they are configured otherwise.
+    private static final String DEFAULT_REGION = "us-east-1";
+    private static final int PORT_MAX = 65_535;
+
+    @Option(names = "--backup-s3-endpoint", paramLabel = "URL", description = {
+            "URL of the S3 server that holds the archive (default: Amazon S3)."})
+    private String endpoint = "";
+
+    @Option(names = "--backup-s3-region", paramLabel = "REGION", description = {
+            "Region of the bucket (default: AWS_REGION; else the one that Amazon S3 reports, or us-east-1 on other servers)."})
+    private String region = "";
+
+    @Option(names = "--backup-s3-access-key", paramLabel = "KEY", description = "Access key for S3 (default: AWS_ACCESS_KEY_ID).")
+    private String accessKey = "";
+
+    @Option(names = "--backup-s3-secret-key", paramLabel = "KEY", description = {
+            "Secret key for S3; other users can see a command line, so prefer a file or a variable (default: AWS_SECRET_ACCESS_KEY)."})
+    private String secretKey = "";
+
+    @Option(names = "--backup-s3-credentials-file", paramLabel = "FILE", description = {
+            "File with the keys for S3, in the format of ~/.aws/credentials; a change takes effect at once (default: none)."})
+    private String credentialsFile = "";
+
+    @Option(names = "--backup-s3-ca-file", paramLabel = "FILE", description = {
+            "Certificates of the authorities that sign the S3 server's certificate (default: those of the Java runtime)."})
+    private String caFile = "";
+
+    /// Whether the text is a URL rather than a path. A URL with one slash missing does not become a directory named `s3:`.
+    static boolean isUrl(String location) {
+        return location.matches("(?is)(s3:|[a-z][a-z0-9+.-]*:/).*");
+    }
+
+    /// Checks the location and the options. Does not contact the server.
+    ///
+    /// @param option the option or parameter that gave the location, for errors
+    ArchiveTarget open(String option, String location) throws UsageException {
+        ArchiveTarget target = open(option, location, System.getenv());
+        if (!isUrl(location)) {
+            requireDirectory(option, Path.of(target.location()));
+        }
+        return target;
+    }
+
+    /// Like [#open(String, String)], but does not access a directory either.
+    ArchiveTarget open(String option, String location, Map<String, String> variables) throws UsageException {
+        if (!isUrl(location)) {
+            return new DirectoryTarget(StartCommand.parsePath(option, location));
+        }
+        Matcher url = Pattern.compile("s3://([^/]*)/*(.*?)/*").matcher(location);
+        if (location.matches("(?s)[^/]*//[^/]*[:@].*@.*|[^/]*//[^/]*@.*")) {
+            throw new UsageException(option + ": the URL contains credentials; use s3://BUCKET/PREFIX and --backup-s3-credentials-file");
+        }
+        if (!url.matches()) {
+            throw new UsageException(option + ": '" + location + "' is not a directory or s3://BUCKET/PREFIX; "
+                    + "the URL of an S3 server belongs in --backup-s3-endpoint");
+        }
+        String bucket = url.group(1);
+        String prefix = url.group(2);
+        if (!bucket.matches("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]") || bucket.matches(".*(\\.[.-]|-\\.).*|[0-9]+(\\.[0-9]+){3}")) {
+            throw new UsageException(option + ": '" + bucket + "' is not the name of a bucket; "
+                    + "use s3://BUCKET/PREFIX, where BUCKET has 3 to 63 lower-case letters, digits, dots and hyphens");
+        }
+        if (!prefix.isEmpty() && ("/" + prefix + "/").matches(".*(/\\.{0,2}/|[\\p{Cc}?\\\\]).*")) {
+            throw new UsageException(option + ": the prefix '" + prefix + "' contains '//', '.', '..', '?', a backslash or a control "
+                    + "character; use names separated by single slashes");
+        }
+        return new S3Target(new S3Settings(endpoint(), region(variables), bucket, prefix, keys(variables), authorities()));
+    }
+
+    static void requireDirectory(String option, Path directory) throws UsageException {
+        for (Path path = directory; path != null && !RealDisk.isDirectory(path); path = path.getParent()) {
+            if (RealDisk.exists(path) && !RealDisk.isSymbolicLink(RealDisk.resolve(path))) {
+                throw new UsageException(option + ": " + path + " is not a directory; use a directory or s3://BUCKET/PREFIX");
+            }
+        }
+    }
+
+    private URI endpoint() throws UsageException {
+        String text = isSet(endpoint) ? endpoint : AMAZON;
+        if (text.contains("@")) {
+            throw new UsageException("--backup-s3-endpoint: the URL contains credentials; use --backup-s3-credentials-file for them");
+        }
+        UsageException invalid = new UsageException(
+                "--backup-s3-endpoint: '" + text + "' is not a URL of the form https://HOST[:PORT] or http://HOST[:PORT]");
+        try {
+            URI uri = new URI(text);
+            if (!text.matches("https?://[^/?#]+/?") || uri.getHost() == null || uri.getPort() == 0 || uri.getPort() > PORT_MAX) {
+                throw invalid;
+            }
+            return uri;
+        } catch (URISyntaxException e) {
+            invalid.initCause(e);
+            throw invalid;
+        }
+    }
+
+    private @Nullable String region(Map<String, String> variables) throws UsageException {
+        String name = isSet(region) ? region : variables.getOrDefault("AWS_REGION", "");
+        if (!isSet(name)) {
+            return isSet(endpoint) && !endpoint.contains(".amazonaws.com") ? DEFAULT_REGION : null;
+        }
+        if (!name.matches("[A-Za-z0-9][A-Za-z0-9_-]{0,62}")) {
+            throw new UsageException(
+                    (isSet(region) ? "--backup-s3-region" : "AWS_REGION") + ": '" + name + "' is not a region such as eu-west-1");
+        }
+        return name;
+    }
+
+    private S3Credentials.KeySource keys(Map<String, String> variables) throws UsageException {
+        if (isSet(credentialsFile)) {
+            if (isSet(accessKey) || isSet(secretKey)) {
+                throw new UsageException("--backup-s3-credentials-file: the keys are also given as options; use one of the two");
+            }
+            Path file = StartCommand.parsePath("--backup-s3-credentials-file", credentialsFile);
+            try {
+                S3Credentials.read(file);
+            } catch (IOException e) {
+                throw new UsageException("--backup-s3-credentials-file: " + e.getMessage());
+            }
+            return () -> S3Credentials.read(file);
+        }
+        String access = isSet(accessKey) ? accessKey : variables.getOrDefault("AWS_ACCESS_KEY_ID", "");
+        String secret = isSet(secretKey) ? secretKey : variables.getOrDefault("AWS_SECRET_ACCESS_KEY", "");
+        if (!isSet(access) || !isSet(secret)) {
+            throw new UsageException("the " + (isSet(access) ? "secret" : "access") + " key for S3 is missing; set AWS_ACCESS_KEY_ID and "
+                    + "AWS_SECRET_ACCESS_KEY, or use --backup-s3-credentials-file, or --backup-s3-access-key and --backup-s3-secret-key");
+        }
+        // a session token belongs to the access key in the same environment
+        String token = isSet(accessKey) ? "" : variables.getOrDefault("AWS_SESSION_TOKEN", "");
+        S3Credentials credentials = new S3Credentials(access.strip(), secret.strip(), isSet(token) ? token.strip() : null);
+        if (!credentials.isPrintable()) {
+            throw new UsageException("a key for S3 contains a space or a character that is not ASCII; copy it again");
+        }
+        return () -> credentials;
+    }
+
+    private List<X509Certificate> authorities() throws UsageException {
+        if (!isSet(caFile)) {
+            return List.of();
+        }
+        Path file = StartCommand.parsePath("--backup-s3-ca-file", caFile);
+        try {
+            return Pem.certificates(RealDisk.readSmallFile(file));
+        } catch (PemException e) {
+            throw new UsageException("--backup-s3-ca-file: " + file + ": " + e.getMessage());
+        } catch (IOException e) {
+            throw new UsageException("--backup-s3-ca-file: cannot read " + file + "; check that it exists and is readable");
+        }
+    }
+
+    private static boolean isSet(String text) {
+        return !text.isBlank();
+    }
+}

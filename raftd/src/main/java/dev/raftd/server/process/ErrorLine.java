@@ -1,0 +1,35 @@
+package dev.raftd.server.process;
+
+import java.io.PrintWriter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// Prints the error with which the process ends. Thread-safe.
+public final class ErrorLine {
+    private static volatile boolean isLogged;
+
+    private ErrorLine() {}
+
+    /// From now on, the error is a log event, because the log is JSON and its reader cannot parse plain text.
+    public static void useLog() {
+        isLogged = true;
+    }
+
+    /// @param script commands that solve the problem
+    /// @param bug    the cause, if its stack trace is of interest
+    public static void print(PrintWriter err, String code, String message, List<String> script, @Nullable Throwable bug) {
+        String line = "raftd: " + code + ": " + message;
+        if (isLogged) {
+            LoggerFactory.getLogger("raftd").atError().addKeyValue("code", code).setCause(bug)
+                    .log(script.isEmpty() ? line : line + "\n" + String.join("\n", script));
+            return;
+        }
+        err.println(line);
+        script.forEach(command -> err.println("  " + command));
+        if (bug != null) {
+            bug.printStackTrace(err);
+        }
+        err.flush();
+    }
+}

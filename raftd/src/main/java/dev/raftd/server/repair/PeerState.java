@@ -1,0 +1,36 @@
+package dev.raftd.server.repair;
+
+import dev.raftd.api.Member;
+import dev.raftd.server.incarnation.Incarnation;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// What a member tells a starting member about itself.
+///
+/// @param clusterId the cluster that it runs in or would found; 0 for none
+/// @param members   the members in its store; empty unless it runs
+/// @param known     the latest incarnation of the starting member that it has seen, null for none
+/// @param acknowledgedIndex the last committed entry that the starting member has acknowledged to it; 0 unless it leads
+public record PeerState(Phase phase, long clusterId, List<Member> members, @Nullable Incarnation known, long acknowledgedIndex) {
+    public enum Phase {
+        /// It has no data, and has never seen a cluster.
+        EMPTY,
+        /// It has stored that it is a founder, and has not started yet.
+        FOUNDING,
+        /// It has no usable data, but knows that a cluster exists or existed.
+        LOST,
+        RUNNING
+    }
+
+    public PeerState {
+        Objects.requireNonNull(phase);
+        members = List.copyOf(members);
+    }
+
+    /// The peer URL of the leader that this member knows, null for none.
+    @Nullable
+    String leaderUrl() {
+        return members.stream().filter(Member::leader).map(Member::peerUrl).findFirst().orElse(null);
+    }
+}

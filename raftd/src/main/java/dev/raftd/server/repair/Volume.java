@@ -1,0 +1,18 @@
+package dev.raftd.server.repair;
+
+import dev.raftd.server.incarnation.IncarnationHistory;
+import dev.raftd.server.storage.Identity;
+import org.jspecify.annotations.Nullable;
+
+/// What a starting member finds in its data directory.
+sealed interface Volume {
+    record Blank() implements Volume {}
+
+    /// The data is not known to be damaged or outdated.
+    ///
+    /// @param next the incarnation that a start would have; null if the member has never started here
+    record Intact(Identity identity, @Nullable IncarnationHistory next, boolean isRemoved) implements Volume {}
+
+    /// A founding or a repair has begun.
+    record Noted(RepairNote note) implements Volume {}
+}

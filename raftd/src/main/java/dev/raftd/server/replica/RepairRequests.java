@@ -1,0 +1,71 @@
+package dev.raftd.server.replica;
+
+import dev.raftd.raft.Logger;
+import dev.raftd.raft.RawNode;
+import dev.raftd.raft.StateType;
+import dev.raftd.server.membership.ChangeRules;
+import dev.raftd.server.membership.MemberChange;
+import dev.raftd.server.membership.MemberView;
+import dev.raftd.server.repair.RepairAnswer;
+import dev.raftd.server.repair.RepairRequest;
+import dev.raftd.server.repair.RepairRules;
+import dev.raftd.server.reply.Failure;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Answers members that ask for a new id, and proposes what [RepairRules] decides. Confined to the raft loop.
+final class RepairRequests {
+    private final ReplicaConfig config;
+    private final ReadyProcessor processor;
+    private final Inbox inbox;
+    /// For each learner, the tick at which this leader began to expect messages from it.
+    private final Map<Long, Long> expectedSinceTicks = new TreeMap<>();
+    private long term;
+
+    RepairRequests(ReplicaConfig config, ReadyProcessor processor, Inbox inbox) {
+        this.config = config;
+        this.processor = processor;
+        this.inbox = inbox;
+    }
+
+    RepairAnswer answer(RepairRequest request, RepairRules.RepairPolicy policy) {
+        MemberView view = processor.view();
+        if (!processor.leadsWithCurrentMembers()) {
+            return RepairAnswer.waiting("the leader is changing");
+        }
+        if (!view.conf().votersOutgoing().isEmpty() || processor.changes().pending(view.store().appliedIndex()) != null) {
+            return RepairAnswer.waiting("a membership change is in progress");
+        }
+        expectedSinceTicks.keySet().removeIf(id -> term != view.term() || !view.isLearner(id));
+        term = view.term();
+        RepairRules.RepairDecision decision = new RepairRules(policy, view, id -> inbox.isActive(id, processor.tick()), this::silentMillis,
+                config.timing().clock().millis() / 1_000).decide(request);
+        MemberChange change = decision.change();
+        if (change == null) {
+            return decision.answer();
+        }
+        ChangeRules rules = processor.rules();
+        Failure refusal = rules.assess(change).refusal();
+        if (refusal != null) {
+            return RepairAnswer.waiting(refusal.detail());
+        }
+        config.logger().log(Logger.Level.WARN, "self-repair: " + change.description());
+        // the member learns the outcome from its next request
+        processor.changes().propose(change.proposal(), null, _ -> {}, processor.deadline(), 0);
+        return decision.answer();
+    }
+
+    /// The last committed entry that a member has acknowledged; 0 unless this member leads.
+    static long acknowledgedIndex(RawNode raft, long member) {
+        long[] match = {0};
+        if (raft.basicStatus().state() == StateType.LEADER) {
+            raft.withProgress((peer, progress) -> match[0] = peer == member ? progress.match() : match[0]);
+        }
+        return Math.min(match[0], raft.logState().committed());
+    }
+
+    private long silentMillis(long learner) {
+        long since = Math.max(expectedSinceTicks.computeIfAbsent(learner, _ -> processor.tick()), inbox.lastHeardTick(learner));
+        return (processor.tick() - since) * config.timing().tickMillis();
+    }
+}

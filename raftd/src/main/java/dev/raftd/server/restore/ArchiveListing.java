@@ -1,0 +1,71 @@
+package dev.raftd.server.restore;
+
+import dev.raftd.api.ArchiveReport.ArchivePoint;
+import dev.raftd.api.ArchiveReport.ArchiveProblem;
+import dev.raftd.api.ArchiveReport.ListedRange;
+import dev.raftd.api.ArchiveReport.ListedSnapshot;
+import dev.raftd.api.ArchiveReport.Verification;
+import dev.raftd.api.ArchiveReport;
+import dev.raftd.server.archive.ArchiveCatalog;
+import dev.raftd.server.archive.ArchiveGap;
+import dev.raftd.server.archive.ArchivedChunk;
+import dev.raftd.server.archive.ArchivedSnapshot;
+import dev.raftd.server.archive.RestorableRange;
+import dev.raftd.server.storage.Identity;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Describes the catalog of an archive to users.
+record ArchiveListing(String location, ArchiveCatalog catalog) {
+    static String time(long millis) {
+        return Instant.ofEpochMilli(millis).toString();
+    }
+
+    ArchiveReport report(List<ArchiveProblem> faults, @Nullable Verification verification) {
+        long sizeBytes = catalog.snapshots().stream().mapToLong(ArchivedSnapshot::sizeBytes).sum()
+                + catalog.chunks().stream().mapToLong(ArchivedChunk::sizeBytes).sum();
+        return new ArchiveReport(location, Identity.hex(catalog.clusterId()), (long) catalog.snapshots().size() + catalog.chunks().size(),
+                sizeBytes, catalog.ranges().stream().map(ArchiveListing::listed).toList(),
+                catalog.snapshots().stream().map(each -> new ListedSnapshot(each.name(), point(each), each.sizeBytes())).toList(), faults,
+                verification);
+    }
+
+    private static ListedRange listed(RestorableRange range) {
+        return new ListedRange(point(range.snapshots().getFirst()),
+                new ArchivePoint(range.lastIndex(), range.lastRevision(), time(range.completeMillis())));
+    }
+
+    private static ArchivePoint point(ArchivedSnapshot snapshot) {
+        return new ArchivePoint(snapshot.index(), snapshot.revision(), time(snapshot.time().latestMillis()));
+    }
+
+    /// The faults that the names of the files show.
+    List<ArchiveProblem> faults() {
+        if (catalog.ranges().isEmpty()) {
+            return List.of(new ArchiveProblem("no_snapshot", null, "the archive has neither a snapshot nor the cluster's first entry; "
+                    + "if the cluster has just started to write it, wait until its first snapshot is copied"));
+        }
+        return catalog.gaps().stream().map(gap -> new ArchiveProblem("gap", null, describe(gap))).toList();
+    }
+
+    String describe(ArchiveGap gap) {
+        RestorableRange before = catalog.ranges().stream().filter(range -> range.lastIndex() < gap.firstIndex()).toList().getLast();
+        String end = catalog.ranges().stream().filter(range -> range.firstIndex() >= gap.firstIndex()).findFirst()
+                .map(after -> ", up to the snapshot of revision " + after.firstRevision()).orElse("");
+        String cause = gap.isRecorded()
+                ? "because the cluster could not write to the archive for too long"
+                : "because no file in " + location + "/changes has entry " + gap.firstIndex();
+        return "the entries " + gap.firstIndex() + " to " + gap.lastIndex() + " form a gap after revision " + before.lastRevision() + end
+                + ", " + cause;
+    }
+
+    /// The next step after a moment was not found.
+    String choices() {
+        if (catalog.ranges().isEmpty()) {
+            return faults().getFirst().detail();
+        }
+        return "choose from " + catalog.ranges().stream().map(range -> listed(range).text()).collect(Collectors.joining(", or "));
+    }
+}

@@ -1,0 +1,137 @@
+package dev.raftd.server.restore;
+
+import dev.raftd.confchange.ConfChangeException;
+import dev.raftd.confchange.Restore;
+import dev.raftd.raftpb.Codec;
+import dev.raftd.raftpb.CodecException;
+import dev.raftd.raftpb.ConfChangeI;
+import dev.raftd.raftpb.ConfState;
+import dev.raftd.raftpb.Entry;
+import dev.raftd.raftpb.EntryType;
+import dev.raftd.server.archive.ArchivedChunk;
+import dev.raftd.server.archive.ArchivedEntry;
+import dev.raftd.server.archive.ArchivedSnapshot;
+import dev.raftd.server.archive.CommitTime;
+import dev.raftd.server.kv.ApplyResult;
+import dev.raftd.server.kv.KvStore;
+import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
+import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.storage.Identity;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/// A store that starts at a snapshot of an archive, and applies the entries after it. The store is readable until this is closed.
+public final class ArchiveReplay implements AutoCloseable {
+    private final ArchiveFiles files;
+    private final ScratchSpace space;
+    private final ScratchValues values;
+    private final ArchivedSnapshot base;
+    private final KvStore store;
+    private ConfState configuration;
+    private long term;
+    private CommitTime time;
+
+    ArchiveReplay(ArchiveFiles files, ScratchSpace space, ArchivedSnapshot base) throws RecoveryException {
+        this.files = files;
+        this.space = space;
+        this.base = base;
+        term = base.term();
+        time = base.time();
+        values = new ScratchValues(space);
+        try {
+            ArchiveFiles.LoadedSnapshot loaded = files.load(base, values);
+            store = loaded.store();
+            configuration = loaded.configuration();
+        } catch (RecoveryException | RuntimeException e) {
+            values.close();
+            throw e;
+        }
+    }
+
+    /// The store, with all applied entries published.
+    public KvStore store() {
+        store.publish();
+        return store;
+    }
+
+    ArchivedSnapshot base() {
+        return base;
+    }
+
+    long index() {
+        return store.appliedIndex();
+    }
+
+    long revision() {
+        return store.revision();
+    }
+
+    long hash() {
+        return store.hash();
+    }
+
+    /// The term of the last applied entry.
+    long term() {
+        return term;
+    }
+
+    /// When the last applied entry was committed.
+    CommitTime time() {
+        return time;
+    }
+
+    /// Applies the entries of a chunk that are not applied yet, and stops as soon as the condition holds.
+    void apply(ArchivedChunk chunk, BooleanSupplier isDone) throws RecoveryException {
+        List<ArchivedEntry> entries = files.read(chunk);
+        for (int i = Math.toIntExact(index() + 1 - chunk.firstIndex()); i < entries.size() && !isDone.getAsBoolean(); i++) {
+            apply(chunk, entries.get(i).entry());
+            time = entries.get(i).time().notBefore(time);
+        }
+        if (index() == chunk.lastIndex()) {
+            requireHash(chunk.name(), chunk.hash());
+        }
+        values.requireRoom();
+        if (store.publish().usage().indexBytes() > space.indexBytesMax()) {
+            throw new RecoveryException(RecoveryFault.NO_ROOM, "the index of the store at revision " + revision() + " needs more than "
+                    + (space.indexBytesMax() >> 20) + " MiB of memory; " + space.advice());
+        }
+    }
+
+    /// Compares the store with the hash in the name of a file; 0 stands for an unknown hash.
+    void requireHash(String name, long expected) throws RecoveryException {
+        if (expected != 0 && expected != hash()) {
+            throw new RecoveryException(RecoveryFault.HASH_DIFFERS,
+                    files.path(name) + " has the hash " + Identity.hex(expected) + " at index " + index() + ", but the replay from index "
+                            + base.index() + " gives " + Identity.hex(hash())
+                            + "; keep the archive, and restore a moment before this file or after the next snapshot");
+        }
+    }
+
+    private void apply(ArchivedChunk chunk, Entry entry) throws RecoveryException {
+        values.nextEntry(entry.data());
+        if (entry.type() != EntryType.NORMAL) {
+            applyConfChange(entry);
+        } else if (store.apply(entry) instanceof ApplyResult.NewerFormat newer) {
+            throw new RecoveryException(RecoveryFault.NEWER_FORMAT, "entry " + entry.index() + " in " + files.path(chunk.name()) + " has "
+                    + newer.description() + "; use the newer raftd that wrote it");
+        }
+        store.compactAfterWrites();
+        term = entry.term();
+    }
+
+    private void applyConfChange(Entry entry) {
+        try {
+            ConfChangeI change = Codec.decodeConfChange(entry);
+            configuration = Restore.after(configuration, change.asV2());
+            store.applyConfChange(entry, change);
+        } catch (CodecException | ConfChangeException inapplicable) {
+            // every member has skipped it, too
+            store.skip(entry);
+        }
+    }
+
+    @Override
+    public void close() {
+        values.close();
+    }
+}

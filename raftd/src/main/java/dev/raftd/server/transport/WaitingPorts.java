@@ -1,0 +1,146 @@
+package dev.raftd.server.transport;
+
+import dev.raftd.api.Problem;
+import dev.raftd.server.net.BrowserCheck;
+import dev.raftd.server.net.EventLoops;
+import dev.raftd.server.net.ListenerRole;
+import dev.raftd.server.net.ListenerTls;
+import dev.raftd.server.net.Listeners;
+import dev.raftd.server.net.ProtocolSelector;
+import dev.raftd.server.net.SecurablePort;
+import dev.raftd.server.repair.PeerState;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpVersion;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+
+/// The ports of a member that waits to found, join or repair. They report its state to other starting members, answer `/livez`, and
+/// reject everything else with the reason for the wait. They do not speak HTTP/2, so that gRPC clients use other members. Thread-safe.
+public final class WaitingPorts implements AutoCloseable {
+    private static final long CONNECTION_SECONDS = 10;
+
+    private final EventLoopGroup loop = EventLoops.create("waiting-ports", 1);
+    private final Listeners listeners = new Listeners(loop, PeerServer.refusal(PeerServer.NEEDS_TLS));
+    private final PeerAdmission admission = new PeerAdmission(TransportConfig.TransportLimits.DEFAULT);
+    private volatile PeerState state;
+    private volatile Problem problem;
+    private volatile long streamNanos = System.nanoTime();
+    private volatile boolean hasSeenStream;
+
+    public WaitingPorts(PeerState state, Problem problem) {
+        this.state = state;
+        this.problem = problem;
+    }
+
+    public void publish(PeerState newState, Problem newProblem) {
+        state = newState;
+        problem = newProblem;
+    }
+
+    /// For how long no running member has tried to send messages to this one, at most since the ports were opened.
+    public long quietMillis() {
+        return PeerLink.millisSince(streamNanos);
+    }
+
+    /// Whether a running member has ever tried to send messages to this one.
+    public boolean hasSeenStream() {
+        return hasSeenStream;
+    }
+
+    public SecurablePort port(ListenerRole role) {
+        return (host, port, tls) -> {
+            ListenerTls http1 = tls == null ? null : tls.withoutHttp2();
+            int bound = listeners.bind(host, port, listeners.secured(http1, channel -> serve(channel, role)));
+            listeners.accept();
+            return bound;
+        };
+    }
+
+    private void serve(Channel channel, ListenerRole role) {
+        Channel evicted = admission.admit(channel);
+        if (evicted != null) {
+            evicted.close();
+        }
+        var deadline = channel.eventLoop().schedule(() -> channel.close(), CONNECTION_SECONDS, TimeUnit.SECONDS);
+        channel.closeFuture().addListener(_ -> {
+            deadline.cancel(false);
+            admission.closed(channel);
+        });
+        channel.pipeline().addLast(ProtocolSelector.http2(ChannelHandlerContext::close), new HttpServerCodec(), new Responder(role));
+    }
+
+    /// Answers the first request. The client closes the connection, because closing it with an unread body could discard the response.
+    private final class Responder extends SimpleChannelInboundHandler<HttpObject> {
+        private final ListenerRole role;
+        private boolean hasAnswered;
+
+        Responder(ListenerRole role) {
+            this.role = role;
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext ctx, HttpObject message) {
+            if (message.decoderResult().isFailure()) {
+                ctx.close();
+            } else if (message instanceof HttpRequest request && !hasAnswered) {
+                hasAnswered = true;
+                ctx.writeAndFlush(role == ListenerRole.PEERS ? toPeer(request) : toClient(request));
+            }
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            ctx.close();
+        }
+    }
+
+    private FullHttpResponse toPeer(HttpRequest request) {
+        if (RepairClient.memberOf(request.uri()) != 0 && !BrowserCheck.isFromBrowser(request.headers())) {
+            return response(200, "application/json", RepairClient.json(state));
+        }
+        if (request.uri().equals(PeerPaths.STREAM) && Handshake.of(request.headers()) != null) {
+            streamNanos = System.nanoTime();
+            hasSeenStream = true;
+        }
+        FullHttpResponse response = response(PeerRejection.UNAVAILABLE.status(), Problem.MEDIA_TYPE,
+                RepairClient.json(PeerRejection.UNAVAILABLE.problem("this member waits to found, join or repair")));
+        response.headers().set(PeerPaths.REFUSAL, PeerRejection.UNAVAILABLE.code());
+        return response;
+    }
+
+    private FullHttpResponse toClient(HttpRequest request) {
+        if (request.uri().matches("/livez([/?].*)?")) {
+            return response(200, "text/plain; charset=utf-8", "ok\n".getBytes(StandardCharsets.UTF_8));
+        }
+        Problem current = problem;
+        return response(current.status(), Problem.MEDIA_TYPE, RepairClient.json(current));
+    }
+
+    private static FullHttpResponse response(int status, String mediaType, byte[] body) {
+        FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status),
+                Unpooled.wrappedBuffer(body));
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, mediaType).set(HttpHeaderNames.CONTENT_LENGTH, body.length)
+                .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+        return response;
+    }
+
+    /// Returns when the addresses are free again.
+    @Override
+    public void close() {
+        listeners.close();
+        admission.all().forEach(Channel::close);
+        loop.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+}
