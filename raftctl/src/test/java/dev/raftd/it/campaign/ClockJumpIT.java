@@ -73,8 +73,8 @@ final class ClockJumpIT {
         int written = leader.output().length();
         HttpResponse<String> response = leader.member.post(Paths.TRANSFER, "{\"to\":" + next.id + "}");
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        cluster.await(leader + " to report the transfer", () -> leader.output().indexOf("became follower", written) >= 0);
-        String line = leader.output().lines().filter(l -> l.contains("became follower")).toList().getLast();
+        cluster.await(leader + " to report the transfer", () -> leader.output().indexOf("is the leader in term", written) >= 0);
+        String line = leader.output().lines().filter(l -> l.contains("is the leader in term")).toList().getLast();
         return OffsetDateTime.parse(line.substring(0, line.indexOf(' ')));
     }
 }

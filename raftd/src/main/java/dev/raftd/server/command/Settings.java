@@ -29,7 +29,8 @@ final class Settings {
     private static final Pattern SECRET = Pattern.compile(".*(secret|password|passphrase).*|.*-(key|token)");
     /// Paths, and tokens that are only names.
     private static final Pattern NOT_SECRET = Pattern.compile(".*-file|(initial-)?cluster-token|auth-token");
-    private static final Pattern URL_USER = Pattern.compile("(?<=://)[^/@,\\s]+(?=@)");
+    /// A secret key for S3 may contain slashes.
+    private static final Pattern URL_USER = Pattern.compile("(?<=://)([^/,\\s]*:[^,\\s]*|[^/,\\s]+)(?=@)");
 
     /// In the order of priority.
     enum SourceKind {

@@ -59,6 +59,9 @@ final class StartCommand implements Callable<Integer> {
     @Option(names = "--id", required = true, paramLabel = "ID", description = "Id of this member, 1 or more. The id of a removed member cannot be used again.")
     private String id = "";
 
+    @Option(names = "--name", paramLabel = "NAME", description = "Name of this member in member lists and logs (default: member-ID).")
+    private @Nullable String name;
+
     @Option(names = "--peers", paramLabel = "ID=URL", split = ",", description = {
             "All members of a new cluster with their peer URLs; must be the same on every member.",
             "Ignored if the member has run before."})
@@ -310,7 +313,7 @@ final class StartCommand implements Callable<Integer> {
         RaftdConfig.Tuning tuning = new RaftdConfig.Tuning(snapshotLogBytes, retainEntries,
                 new RaftdConfig.LogSizes(segmentSizeBytes, cache, reserveSizeBytes), scrubBytesPerSecond, snapshotBytesPerSecond,
                 journeyEntries, snapshotEvery == null ? 0 : snapshotEvery);
-        return new RaftdConfig(self, "member-" + self, new RaftdConfig.ClusterOptions(members, parseAll("--join", join), clusterToken),
+        return new RaftdConfig(self, memberName(self), new RaftdConfig.ClusterOptions(members, parseAll("--join", join), clusterToken),
                 new RaftdConfig.Addresses(client, advertised, peer),
                 new RaftdConfig.Timing(heartbeat, election, requestTimeout, hashCheck),
                 new RaftdConfig.StorageOptions(parseDataDir(self), tuning, retention(parseDataDir(self)), features()), recording(),
@@ -320,6 +323,12 @@ final class StartCommand implements Callable<Integer> {
                                 peerAddresses.subList(1, peerAddresses.size())),
                         auth.config()),
                 tls.settings());
+    }
+
+    private String memberName(long self) throws UsageException {
+        check(name == null || name.matches("[^\\p{C}\\p{Z},=]{1,253}"),
+                "--name: must have 1 to 253 characters, and no spaces, commas or equals signs");
+        return name == null ? "member-" + self : name;
     }
 
     private ReplicaConfig.Features features() throws UsageException {

@@ -74,6 +74,8 @@ final class StartSettings implements IParameterPreprocessor {
                     throw new UsageException(parts[0] + ": the value is missing; write it as " + parts[0] + "=" + option.paramLabel());
                 }
                 value = words.get(i + 1);
+            } else if (parts.length == 1 && option.arity().max() > 0 && i + 1 < words.size() && !words.get(i + 1).startsWith("-")) {
+                value = words.get(i + 1);
             }
             GivenValue earlier = option.isMultiValue() ? settings.given(Settings.name(option)) : null;
             settings.put(new GivenValue(Settings.name(option), earlier == null ? value : earlier.value() + "," + value, SourceKind.FLAG,

@@ -1,10 +1,11 @@
 package dev.raftd.server.process;
 
-import ch.qos.logback.classic.Level;
 import dev.raftd.raft.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Writes the core's log lines, which have etcd's wording, to the daemon's log. Confined to the raft loop.
+///
+/// The core's informational lines are at debug level, because they describe each vote and each dropped message.
 public final class CoreLogger implements Logger {
     private static final org.slf4j.Logger LOG = LoggerFactory.getLogger("raft");
 
@@ -15,23 +16,19 @@ public final class CoreLogger implements Logger {
         return LOG.isEnabledForLevel(slf4j(level));
     }
 
-    /// Demotes the "entry at ...; ignoring" lines to debug level: with asynchronous storage, they are frequent and harmless.
     /// Limits the rate of lines that clients or other members can trigger.
     @Override
     public void log(Level level, String message) {
         boolean isLimited = level == Level.WARN || message.contains("; dropping ");
         String line = isLimited ? limiter.filter(message) : message;
-        if (level == Level.INFO && message.startsWith("entry at ")) {
-            LOG.debug(message);
-        } else if (line != null) {
+        if (line != null) {
             LOG.atLevel(slf4j(level)).log(line);
         }
     }
 
     private static org.slf4j.event.Level slf4j(Level level) {
         return switch (level) {
-            case DEBUG -> org.slf4j.event.Level.DEBUG;
-            case INFO -> org.slf4j.event.Level.INFO;
+            case DEBUG, INFO -> org.slf4j.event.Level.DEBUG;
             case WARN -> org.slf4j.event.Level.WARN;
             case ERROR, FATAL -> org.slf4j.event.Level.ERROR;
         };

@@ -16,6 +16,8 @@ import java.util.SortedMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Takes snapshots so that the log can be truncated.
 ///
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// is no disk space for a snapshot, it is retried after one second, then two, up to once a minute. Confined to the raft loop, except for
 /// writing and deleting files.
 final class Compactor {
+    private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
     private static final int SNAPSHOTS_KEPT = 2;
     private static final long RETRY_MILLIS = 1_000;
     private static final long RETRY_MILLIS_MAX = 60_000;
@@ -104,6 +107,7 @@ final class Compactor {
 
     /// A received snapshot replaced the store.
     void storeReplaced(SnapshotMetadata metadata) {
+        LOG.info("replaced the store with the leader's snapshot of index {}", metadata.index());
         files.installed(metadata);
         space.snapshotTaken(files.sizeBytes(metadata.index()));
         logBytes = 0;
@@ -259,6 +263,7 @@ final class Compactor {
             }
             long compactTo = kept == 1 ? metadata.index() : compactTo(metadata, retainedEntries);
             writer.enqueueMark(metadata, compactTo, () -> background.execute(() -> deleteOlder(metadata, kept, pacer, () -> {
+                LOG.info("saved the snapshot of index {}", metadata.index());
                 counters.snapshotsTaken.increment();
                 onLoop.accept(() -> space.snapshotTaken(storeBytes));
             })));

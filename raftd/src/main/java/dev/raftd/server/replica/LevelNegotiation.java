@@ -1,20 +1,22 @@
 package dev.raftd.server.replica;
 
-import dev.raftd.raft.Logger;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.StoreState;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Knows the [FormatLevel] that each member supports, and decides how far a leader may raise the cluster's level.
 ///
 /// Members announce their level in the handshake and not in the log: release cf918151 must be able to read the log, and an entry would
 /// still claim support after its member was rolled back. Confined to the raft loop, except for [#announced] and [#listen].
 final class LevelNegotiation {
+    private static final Logger LOG = LoggerFactory.getLogger(LevelNegotiation.class);
+
     private final long self;
     private final int supported;
-    private final Logger logger;
     /// The level in each peer's latest handshake.
     private final ConcurrentHashMap<Long, Integer> peers = new ConcurrentHashMap<>();
     private volatile IntConsumer listener = _ -> {};
@@ -23,7 +25,6 @@ final class LevelNegotiation {
     LevelNegotiation(ReplicaConfig config) {
         self = config.self().id();
         supported = config.features().levelMax();
-        logger = config.logger();
     }
 
     void announced(long peer, int level) {
@@ -53,7 +54,7 @@ final class LevelNegotiation {
     void applied(StoreState store) {
         if (store.level() > reported) {
             reported = store.level();
-            logger.log(Logger.Level.INFO, "the cluster is at format level " + reported + "; members need a release that supports it");
+            LOG.info("the cluster is at format level {}; members need a release that supports it", reported);
             listener.accept(reported);
         }
     }

@@ -56,6 +56,7 @@ import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /// The raft loop's part of a replica: handles Readys, applies entries, handles timeouts, and owns the pending requests.
 ///
@@ -92,6 +93,7 @@ final class ReadyProcessor implements ReadyHandler {
     private final StoreUpkeep upkeep;
     private final Handover handover;
     private final Applier applier;
+    private final ClusterEvents events;
     private final DiskStallDetector disk;
     private final Promotions promotions;
     private final RemovalShutdown removalShutdown;
@@ -123,6 +125,7 @@ final class ReadyProcessor implements ReadyHandler {
         levels = new LevelNegotiation(config);
         applier = new Applier(raft, storage.log, hashes, storage.compactor, counters, config.logger(), leases,
                 store, conf);
+        events = new ClusterEvents(self, raft.logState().committed(), LoggerFactory.getLogger(ClusterEvents.class)::info);
         leaseKeeper = new LeaseKeeper(this, leases);
         upkeep = new StoreUpkeep(this, parts, applier);
         handover = new Handover(this, config, raft);
@@ -541,6 +544,7 @@ final class ReadyProcessor implements ReadyHandler {
             if (soft.lead() != LocalNodes.NONE) {
                 counters.leaderChanges.increment();
             }
+            events.leaderChanged(before, view);
             reads.leaderChanged();
             journeys.leaderChanged();
             counters.commits.leaderChanged();
@@ -605,6 +609,7 @@ final class ReadyProcessor implements ReadyHandler {
 
     private void publish(boolean membersMayDiffer) {
         view = view.withStore(applier.publish(), applier.conf());
+        events.applied(view);
         // an unapplied entry of an earlier term could be the renewal that removes a lease's checkpoint
         if (view.leads() && applier.term() == view.term() && leases.checkpoints() == null) {
             try (StoreView store = applier.view()) {

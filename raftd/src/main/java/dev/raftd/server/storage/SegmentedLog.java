@@ -161,7 +161,7 @@ public final class SegmentedLog implements Storage, AutoCloseable {
             return false;
         }
         write("cannot release segments", () -> files.release(released, stable::markReleased));
-        LOG.info("released {} {}, the log starts at index {}", released.size(), released.size() == 1 ? "segment" : "segments",
+        LOG.debug("released {} {}, the log starts at index {}", released.size(), released.size() == 1 ? "segment" : "segments",
                 firstIndex());
         return released.stream().mapToLong(segment -> segment.header().sizeBytes()).sum() >= bytesMax;
     }

@@ -436,7 +436,7 @@ public final class SnapshotStore {
             }
             if (!files.isEmpty()) {
                 disk.sync();
-                LOG.info("deleted snapshots {}", files);
+                LOG.debug("deleted snapshots {}", files);
             }
         } catch (IOException e) {
             throw StorageException.of(e, "cannot delete old snapshots");

@@ -100,6 +100,7 @@ final class SnapshotSender {
             sending = new RunningTransfer(name, body, startNanos);
             switch (attempt(body, name)) {
                 case Accepted accepted -> {
+                    LOG.info("sent the snapshot of index {} to peer {}", name.index(), context.name());
                     return true;
                 }
                 case StartAt at -> offset = at.offset();

@@ -181,6 +181,8 @@ final class StartSettingsTest {
                 "FILE:3: max-connections: '3e9' is not a valid number; use a whole number of at most 2147483647");
         errors.put("auto-tls: maybe", "FILE:3: auto-tls: 'maybe' is not a boolean; use true or false");
         errors.put("data-dir: [a, b]", "FILE:3: data-dir needs a single value");
+        errors.put("name: a b", "FILE:3: name: 'a b' must have 1 to 253 characters");
+        errors.put("quota: {size: 1GiB}", "FILE:3: quota needs a single value");
         errors.put("log-format: xml", "FILE:3: log-format: 'xml' is not a log format; use text or json");
         errors.put("log-level: loud", "FILE:3: log-level: 'loud' is not debug");
         errors.put("listen-client: https://127.0.0.1:1", "FILE:3: listen-client: https://127.0.0.1:1 needs a certificate");
@@ -257,6 +259,7 @@ final class StartSettingsTest {
         environment.putAll(Map.of("RAFTD_ID", "1", "RAFTD_VAULT_SECRET_KEY", "hunter2", "RAFTD_VAULT_URL", "https://me:hunter2@vault"));
         assertThat(check(option("--vault-secret-key")).row("vault-secret-key")).isEqualTo("(hidden) variable RAFTD_VAULT_SECRET_KEY");
         assertThat(check(option("--vault-url")).row("vault-url")).startsWith("https://(hidden)@vault ");
+        assertThat(check(option("--vault-url"), "--vault-url=s3://me:hun/ter2@vault").row("vault-url")).startsWith("s3://(hidden)@vault ");
         assertThat(check(option("--vault-password"), "--vault-password", "hunter2", "-o", "json").out()).contains("(hidden)")
                 .doesNotContain("hunter2");
         assertThat(List.of("key-file", "cluster-token", "auth-token", "auth-token-ttl", "password-file")).noneMatch(Settings::isSecret);
