@@ -2,6 +2,7 @@ package dev.raftd.server.command;
 
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.sim.RepairSimulation;
 import dev.raftd.server.sim.SeedRun;
 import dev.raftd.server.sim.Shrinker;
 import dev.raftd.server.sim.SimOptions;
@@ -11,6 +12,7 @@ import dev.raftd.server.sim.SimulationResult;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
@@ -66,6 +68,9 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--coverage", description = "Show how often each situation occurred.")
     private boolean coverage;
 
+    @Option(names = "--self-repair", description = "Simulate members that found a cluster, lose their volumes and replace themselves.")
+    private boolean selfRepair;
+
     @Spec
     private CommandSpec spec;
 
@@ -84,12 +89,17 @@ final class SimulateCommand implements Callable<Integer> {
             startNanos = System.nanoTime();
             long first = seed != null ? seed : new SecureRandom().nextLong(1, FIRST_SEED_MAX);
             long count = seeds != null ? seeds : time != null ? Long.MAX_VALUE - first : seed != null ? 1 : 100;
-            SeedRun run = new SeedRun(first, count, options, this::hasTimeLeft, this::showProgress);
+            SeedRun run = new SeedRun(first, count, next -> selfRepair ? RepairSimulation.run(next) : Simulation.run(next, options),
+                    this::hasTimeLeft, this::showProgress);
             SeedRun.Summary summary = run.run(threads);
             clearProgress();
             printSummary(first, summary);
             for (SimulationResult outcome : summary.violations()) {
-                printViolation(outcome, options);
+                if (selfRepair) {
+                    print(outcome.seed(), Objects.requireNonNull(outcome.violation()), "raftd simulate --self-repair --seed " + outcome.seed());
+                } else {
+                    printViolation(outcome, options);
+                }
             }
             if (trace && summary.violations().isEmpty() && count == 1) {
                 Simulation.trace(first, options).forEach(out()::println);
@@ -98,6 +108,11 @@ final class SimulateCommand implements Callable<Integer> {
         }
 
         private SimOptions options() throws UsageException {
+            for (String option : List.of("--members", "--clients", "--without", "--faults", "--trace", "--shrink")) {
+                if (selfRepair && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                    throw new UsageException(option + " cannot be used with --self-repair; omit one of them");
+                }
+            }
             Set<String> unknown = new TreeSet<>(without);
             unknown.removeAll(SimOptions.kinds());
             if (!unknown.isEmpty()) {
@@ -162,11 +177,15 @@ final class SimulateCommand implements Callable<Integer> {
             SimOptions smallest = shrink ? shrunk(outcome.seed(), options, invariant) : options;
             Violation v = Objects.requireNonNull(Simulation.run(outcome.seed(), smallest.withTrace(true)).violation(),
                     "a run must be repeatable");
-            out().printf(Locale.ROOT, "%nseed %d violates %s after %.6f virtual seconds:%n  %s%n%n", outcome.seed(), v.invariant(),
+            print(outcome.seed(), v, command(outcome.seed(), smallest));
+        }
+
+        private void print(long violatingSeed, Violation v, String command) {
+            out().printf(Locale.ROOT, "%nseed %d violates %s after %.6f virtual seconds:%n  %s%n%n", violatingSeed, v.invariant(),
                     v.nanos() / 1e9,
                     v.detail());
             v.lastEvents().forEach(out()::println);
-            out().printf(Locale.ROOT, "%nrepeat with: %s%n", command(outcome.seed(), smallest));
+            out().printf(Locale.ROOT, "%nrepeat with: %s%n", command);
             out().flush();
         }
 

@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Runs many seeds in parallel. Each seed runs on a single thread and shares no state with the others.
@@ -17,7 +18,7 @@ public final class SeedRun {
     /// @param coverage   how often each situation occurred
     public record Summary(long seeds, long steps, long virtualNanos, List<SimulationResult> violations, Map<String, Long> coverage) {}
 
-    private final SimOptions options;
+    private final LongFunction<SimulationResult> scenario;
     private final BooleanSupplier keepRunning;
     private final Consumer<Summary> progress;
     private final long end;
@@ -33,7 +34,12 @@ public final class SeedRun {
     /// @param keepRunning called before each seed; returns false to stop
     /// @param progress    called after each seed, by one thread at a time
     public SeedRun(long first, long count, SimOptions options, BooleanSupplier keepRunning, Consumer<Summary> progress) {
-        this.options = options;
+        this(first, count, seed -> Simulation.run(seed, options), keepRunning, progress);
+    }
+
+    /// @param scenario runs one seed
+    public SeedRun(long first, long count, LongFunction<SimulationResult> scenario, BooleanSupplier keepRunning, Consumer<Summary> progress) {
+        this.scenario = scenario;
         this.keepRunning = keepRunning;
         this.progress = progress;
         next = new AtomicLong(first);
@@ -61,7 +67,7 @@ public final class SeedRun {
                 if (seed >= end) {
                     return;
                 }
-                done(Simulation.run(seed, options));
+                done(scenario.apply(seed));
             }
         } catch (RuntimeException | Error e) {
             failure = e;

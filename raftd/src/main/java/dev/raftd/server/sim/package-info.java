@@ -20,6 +20,8 @@
 ///    read through [SimProcess#readValues], and checks through [SimProcess#observe].
 /// 6. No part of a fault takes effect after the fault phase ([World#faultAfter]), so that the recovery phase is undisturbed.
 ///
+/// [RepairSimulation] is a separate, simpler scenario for `--self-repair`, in which machines outlive their volumes and member ids.
+///
 /// The simulation reads no real clock, draws random numbers only from [SeededRandom], and never iterates over a hash map. Only [SeedRun]
 /// starts threads.
 ///

@@ -1,0 +1,203 @@
+package dev.raftd.server.sim;
+
+import dev.raftd.api.Evidence;
+import dev.raftd.api.StatusResponse;
+import dev.raftd.raft.Logger;
+import dev.raftd.raftpb.Message;
+import dev.raftd.raftpb.MessageType;
+import dev.raftd.raftpb.SnapshotMetadata;
+import dev.raftd.server.incarnation.Incarnation;
+import dev.raftd.server.incarnation.IncarnationHistory;
+import dev.raftd.server.incarnation.KnownPeers;
+import dev.raftd.server.incarnation.KnownPeers.HandshakeVerdict;
+import dev.raftd.server.membership.PeerProbe;
+import dev.raftd.server.repair.PeerState;
+import dev.raftd.server.repair.RepairAnswer;
+import dev.raftd.server.repair.RepairRequest;
+import dev.raftd.server.replica.Bootstrap;
+import dev.raftd.server.replica.Replica;
+import dev.raftd.server.replica.ReplicaConfig;
+import dev.raftd.server.replica.ReplicaTurns;
+import dev.raftd.server.replica.SnapshotFiles;
+import dev.raftd.server.replica.Transport;
+import dev.raftd.server.storage.DataDir;
+import dev.raftd.server.storage.Identity;
+import dev.raftd.server.storage.Recovery;
+import dev.raftd.server.storage.SmallFile;
+import dev.raftd.server.storage.StartRecord;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// A running member of the [RepairSimulation]: the daemon's replica, with a transport that passes whole messages to a URL.
+final class RepairMember implements Transport {
+    private static final long RECONNECT_NANOS = 1_000 * RunParameters.MILLIS;
+
+    final long id;
+    final RepairMachine machine;
+    final Replica replica;
+    final ReplicaTurns turns;
+    private final RepairWorld world;
+    private final long clusterId;
+    private final KnownPeers known;
+    private final SnapshotFiles snapshots;
+    private final Map<Long, Long> heardNanos = new TreeMap<>();
+    private Map<Long, String> peerUrls = Map.of();
+
+    RepairMember(RepairWorld world, RepairMachine machine, DataDir dir, Recovery.Recovered recovered, Bootstrap bootstrap) {
+        this.world = world;
+        this.machine = machine;
+        id = dir.identity().memberId();
+        clusterId = dir.identity().clusterId();
+        snapshots = new SnapshotFiles(recovered.snapshots());
+        StartRecord start = dir.start(world.random.nextLong(), world.random.nextLong());
+        SmallFile peers = dir.peers(KnownPeers.BYTES_MAX);
+        known = new KnownPeers(new IncarnationHistory(new Incarnation(start.directoryId(), start.startCount(), start.startId()), start.previous()),
+                peers.content(), peers::replace);
+        StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(id, machine.plan.name(), Identity.hex(clusterId), "sim",
+                new StatusResponse.Urls(machine.plan.peerUrl(), "http://client-" + machine.plan.name()), "memory");
+        ReplicaConfig.ReplicaTiming timing = new ReplicaConfig.ReplicaTiming(RepairWorld.TICK_MILLIS, RepairWorld.ELECTION_TICKS,
+                ticks -> ticks + world.random.below(ticks), world::wallClock);
+        replica = new Replica(new ReplicaConfig(self, timing, world.limits, world.random.nextLong(), Logger.SILENT), recovered, bootstrap,
+                new Replica.ReplicaEnvironment(_ -> this, task -> machine.after(RunParameters.MILLIS, task), RepairMember::fail,
+                        world.events::nowNanos, PeerProbe.NONE, () -> machine.after(0, () -> stopAfterRemoval(dir))));
+        turns = new ReplicaTurns(replica);
+        machine.after(0, this::tick);
+        machine.after(0, this::connect);
+    }
+
+    private static void fail(Throwable cause) {
+        throw cause instanceof SimDisk.Crash crash ? crash : new AssertionError("a member stops because of " + cause, cause);
+    }
+
+    private void stopAfterRemoval(DataDir dir) {
+        world.coverage.hit("copy of a replaced member stops");
+        dir.markRemoved();
+        machine.restart();
+    }
+
+    private void tick() {
+        work();
+        machine.after(Math.max(1, turns.nextTickNanos() - world.events.nowNanos()), this::tick);
+    }
+
+    /// Runs the loop and the log writer until both are idle.
+    void work() {
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = turns.loop(world.events.nowNanos());
+            hasMore |= turns.isWriterDue() && turns.write() == ReplicaTurns.WriterTurn.WORKED;
+        }
+        world.observe(this);
+    }
+
+    void state(long asker, Consumer<PeerState> reply) {
+        replica.acknowledgedIndex(asker, index -> reply
+                .accept(new PeerState(PeerState.Phase.RUNNING, clusterId, replica.membersNow().members(), known.of(asker), index)));
+        work();
+    }
+
+    void repair(RepairRequest request, Consumer<RepairAnswer> reply) {
+        replica.repair(request, RepairWorld.POLICY, answer -> {
+            world.answered(this, answer);
+            reply.accept(answer);
+        });
+        work();
+    }
+
+    /// Whether this member has stored the other one's current incarnation.
+    boolean knows(RepairMember other) {
+        return known.isStored(other.id, other.known.self().current());
+    }
+
+    boolean hasHeardSince(long peer, long nanos) {
+        return peer == id || heardNanos.getOrDefault(peer, Long.MIN_VALUE) >= nanos;
+    }
+
+    /// Members connect to each other even if they have no message to send.
+    private void connect() {
+        peerUrls.forEach((peer, url) -> {
+            if (peer != id) {
+                world.send(machine, url, to -> {
+                    var _ = isAccepted(to, peer);
+                });
+            }
+        });
+        machine.after(RECONNECT_NANOS, this::connect);
+    }
+
+    /// The handshake with the member at a URL.
+    private boolean isAccepted(RepairMachine to, long expectedId) {
+        RepairMember receiver = to.member();
+        if (receiver == null || receiver.id != expectedId || receiver.clusterId != clusterId) {
+            return false;
+        }
+        if (receiver.replica.isRemoved(id)) {
+            replica.removalConfirmedBy(expectedId);
+            return false;
+        }
+        HandshakeVerdict verdict = receiver.known.checkAndStore(id, known.self(), known.of(expectedId), receiver.replica::isRemoved);
+        boolean hasLostData = verdict == HandshakeVerdict.SENDER_DATA_MISSING || verdict == HandshakeVerdict.SENDER_DATA_ROLLED_BACK;
+        if (hasLostData && equals(machine.member())) {
+            machine.rolledBack();
+        }
+        return verdict == HandshakeVerdict.ACCEPTED;
+    }
+
+    @Override
+    public void members(Map<Long, String> urls) {
+        peerUrls = new TreeMap<>(urls);
+    }
+
+    @Override
+    public List<Evidence.Link> links() {
+        return List.of();
+    }
+
+    @Override
+    public void send(Message message) {
+        boolean isSnapshot = message.type() == MessageType.MSG_SNAP;
+        boolean[] hasArrived = {false};
+        world.send(machine, peerUrls.getOrDefault(message.to(), ""), to -> {
+            if (isAccepted(to, message.to())) {
+                RepairMember receiver = Objects.requireNonNull(to.member());
+                hasArrived[0] = (!isSnapshot || copySnapshot(message, receiver)) && receiver.replica.received(message);
+                receiver.heardNanos.put(id, world.events.nowNanos());
+                receiver.work();
+            }
+        });
+        machine.after(RepairWorld.DELAY_NANOS_MAX + 1, () -> {
+            if (isSnapshot) {
+                replica.snapshotSent(message.to(), hasArrived[0]);
+            } else if (!hasArrived[0]) {
+                replica.unreachable(message.to());
+            }
+        });
+    }
+
+    private boolean copySnapshot(Message message, RepairMember receiver) {
+        SnapshotMetadata metadata = Objects.requireNonNull(message.snapshot()).metadata();
+        try (Snapshots.SnapshotBytes source = equals(machine.member()) ? snapshots.openToSend(metadata) : null) {
+            if (source == null) {
+                return false;
+            }
+            try (Snapshots.Sink sink = receiver.snapshots.receive(metadata, source.sizeBytes())) {
+                ByteBuffer buffer = ByteBuffer.allocate(4096);
+                for (long offset = 0; source.read(buffer, offset); buffer.clear()) {
+                    offset += buffer.position();
+                    sink.write(buffer.flip());
+                }
+                sink.complete();
+            }
+            world.coverage.hit("snapshot sent");
+            return true;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package dev.raftd.server.sim;
+
+import dev.raftd.quorum.MajorityConfig;
+import dev.raftd.server.kv.MemberInfo;
+import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.repair.RepairAnswer;
+import dev.raftd.server.repair.RepairPlan;
+import dev.raftd.server.repair.RepairRules;
+import dev.raftd.server.repair.StartStep;
+import dev.raftd.server.replica.ReplicaConfig;
+import dev.raftd.server.storage.LogConfig;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/// The machines, network and clock of a [RepairSimulation], and the invariants that hold at every step.
+final class RepairWorld {
+    static final long TICK_MILLIS = 100;
+    static final int ELECTION_TICKS = 10;
+    static final long SECOND = 1_000 * RunParameters.MILLIS;
+    static final long DELAY_NANOS_MAX = 30 * RunParameters.MILLIS;
+    static final LogConfig LOG = new LogConfig(32 << 10, 1 << 20, 0, 0, 0);
+    static final RepairRules.RepairPolicy POLICY = new RepairRules.RepairPolicy("token", 3);
+    /// An election timeout, and the two ticks by which the member's view of time may differ.
+    private static final long HEALTHY_NANOS = (ELECTION_TICKS + 2) * TICK_MILLIS * RunParameters.MILLIS;
+
+    /// Ends a run.
+    static final class BrokenInvariant extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        final String invariant;
+
+        BrokenInvariant(String invariant, String detail) {
+            super(detail);
+            this.invariant = invariant;
+        }
+    }
+
+    /// When an id first appeared in a store.
+    private record Admission(String peerUrl, long nanos, Instant time) {}
+
+    final EventQueue events = new EventQueue();
+    final Coverage coverage = new Coverage();
+    final SeededRandom random;
+    final ReplicaConfig.ReplicaLimits limits;
+    final List<RepairMachine> machines = new ArrayList<>();
+    /// Peer URLs of the machines on one side of a partition.
+    final Set<String> separated = new TreeSet<>();
+    private final int founderCount;
+    private final Set<Long> startedIds = new TreeSet<>();
+    private final Map<Long, Admission> admissions = new TreeMap<>();
+    private final Map<Long, Long> hashes = new TreeMap<>();
+    private int lossPercent;
+    private long skippedSeconds = 1_800_000_000;
+
+    RepairWorld(long seed) {
+        random = new SeededRandom(seed);
+        founderCount = random.pick(List.of(3, 3, 5));
+        ReplicaConfig.ReplicaLimits usual = ReplicaConfig.ReplicaLimits.DEFAULT;
+        limits = new ReplicaConfig.ReplicaLimits(usual.requestTimeoutTicks(), usual.waitingMax(),
+                random.percent(50) ? usual.compaction() : new ReplicaConfig.Compaction(16 << 10, 5), usual.promoteLagMax(),
+                new ReplicaConfig.KeptReadys(1, 0), usual.flow(), usual.stalledMillis());
+        for (int i = 0; i < founderCount; i++) {
+            var _ = addMachine(founderCount);
+        }
+    }
+
+    /// @param listed number of members in the machine's options
+    RepairMachine addMachine(int listed) {
+        machines.add(new RepairMachine(this, plan(machines.size() + 1, listed)));
+        return machines.getLast();
+    }
+
+    /// Lists all machines in the options of each, as an operator must after the cluster has grown.
+    void updateLists() {
+        for (int i = 0; i < machines.size(); i++) {
+            machines.get(i).plan = plan(i + 1, machines.size());
+        }
+    }
+
+    private static RepairPlan plan(int number, int listed) {
+        List<String> others = IntStream.rangeClosed(1, listed).filter(n -> n != number).mapToObj(SimProcess::url).toList();
+        // the id of a cluster depends on the list of its founders
+        return new RepairPlan("m" + number, SimProcess.url(number), others, POLICY.token(), number, listed);
+    }
+
+    SortedMap<Long, String> founders() {
+        SortedMap<Long, String> urls = new TreeMap<>();
+        machines.subList(0, founderCount).forEach(machine -> urls.put(machine.plan.founderId(), machine.plan.peerUrl()));
+        return urls;
+    }
+
+    List<RepairMember> running() {
+        return machines.stream().map(RepairMachine::member).filter(Objects::nonNull).toList();
+    }
+
+    Instant wallClock() {
+        return Instant.ofEpochSecond(skippedSeconds, events.nowNanos());
+    }
+
+    /// Advances the wall clock, so that earlier repairs no longer count for the limit.
+    void skipAnHour() {
+        skippedSeconds += RepairRules.LIMIT_PERIOD_SECONDS;
+    }
+
+    void loseMessages(int percent) {
+        lossPercent = percent;
+    }
+
+    boolean isConnected(RepairMachine a, RepairMachine b) {
+        return separated.contains(a.plan.peerUrl()) == separated.contains(b.plan.peerUrl());
+    }
+
+    /// Runs `arrival` on the machine at a URL after a delay, unless the message is lost.
+    void send(RepairMachine from, String url, Consumer<RepairMachine> arrival) {
+        for (RepairMachine to : machines) {
+            if (to.plan.peerUrl().equals(url) && isConnected(from, to) && !random.percent(lossPercent)) {
+                to.after(random.scaled(100_000, DELAY_NANOS_MAX), () -> arrival.accept(to));
+            }
+        }
+    }
+
+    static void check(boolean holds, String invariant, String detail) {
+        if (!holds) {
+            throw new BrokenInvariant(invariant, detail);
+        }
+    }
+
+    /// A second start of an id on a new directory would forget votes and entries. For a founder, it would also create a second cluster.
+    void started(RepairMachine machine, StartStep.RunMember run, boolean isNewDirectory) {
+        coverage.hit("start: " + run.kind());
+        check(startedIds.add(run.id()) || !isNewDirectory, "ID_REUSED",
+                machine.plan.name() + " starts as " + run + " on an empty volume, but that id has run before");
+        check(run.clusterId() == founderCount, "SECOND_CLUSTER", machine.plan.name() + " starts as " + run);
+    }
+
+    void answered(RepairMember leader, RepairAnswer answer) {
+        coverage.hit("answer: " + answer.verdict());
+        if (answer.verdict() == RepairAnswer.Verdict.OFFERED) {
+            List<Long> voters = leader.turns.conf().voters();
+            long healthy = voters.stream().filter(id -> leader.hasHeardSince(id, events.nowNanos() - HEALTHY_NANOS)).count();
+            check(healthy >= MajorityConfig.quorum(voters.size()), "HEALTHY_QUORUM",
+                    "the leader begins a repair with " + healthy + " healthy voters of " + voters.size());
+        }
+    }
+
+    void observe(RepairMember member) {
+        StoreState store = member.turns.store();
+        events.note(store.hash());
+        check(hashes.computeIfAbsent(store.appliedIndex(), _ -> store.hash()) == store.hash(), "SAME_STORE",
+                "two members have different stores at index " + store.appliedIndex());
+        for (MemberInfo info : store.members().values()) {
+            if (info.id() > founderCount && !admissions.containsKey(info.id())) {
+                admitted(info, store);
+            }
+        }
+    }
+
+    private void admitted(MemberInfo added, StoreState store) {
+        for (MemberInfo other : store.members().values()) {
+            Admission earlier = admissions.get(other.id());
+            if (earlier != null && other.plannedRole().willBePromoted()) {
+                check(events.nowNanos() - earlier.nanos >= RepairRules.ABANDONED_MILLIS * RunParameters.MILLIS - SECOND, "ONE_AT_A_TIME",
+                        added.peerUrl() + " is admitted while " + other.peerUrl() + " is catching up");
+                coverage.hit("silent learner ignored");
+            }
+        }
+        admissions.put(added.id(), new Admission(added.peerUrl(), events.nowNanos(), wallClock()));
+    }
+
+    /// Number of new ids that a machine has received since a time of the wall clock.
+    long admissionsSince(RepairMachine machine, Instant time) {
+        return admissions.values().stream().filter(a -> a.peerUrl.equals(machine.plan.peerUrl()) && !a.time.isBefore(time)).count();
+    }
+}
