@@ -32,7 +32,7 @@ public final class WaitingMembers {
         if (causes.isEmpty()) {
             throw new IllegalArgumentException("no member answered");
         }
-        return new Diagnosis(0, "the members that answered have no usable data, and wait", false, List.of(), List.of(), causes, silent);
+        return new Diagnosis(0, "the members that answered have no usable data, and wait", false, List.of(), List.of(), causes, List.of());
     }
 
     /// Puts a lost majority first, and replaces the symptoms of each waiting member with its own reason.
@@ -45,7 +45,9 @@ public final class WaitingMembers {
         List<Long> explained = silent.stream().filter(member -> isWaiting(member.detail().replaceFirst("(?s): .*", "")))
                 .map(SilentMember::id).toList();
         diagnosis.causes().stream().filter(cause -> cause.member() == 0 || !explained.contains(cause.member())).forEach(all::add);
-        all.removeIf(cause -> cause.code() == CauseCode.NOTHING_WAITS);
+        // the silent members cannot have a leader of their own if they have lost their data
+        boolean isMajorityLost = all.stream().anyMatch(cause -> cause.code() == CauseCode.MAJORITY_LOST);
+        all.removeIf(cause -> cause.code() == CauseCode.NOTHING_WAITS || (isMajorityLost && cause.code() == CauseCode.ISOLATED));
         all.addAll((int) all.stream().takeWhile(cause -> cause.code().compareTo(CauseCode.REPAIR_WAITING) < 0).count(), waiting);
         return diagnosis.withCauses(false, all);
     }

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class SelfRepairIT {
     private static final String READY = "ready to serve client requests";
+    /// An answer that arrives too late costs an id.
+    private static final String LIMIT = "--self-repair-limit=20";
 
     @TempDir
     private Path dir;
@@ -120,8 +122,7 @@ class SelfRepairIT {
         loseVolume(three);
         two.start();
         three.start();
-        await("why to report the lost majority", () -> ctl("why").out().contains("majority_lost: "));
-        assertThat(ctl("why").out()).contains("raftd restore");
+        await("why to report the lost majority", () -> ctl("why").out().matches("(?s).*cause +majority_lost: .*next .*raftd restore.*"));
         assertThat(data(two).resolve("identity")).doesNotExist();
         assertThat(data(three).resolve("identity")).doesNotExist();
 
@@ -139,13 +140,13 @@ class SelfRepairIT {
 
     private List<String> startCommand(int n, int size) {
         String peers = IntStream.rangeClosed(1, size).mapToObj(i -> i + "=" + peerUrl("http", i)).collect(Collectors.joining(","));
-        return Dist.command("raftd", "start", "--self-repair", "--id", Integer.toString(n), "--peers", peers, "--listen-client",
+        return Dist.command("raftd", "start", "--self-repair", LIMIT, "--id", Integer.toString(n), "--peers", peers, "--listen-client",
                 clientUrl("http", n), "--data-dir", dir.resolve("data-" + n).toString(), "--segment-size", "64KiB", "--reserve-size", "0B");
     }
 
     private List<String> etcdCommand(int n) {
         String peers = IntStream.rangeClosed(1, 3).mapToObj(i -> "m" + i + "=" + peerUrl("https", i)).collect(Collectors.joining(","));
-        return Dist.command("raftd", "etcd", "--self-repair", "--name", "m" + n, "--initial-cluster", peers, "--listen-peer-urls",
+        return Dist.command("raftd", "etcd", "--self-repair", LIMIT, "--name", "m" + n, "--initial-cluster", peers, "--listen-peer-urls",
                 peerUrl("https", n), "--listen-client-urls", clientUrl("https", n), "--data-dir", dir.resolve("data-" + n).toString(),
                 "--wait-cluster-ready-timeout=0s", "--client-cert-auth", "--cert-file", pki("m.crt"), "--key-file", pki("m.key"),
                 "--trusted-ca-file", pki("ca.crt"), "--peer-client-cert-auth", "--peer-cert-file", pki("m.crt"), "--peer-key-file",

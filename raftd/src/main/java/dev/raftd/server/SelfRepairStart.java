@@ -168,7 +168,7 @@ final class SelfRepairStart {
             return "a running member that is not listed connects to this one, so a cluster exists; list all its members, or stop it";
         }
         if (ports == null || ports.quietMillis() < QUIET_MILLIS) {
-            return "listening for members of an existing cluster";
+            return "it first listens for members of an existing cluster";
         }
         return null;
     }

@@ -15,7 +15,7 @@ public final class RepairFiles {
     public static final int COPIES = 2;
     private static final String NOTE = "self-repair";
     private static final String COPY = "set-aside-";
-    private static final Pattern FORMAT = Pattern.compile("raftd self-repair, format ([2-9]|\\d{2,9})\n");
+    private static final Pattern FORMAT = Pattern.compile("raftd self-repair, format ([2-9]|\\d{2,9})\\b");
 
     private final Disk root;
 

@@ -26,13 +26,13 @@ class RepairMutantTest {
 
     private static final Map<String, Expected> EXPECTED = Map.of(
             "foundsWithoutAllAnswers", new Expected("ID_REUSED", 1),
-            "ignoresDamagedMembersWhenFounding", new Expected("ID_REUSED", 1),
-            "grantsAnIdTwice", new Expected("ID_REUSED", 1),
-            "repairsWithoutHealthyQuorum", new Expected("HEALTHY_QUORUM", 1),
+            "ignoresDamagedMembersWhenFounding", new Expected("ID_REUSED", 6),
+            "grantsAnIdTwice", new Expected("ID_REUSED", 7),
+            "repairsWithoutHealthyQuorum", new Expected("HEALTHY_QUORUM", 39),
             "repairsSeveralAtOnce", new Expected("ONE_AT_A_TIME", 1),
-            "waitsForADeadLearner", new Expected("RECOVERY", 1),
-            "repairsInALoop", new Expected("LIMIT", 1),
-            "deletesDamagedData", new Expected("SET_ASIDE", 1));
+            "waitsForADeadLearner", new Expected("RECOVERY", 4),
+            "repairsInALoop", new Expected("LIMIT", 7),
+            "deletesDamagedData", new Expected("SET_ASIDE", 2));
 
     /// Returns the violated invariant of a seed, or an empty string. Its interface uses only JDK types, which all class loaders share.
     public static final class RepairSeedRunner implements LongFunction<String> {

@@ -13,6 +13,8 @@ import dev.raftd.server.repair.StartStep.StartKind;
 import dev.raftd.server.sim.SimDisk;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
+import dev.raftd.server.storage.LogConfig;
+import dev.raftd.server.storage.Recovery;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -51,9 +53,11 @@ class SelfRepairTest {
         repair = new SelfRepair(PLAN, disk);
     }
 
-    private void storeDamagedData() {
-        DataDir.open(disk, new Identity(2, CLUSTER)).close();
-        disk.subdirectory("wal").replace("segment", new byte[]{7});
+    private void storeDamagedData() throws IOException {
+        try (DataDir dir = DataDir.open(disk, new Identity(2, CLUSTER))) {
+            Recovery.open(dir, new LogConfig(4096, 1 << 20, 0, 0, 0)).log().close();
+        }
+        ((SimDisk) disk.directory("wal")).replace("segment", new byte[]{7});
         repair.damaged();
     }
 
@@ -84,14 +88,14 @@ class SelfRepairTest {
     }
 
     @Test
-    void dataOfAnotherClusterIsNotSetAside() {
+    void dataOfAnotherClusterIsNotSetAside() throws IOException {
         storeDamagedData();
         assertThat(round(Map.of(ONE, ledByOne(43))).toString()).contains("the data directory belongs to cluster 000000000000002a");
         assertThat(disk.contents()).containsKeys("identity", "wal/segment");
     }
 
     @Test
-    void aMemberThatAnOperatorRemovedStaysRemoved() {
+    void aMemberThatAnOperatorRemovedStaysRemoved() throws IOException {
         storeDamagedData();
         AskLeader ask = (AskLeader) round(Map.of(ONE, ledByOne(CLUSTER)));
         assertThat(repair.answered(ask, new RepairAnswer(Verdict.REMOVED, 2, ""))).isEqualTo(new StartStep.StayRemoved(2));
@@ -99,7 +103,7 @@ class SelfRepairTest {
     }
 
     @Test
-    void oldDataSurvivesAPowerCutAtEveryStepOfItsMove() {
+    void oldDataSurvivesAPowerCutAtEveryStepOfItsMove() throws IOException {
         storeDamagedData();
         SimDisk before = disk;
         boolean wasCut = true;
@@ -123,7 +127,7 @@ class SelfRepairTest {
     }
 
     @Test
-    void theOldestAndTheNewestCopyAreKept() {
+    void theOldestAndTheNewestCopyAreKept() throws IOException {
         for (byte copy = 1; copy <= 3; copy++) {
             storeDamagedData();
             disk.subdirectory("wal").replace("segment", new byte[]{copy});

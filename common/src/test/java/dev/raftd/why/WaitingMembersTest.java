@@ -1,0 +1,35 @@
+package dev.raftd.why;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.why.ClusterEvidence.SilentMember;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WaitingMembersTest {
+    private static SilentMember silent(long id, String detail) {
+        return new SilentMember(id, "http://client" + id, SilentMember.FailureKind.NO_ANSWER, detail);
+    }
+
+    private static Diagnosis with(Cause... causes) {
+        return new Diagnosis(0, "no leader", false, List.of(), List.of(), List.of(causes), List.of());
+    }
+
+    @Test
+    void aWaitingMemberGivesItsOwnReason() {
+        Diagnosis diagnosis = WaitingMembers.addTo(with(Cause.of(CauseCode.UNREACHABLE, 2, "member 2 is unreachable", "")),
+                List.of(silent(2, "repair_waiting: the limit is reached")), true);
+        assertThat(diagnosis.causes()).extracting(Cause::code).containsExactly(CauseCode.REPAIR_WAITING);
+        assertThat(diagnosis.first().member()).isEqualTo(2);
+        assertThat(diagnosis.first().toString()).contains("the limit is reached");
+    }
+
+    @Test
+    void aLostMajorityIsReportedOnceAndOnlyWithoutALeader() {
+        List<SilentMember> lost = List.of(silent(2, "majority_lost: 2 of 3"), silent(3, "majority_lost: 2 of 3"));
+        Diagnosis isolated = with(Cause.of(CauseCode.ISOLATED, 0, "no majority is reachable", ""));
+        assertThat(WaitingMembers.addTo(isolated, lost, false).causes()).extracting(Cause::code).containsExactly(CauseCode.MAJORITY_LOST);
+        assertThat(WaitingMembers.addTo(isolated, lost, true)).isEqualTo(isolated);
+        assertThat(WaitingMembers.alone(lost).causes()).extracting(Cause::code).containsExactly(CauseCode.MAJORITY_LOST);
+    }
+}
