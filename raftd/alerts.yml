@@ -117,6 +117,22 @@ groups:
           summary: "A certificate in {{ $labels.option }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           next: "Renew it and replace the file; the member reloads it."
           cause: "certificate_expiring; 'raftctl why --explain certificate_expiring' explains it"
+      - alert: RaftdBackupBehind
+        expr: raftd_backup_lag_seconds > 60
+        for: 1m
+        labels: {severity: warning, why: backup_behind}
+        annotations:
+          summary: "The backup of {{ $labels.job }} is {{ $value | humanizeDuration }} behind"
+          next: "Run 'raftctl status' to see why the target does not accept the changes."
+          cause: "backup_behind; 'raftctl why --explain backup_behind' explains it"
+      - alert: RaftdBackupFails
+        expr: raftd_backup_failing == 1
+        for: 3m
+        labels: {severity: warning, why: backup_behind}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write to the archive, or cannot delete its old files"
+          next: "Run 'raftctl status' to see the error."
+          cause: "backup_behind; 'raftctl why --explain backup_behind' explains it"
       - alert: RaftdAlarm
         expr: raftd_alarm{code!~"store_full|no_space"} == 1
         labels: {severity: page, why: alarm}

@@ -1,5 +1,6 @@
 package dev.raftd.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,9 +12,18 @@ import org.jspecify.annotations.Nullable;
 /// @param readySeq sequence number of the last Ready
 /// @param format   null if the member runs a release without format levels
 /// @param capacity null if the member runs a release that keeps its whole store in memory
+/// @param backup   null without `--backup-to`
 public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped RaftState raft, RaftLogStatus log, ConfigStatus config,
         List<PeerStatus> peers, StoreStatus store, DiskStatus disk, List<Alarm> alarms, long readySeq, long uptimeMillis,
-        ActivityStatus activity, @Nullable FormatStatus format, @Nullable Capacity capacity) {
+        ActivityStatus activity, @Nullable FormatStatus format, @Nullable Capacity capacity,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable BackupStatus backup) {
+    /// A status without a backup.
+    public StatusResponse(MemberIdentity self, RaftState raft, RaftLogStatus log, ConfigStatus config, List<PeerStatus> peers,
+            StoreStatus store, DiskStatus disk, List<Alarm> alarms, long readySeq, long uptimeMillis, ActivityStatus activity,
+            @Nullable FormatStatus format, @Nullable Capacity capacity) {
+        this(self, raft, log, config, peers, store, disk, alarms, readySeq, uptimeMillis, activity, format, capacity, null);
+    }
+
     /// A status without the capacity.
     public StatusResponse(MemberIdentity self, RaftState raft, RaftLogStatus log, ConfigStatus config, List<PeerStatus> peers,
             StoreStatus store, DiskStatus disk, List<Alarm> alarms, long readySeq, long uptimeMillis, ActivityStatus activity,

@@ -3,6 +3,10 @@ package dev.raftd.server;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.IncidentsResponse.Incident;
 import dev.raftd.server.admin.ArchiveEndpoint;
+import dev.raftd.server.archive.ArchiveMetrics;
+import dev.raftd.server.archive.ArchiveSettings;
+import dev.raftd.server.archive.ArchiveThreads;
+import dev.raftd.server.archive.Archiver;
 import dev.raftd.server.audit.AuditLog;
 import dev.raftd.server.etcd.EtcdServices;
 import dev.raftd.server.gate.Gate;
@@ -92,6 +96,7 @@ public final class Raftd {
     private final ClientServer clients;
     private final ReplicaThreads threads;
     private final HistoryFiles historyFiles;
+    private final @Nullable ArchiveThreads archiving;
     private final ExecutorService watchExecutor = Executors
             .newSingleThreadExecutor(Thread.ofPlatform().daemon().name("watches").factory());
     private final ScheduledExecutorService timer = Executors
@@ -218,6 +223,10 @@ public final class Raftd {
             ProcessMetrics.register(registry);
             warnAboutTheEnvironment(indexBytes(replica));
             replica.inspection().exportTo(registry);
+            ArchiveSettings archive = config.storage().archive();
+            archiving = archive == null
+                    ? null
+                    : archiving(new ArchivedReplica(identity.clusterId(), replica, recovered, knownPeers).archiver(archive), replica, registry);
             transport.serve(clients);
             addresses.selfSign(disk);
             addresses.listen(transport, clients);
@@ -240,6 +249,9 @@ public final class Raftd {
             if (recordings != null) {
                 recordings.start();
             }
+            if (archiving != null) {
+                archiving.start();
+            }
             scheduleHashChecks(replica);
             if (repair != null) {
                 checks.scheduleWithFixedDelay(new RepeatedTask("the check of the log", () -> repair.checkLog(replica, identity, exit)), 1,
@@ -255,6 +267,12 @@ public final class Raftd {
             HeapWarning.start(() -> indexBytes(replica), sentence -> notifyPeers(CauseCode.MEMORY_SHORT.toString(), sentence));
             opened.keep();
         }
+    }
+
+    private static ArchiveThreads archiving(Archiver archiver, Replica replica, PrometheusRegistry registry) {
+        ArchiveMetrics.register(archiver::status, registry);
+        replica.inspection().reportBackup(archiver::status);
+        return new ArchiveThreads(archiver);
     }
 
     private void monitor(MemberTls tls, boolean isPeerPortSecure, Replica replica, PrometheusRegistry registry) {
@@ -397,6 +415,9 @@ public final class Raftd {
             checks.shutdownNow();
             saves.shutdown();
             timer.shutdownNow();
+            if (archiving != null) {
+                archiving.close();
+            }
             threads.close();
             if (recordings != null) {
                 recordings.close();

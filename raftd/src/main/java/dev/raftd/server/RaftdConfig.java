@@ -1,5 +1,6 @@
 package dev.raftd.server;
 
+import dev.raftd.server.archive.ArchiveSettings;
 import dev.raftd.server.audit.AuditConfig;
 import dev.raftd.server.auth.AuthConfig;
 import dev.raftd.server.etcd.EtcdServices;
@@ -65,7 +66,14 @@ public record RaftdConfig(long id, String name, ClusterOptions cluster, Addresse
     }
 
     /// The data directory and its contents.
-    public record StorageOptions(Path dataDir, Tuning tuning, RetentionConfig history, ReplicaConfig.Features features) {}
+    ///
+    /// @param archive null without a continuous backup
+    public record StorageOptions(Path dataDir, Tuning tuning, RetentionConfig history, ReplicaConfig.Features features,
+            @Nullable ArchiveSettings archive) {
+        public StorageOptions(Path dataDir, Tuning tuning, RetentionConfig history, ReplicaConfig.Features features) {
+            this(dataDir, tuning, history, features, null);
+        }
+    }
 
     /// @param connections limits on concurrent client connections
     /// @param hosts       additional host names that the Host header may contain; `*` for any
@@ -155,6 +163,12 @@ public record RaftdConfig(long id, String name, ClusterOptions cluster, Addresse
     /// A copy with other TLS options.
     public RaftdConfig withTls(TlsSettings.BothPorts settings) {
         return new RaftdConfig(id, name, cluster, addresses, timing, storage, recording, clients, settings);
+    }
+
+    /// A copy with a continuous backup.
+    public RaftdConfig withArchive(ArchiveSettings archive) {
+        return new RaftdConfig(id, name, cluster, addresses, timing,
+                new StorageOptions(storage.dataDir, storage.tuning, storage.history, storage.features, archive), recording, clients, tls);
     }
 
     /// Reads the keys and certificates.

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,16 @@ public record ArchiveCatalog(long clusterId, List<ArchivedSnapshot> snapshots, L
         List<CompletionMark> marks = list(target, ArchiveNames.COMPLETE, "", CompletionMark::parse);
         List<ArchivedSnapshot> snapshots = list(target, ArchiveNames.SNAPSHOTS, "", ArchivedSnapshot::parse);
         List<ArchivedChunk> chunks = list(target, ArchiveNames.CHANGES, "", ArchivedChunk::parse);
-        return of(owner.clusterId(), snapshots, chunks, marks, list(target, ArchiveNames.GAPS, "", ArchiveGap::parse));
+        List<ArchiveGap> recorded = list(target, ArchiveNames.GAPS, "", ArchiveGap::parse);
+        ArchiveCatalog catalog = of(owner.clusterId(), snapshots, chunks, marks, recorded);
+        if (chunks.isEmpty() || catalog.gaps.stream().allMatch(ArchiveGap::isRecorded)) {
+            return catalog;
+        }
+        // A listing can miss a file that is created meanwhile and still show a later one. Retention may also have deleted files.
+        long lastIndex = chunks.getLast().lastIndex();
+        chunks = list(target, ArchiveNames.CHANGES, "", ArchivedChunk::parse).stream().filter(c -> c.lastIndex() <= lastIndex).toList();
+        Set<ArchivedSnapshot> remaining = Set.copyOf(list(target, ArchiveNames.SNAPSHOTS, "", ArchivedSnapshot::parse));
+        return of(owner.clusterId(), snapshots.stream().filter(remaining::contains).toList(), chunks, marks, recorded);
     }
 
     static <T> List<T> list(ArchiveTarget target, String folder, String after, Function<StoredFile, @Nullable T> parser)

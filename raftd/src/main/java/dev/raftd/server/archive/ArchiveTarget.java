@@ -33,6 +33,9 @@ public interface ArchiveTarget extends AutoCloseable {
         return create(name, content.length, new ByteArrayInputStream(content));
     }
 
+    /// Prepares the place for a new archive.
+    default void createRoot() throws IOException {}
+
     /// Deletes a file if it exists.
     void delete(String name) throws IOException;
 

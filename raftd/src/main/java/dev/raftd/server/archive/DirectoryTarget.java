@@ -34,6 +34,7 @@ public final class DirectoryTarget implements ArchiveTarget {
 
     private final Path root;
     private final int pageFiles;
+    private volatile boolean hasHeldArchive;
 
     /// Does not access the directory.
     public DirectoryTarget(Path root) {
@@ -97,11 +98,26 @@ public final class DirectoryTarget implements ArchiveTarget {
     @Override
     public InputStream read(String name) throws IOException {
         try {
-            return Files.newInputStream(root.resolve(name));
+            InputStream in = Files.newInputStream(root.resolve(name));
+            hasHeldArchive = true;
+            return in;
         } catch (NoSuchFileException e) {
             throw new NoSuchFileException(location() + "/" + name, null, "the file does not exist");
         } catch (IOException e) {
             throw failure("read", name, e);
+        }
+    }
+
+    /// A directory that has vanished is not created again, because its volume may come back.
+    @Override
+    public void createRoot() throws IOException {
+        try {
+            if (!hasHeldArchive) {
+                createDirectory(root, true);
+                hasHeldArchive = true;
+            }
+        } catch (IOException e) {
+            throw failure("create", "", e);
         }
     }
 
@@ -110,8 +126,11 @@ public final class DirectoryTarget implements ArchiveTarget {
         Path file = root.resolve(name);
         Path folder = Objects.requireNonNull(file.getParent());
         try {
-            // A folder is not created in a missing root, which may be a volume that was unmounted.
-            createDirectory(folder, folder.equals(root));
+            if (folder.equals(root)) {
+                createRoot();
+            } else {
+                createDirectory(folder, false);
+            }
             Path unfinished = Files.createTempFile(folder, UNFINISHED_PREFIX, "");
             boolean isCreated;
             try {
@@ -212,7 +231,7 @@ public final class DirectoryTarget implements ArchiveTarget {
     private IOException failure(String verb, String name, IOException e) {
         String reason = switch (e) {
             case AccessDeniedException _ -> "permission denied; give the user of this process access to the directory";
-            case NoSuchFileException _ -> "the directory does not exist; check that its volume is mounted";
+            case NoSuchFileException _ -> "the directory does not exist; check that its volume is mounted, or create it";
             case NotDirectoryException file -> file.getFile() + " is not a directory";
             case FileSystemException system when system.getReason() != null -> system.getReason();
             default -> String.valueOf(e.getMessage());

@@ -10,7 +10,7 @@
 /// ## The files, format 1
 ///
 ///     owner                                                     text: the format, the cluster id, a random id of the archive
-///     members/DIRECTORY                                         empty: the id of a data directory of the cluster
+///     members/ARCHIVE-DIRECTORY                                 empty: the ids of the archive and of a member's data directory
 ///     snapshots/INDEX-TERM-REVISION-HASH-EARLIEST-LATEST.snap   a regular snapshot file
 ///     changes/LAST-FIRST-REVISION-HASH-EARLIEST-LATEST.chunk    the committed entries FIRST to LAST; see `ChunkFormat`
 ///     complete/INDEX-TIME                                       empty: no entry after INDEX was committed before TIME

@@ -220,6 +220,9 @@ final class EtcdCommand implements Callable<Integer> {
     @Mixin
     private RepairOptions repair = new RepairOptions();
 
+    @Mixin
+    private BackupOptions backup = new BackupOptions();
+
     private Map<String, String> environment;
     private final List<String> ignored = new ArrayList<>();
     private final Map<String, String> flags = new LinkedHashMap<>();
@@ -324,7 +327,8 @@ final class EtcdCommand implements Callable<Integer> {
         long id = stored != null ? stored.memberId() : isJoining() && !repair.isEnabled() ? joiningId(initial) : initial.id(name);
 
         RaftdConfig.Addresses addresses = new RaftdConfig.Addresses(clients.getFirst(), advertised.getFirst(), peers.getFirst());
-        RaftdConfig config = startCommand(id, data, initial, addresses).config().withTls(tls.settings()).forEtcd(name, addresses,
+        RaftdConfig common = backup.addTo(startCommand(id, data, initial, addresses).config(), environment);
+        RaftdConfig config = common.withTls(tls.settings()).forEtcd(name, addresses,
                 new RaftdConfig.EtcdOptions(new RaftdConfig.ExtraAddresses(clients.subList(1, clients.size()), metricsAddresses(),
                         peers.subList(1, peers.size()), advertised.stream().skip(1).map(Address::url).toList()), Set.copyOf(origins),
                         !noFsync,

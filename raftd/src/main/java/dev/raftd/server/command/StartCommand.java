@@ -221,6 +221,9 @@ final class StartCommand implements Callable<Integer> {
     private RepairOptions repair = new RepairOptions();
 
     @Mixin
+    private BackupOptions backup = new BackupOptions();
+
+    @Mixin
     private LogOptions log = new LogOptions();
 
     private final StartSources sources;
@@ -313,7 +316,7 @@ final class StartCommand implements Callable<Integer> {
         RaftdConfig.Tuning tuning = new RaftdConfig.Tuning(snapshotLogBytes, retainEntries,
                 new RaftdConfig.LogSizes(segmentSizeBytes, cache, reserveSizeBytes), scrubBytesPerSecond, snapshotBytesPerSecond,
                 journeyEntries, snapshotEvery == null ? 0 : snapshotEvery);
-        return new RaftdConfig(self, memberName(self), new RaftdConfig.ClusterOptions(members, parseAll("--join", join), clusterToken),
+        RaftdConfig config = new RaftdConfig(self, memberName(self), new RaftdConfig.ClusterOptions(members, parseAll("--join", join), clusterToken),
                 new RaftdConfig.Addresses(client, advertised, peer),
                 new RaftdConfig.Timing(heartbeat, election, requestTimeout, hashCheck),
                 new RaftdConfig.StorageOptions(parseDataDir(self), tuning, retention(parseDataDir(self)), features()), recording(),
@@ -323,6 +326,7 @@ final class StartCommand implements Callable<Integer> {
                                 peerAddresses.subList(1, peerAddresses.size())),
                         auth.config()),
                 tls.settings());
+        return backup.addTo(config, sources.environment());
     }
 
     private String memberName(long self) throws UsageException {

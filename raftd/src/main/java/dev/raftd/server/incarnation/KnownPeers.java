@@ -4,9 +4,12 @@ import dev.raftd.server.incarnation.Incarnation.Loss;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The latest known incarnation of each other member.
@@ -56,6 +59,12 @@ public final class KnownPeers {
     /// The known incarnation of a member, which this member sends in its handshake.
     public @Nullable Incarnation of(long member) {
         return incarnations.get(member);
+    }
+
+    /// The ids of the known data directories, including this member's.
+    public Set<Long> directoryIds() {
+        return Stream.concat(Stream.of(self.current()), incarnations.values().stream()).map(Incarnation::directoryId)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /// Decides whether to accept a sender's messages. If both sides seem to have lost data, this member reports its own loss, because what

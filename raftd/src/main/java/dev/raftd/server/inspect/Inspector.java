@@ -2,6 +2,7 @@ package dev.raftd.server.inspect;
 
 import dev.raftd.InvariantError;
 import dev.raftd.MemberIds;
+import dev.raftd.api.BackupStatus;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.IncidentsResponse.Incident;
@@ -251,6 +252,11 @@ public final class Inspector implements Inspection {
     @Override
     public AutoCloseable followReadys(Consumer<ReadyTrace> consumer) {
         return instruments.readys().follow(consumer);
+    }
+
+    /// Adds the continuous backup to the member's status. The supplier must not block.
+    public void reportBackup(Supplier<@Nullable BackupStatus> backup) {
+        statusReporter.reportBackup(backup);
     }
 
     /// Adds the member's certificates and failed handshakes to its evidence. The supplier must not block.

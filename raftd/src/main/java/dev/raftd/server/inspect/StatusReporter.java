@@ -1,5 +1,6 @@
 package dev.raftd.server.inspect;
 
+import dev.raftd.api.BackupStatus;
 import dev.raftd.api.StatusResponse.ActivityStatus;
 import dev.raftd.api.StatusResponse.ConfigStatus;
 import dev.raftd.api.StatusResponse.DiskTotals;
@@ -22,6 +23,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Creates a member's status from its published state and the state of its core.
 final class StatusReporter {
@@ -30,6 +33,7 @@ final class StatusReporter {
     private final LogReader log;
     private final LongSupplier nanoTime;
     private final long startNanos;
+    private volatile Supplier<@Nullable BackupStatus> backup = () -> null;
 
     StatusReporter(StatusResponse.MemberIdentity self, Instruments instruments, LogReader log, LongSupplier nanoTime) {
         this.self = self;
@@ -37,6 +41,10 @@ final class StatusReporter {
         this.log = log;
         this.nanoTime = nanoTime;
         startNanos = nanoTime.getAsLong();
+    }
+
+    void reportBackup(Supplier<@Nullable BackupStatus> status) {
+        backup = status;
     }
 
     /// Called on the raft loop.
@@ -53,7 +61,8 @@ final class StatusReporter {
                 log.status(status.log()),
                 config, peers, store(seen), seen.disk().status(), instruments.alarms().list(),
                 instruments.readys().seq(), (now - startNanos) / 1_000_000, activity(seen, raft.uncommittedBytes(), now),
-                new StatusResponse.FormatStatus(seen.view().store().level(), seen.peers().announcedLevel()), seen.capacity());
+                new StatusResponse.FormatStatus(seen.view().store().level(), seen.peers().announcedLevel()), seen.capacity(),
+                backup.get());
     }
 
     private static StoreStatus store(Observation seen) {

@@ -99,6 +99,7 @@ final class ReadyProcessor implements ReadyHandler {
     private final RemovalShutdown removalShutdown;
     private final Map<Long, String> bootstrapPeerUrls;
     private boolean diskFull;
+    private @Nullable CommitClock commitClock;
     /// The error with which all requests are rejected; null while this member serves them.
     private @Nullable ErrorCode closed;
 
@@ -138,6 +139,10 @@ final class ReadyProcessor implements ReadyHandler {
             removalShutdown.removed(0);
             logRemoval();
         }
+    }
+
+    void listen(CommitListener listener) {
+        commitClock = new CommitClock(listener, config.timing(), raft::term, raft.basicStatus().commit());
     }
 
     void listen(StoreListener listener) {
@@ -479,6 +484,9 @@ final class ReadyProcessor implements ReadyHandler {
             updateLeader(new SoftState(view.leader(), view.state()));
         }
         measureCommits(ready);
+        if (commitClock != null) {
+            commitClock.ready(raft.basicStatus(), ready.entries().isEmpty() ? 0 : ready.entries().getLast().index());
+        }
         List<Message> toApply;
         try (WakeUpBatch _ = WakeUpBatch.open()) {
             toApply = dispatch(ready.messages());
@@ -579,6 +587,9 @@ final class ReadyProcessor implements ReadyHandler {
             upkeep.reportFullStore(view.store());
         }
         journeys.applied(entries);
+        if (commitClock != null) {
+            commitClock.applied(view.store());
+        }
         // a configuration change can make existing acknowledgements sufficient for a quorum
         journeys.committedTo(raft.basicStatus().commit(), 0);
         for (int i = 0; i < results.size(); i++) {

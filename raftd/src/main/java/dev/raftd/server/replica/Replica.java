@@ -305,7 +305,8 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         loop = thread;
     }
 
-    MemberView view() {
+    /// The last published state. Thread-safe.
+    public MemberView view() {
         return processor.view();
     }
 
@@ -490,6 +491,11 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
 
     /// Adds a listener for new states of the store. Call it before the raft loop runs.
     public void listen(StoreListener listener) {
+        processor.listen(listener);
+    }
+
+    /// Sets the listener for commits. Call it before the raft loop runs.
+    public void listen(CommitListener listener) {
         processor.listen(listener);
     }
 

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.raftd.api.Alarm;
+import dev.raftd.api.BackupStatus;
 import dev.raftd.api.Evidence.PacketLoss;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.raft.RawNode;
+import dev.raftd.server.archive.ArchiveMetrics;
 import dev.raftd.server.inspect.Inspector;
 import dev.raftd.server.inspect.Observation;
 import dev.raftd.server.inspect.ObservedMember;
@@ -183,6 +185,9 @@ class FiringAlertsTest {
                 new AlertFault("RaftdTooLittleMemory", site -> site.cpu = new Evidence.Cpu(0, 0, 0, 4_000, 0, 0, 0, 90)),
                 new AlertFault("RaftdSlowNetwork", site -> site.cluster.links = List.of(Site.link(true, 250))),
                 new AlertFault("RaftdCertificateExpires", FiringAlertsTest::useCertificateFor29Days),
+                // ArchiverTest shows that an outage of the target leads to this status
+                new AlertFault("RaftdBackupBehind", site -> report(site, new BackupStatus("/b", true, 7, 3, 2, 61_000, null))),
+                new AlertFault("RaftdBackupFails", site -> report(site, new BackupStatus("/b", true, 7, 3, 0, 0, "cannot delete"))),
                 new AlertFault("RaftdAlarm", site -> raise(site, "term_jump")));
     }
 
@@ -195,6 +200,10 @@ class FiringAlertsTest {
         } catch (IOException | TlsSetupException e) {
             throw new AssertionError(e);
         }
+    }
+
+    private static void report(Site site, BackupStatus status) {
+        ArchiveMetrics.register(() -> status, site.registry);
     }
 
     private static void raise(Site site, String code) {
