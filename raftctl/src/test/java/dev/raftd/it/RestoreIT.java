@@ -201,7 +201,7 @@ final class RestoreIT {
             assertThat(asRoot(member, "del --prefix app/\nuser delete alice\ncompact 5\nrevert --prefix app/ --to " + time + " --yes\n"))
                     .contains("back to revision 4, from the archive: 3 to create", "reverted 3 keys");
             assertThat(asRoot(member, "export app/\nlease revoke " + lease + "\nbackup verify\nbackup list\n")).startsWith(before)
-                    .contains("the hash equals the cluster's", "restorable: revisions 1 to 7");
+                    .contains("the hash equals the cluster's", "restorable: revisions 1 to 8");
         }
 
         Path second = dir.resolve("second-archive");

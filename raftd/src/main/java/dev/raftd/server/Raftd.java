@@ -39,6 +39,8 @@ import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.ReplicaThreads;
 import dev.raftd.server.replica.SnapshotFiles;
 import dev.raftd.server.replica.SnapshotPreload;
+import dev.raftd.server.restore.MemberArchive;
+import dev.raftd.server.restore.RevisionTimes;
 import dev.raftd.server.statecheck.StateCheck;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Disk;
@@ -216,7 +218,7 @@ public final class Raftd {
             replica.onLevel(level -> background.execute(() -> markFormatLevel(level)));
             timer.scheduleWithFixedDelay(new RepeatedTask("the watch progress report", etcd::tick), EtcdServices.TICK.toMillis(),
                     EtcdServices.TICK.toMillis(), TimeUnit.MILLISECONDS);
-            List<Route> routes = Stream.concat(etcd.routes().stream(), ArchiveEndpoint.routes(gate, null).stream()).toList();
+            List<Route> routes = Stream.concat(etcd.routes().stream(), archiveRoutes(gate, replica, disk).stream()).toList();
             clients = opened.add(ClientPort.create(http, gate, etcd.methods(), etcd.jsonPaths(), routes, registry));
             budgets.exportTo(registry);
             audit.exportTo(registry);
@@ -273,6 +275,18 @@ public final class Raftd {
         ArchiveMetrics.register(archiver::status, registry);
         replica.inspection().reportBackup(archiver::status);
         return new ArchiveThreads(archiver);
+    }
+
+    private List<Route> archiveRoutes(Gate gate, Replica replica, Disk disk) {
+        ArchiveSettings archive = config.storage().archive();
+        RevisionTimes times = new RevisionTimes();
+        if (archive == null) {
+            replica.listen(times);
+            return ArchiveEndpoint.routes(gate, null, times);
+        }
+        MemberArchive.ReadingMember member = new MemberArchive.ReadingMember(identity.clusterId(), replica.comparison().hashes(), disk,
+                plan.bytes(MemoryPlan.Share.SPARE_STORE));
+        return ArchiveEndpoint.routes(gate, new MemberArchive(archive.target(), member, MemberArchive.LAG_MAX), times);
     }
 
     private void monitor(MemberTls tls, boolean isPeerPortSecure, Replica replica, PrometheusRegistry registry) {

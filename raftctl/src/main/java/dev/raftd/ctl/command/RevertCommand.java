@@ -44,7 +44,7 @@ final class RevertCommand implements Callable<Integer> {
     private boolean all;
 
     @Option(names = "--to", required = true, paramLabel = "REVISION|TIME", description = {
-            "A revision, or a time such as 2026-03-05T14:30:00Z, 14:30, or 10m for ten minutes ago. A time needs the archive."})
+            "A revision, or a time such as 2026-03-05T14:30:00Z, 14:30, or 10m for ten minutes ago."})
     private String to = "";
 
     @Option(names = "--deleted-only", description = "Only put back keys that do not exist now; keep all existing keys as they are.")
@@ -124,7 +124,7 @@ final class RevertCommand implements Callable<Integer> {
         try {
             return new ArchiveClient(invocation.cluster(), progress::update).revisionAt(millis);
         } catch (RequestException e) {
-            throw withoutArchive(e, "only the archive knows the revision at a time",
+            throw withoutArchive(e, "the revision at that time is unknown",
                     "use --to REVISION; 'raftctl history KEY' shows the revisions at which a key was changed or deleted");
         }
     }
@@ -132,7 +132,7 @@ final class RevertCommand implements Callable<Integer> {
     /// Explains why the archive was needed.
     private static RequestException withoutArchive(RequestException e, String need, String next) {
         if (e.is(ErrorCode.PERMISSION_DENIED)) {
-            return e.reworded(need + "; reading the archive is not allowed: " + e.problem().detail(), next);
+            return e.reworded(need + ", because " + e.problem().detail(), next);
         }
         boolean hasNone = e.is(ErrorCode.NO_ARCHIVE) || e.is(ErrorCode.NOT_FOUND);
         return hasNone ? e.reworded(need + "; the member has no archive, because it runs without --backup-to", next) : e;

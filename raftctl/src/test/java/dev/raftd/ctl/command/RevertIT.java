@@ -7,10 +7,12 @@ import dev.raftd.api.Bytes;
 import dev.raftd.ctl.command.Ctl.Run;
 import dev.raftd.it.Dist;
 import dev.raftd.it.Member;
+import dev.raftd.it.RealCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -140,6 +142,17 @@ final class RevertIT {
         assertThat(succeeded(root().run("get", "f/", "--prefix", "--print-value-only"))).isEqualTo("old\nagain\nnew\n");
     }
 
+    @Test
+    void revertsToATimeSinceTheMembersStart() throws IOException {
+        String revision = script("put g/k 1\n");
+        Instant time = Instant.now();
+        RealCluster.await("the clock", () -> System.currentTimeMillis() > time.toEpochMilli(), () -> "");
+        script("del g/k\n");
+
+        assertThat(succeeded(root().run("revert", "--prefix", "g/", "--to", time.toString(), "-y")))
+                .contains("back to revision " + revision + ", from the history", "reverted 1 key");
+    }
+
     private static String grant() throws IOException {
         return Member.JSON.readTree(succeeded(root().run("lease", "grant", "3600", "-o", "json"))).path("id").asText();
     }
@@ -187,7 +200,7 @@ final class RevertIT {
         assertThat(succeeded(alice.run("revert", "--prefix", "app/", "--to", revision, "-y"))).contains("reverted 1 key");
         assertThat(alice.run("revert", "--prefix", "shared/", "--to", revision, "-y").err()).contains("permission_denied", "0 of 1 key");
         assertThat(alice.run("revert", "--prefix", "secret/", "--to", revision, "-y").err()).contains("permission_denied");
-        assertThat(alice.run("revert", "--prefix", "app/", "--to", "10m").err()).contains("only the archive knows", "lacks role root");
+        assertThat(alice.run("revert", "--prefix", "app/", "--to", "10m").err()).contains("the revision at that time is unknown", "lacks role root");
         assertThat(alice.run("backup", "list").err()).contains("permission_denied");
         assertThat(alice.run("backup", "verify").err()).contains("permission_denied");
     }
@@ -198,7 +211,8 @@ final class RevertIT {
         succeeded(root().run("compact", script("put e/k 2\n")));
 
         assertThat(root().run("revert", "--prefix", "e/", "--to", old).err()).contains("the store has revisions", "without --backup-to");
-        assertThat(root().run("revert", "--prefix", "e/", "--to", "10m").err()).contains("without --backup-to", "use --to REVISION");
+        assertThat(root().run("revert", "--prefix", "e/", "--to", "1d").err()).contains("without --backup-to", "use --to REVISION");
+        assertThat(root().run("revert", "--prefix", "e/", "--to", "2999-01-01").err()).contains("is in the future");
         assertThat(root().run("revert", "--prefix", "e/", "--to", "99999999").err()).contains("revision_in_future");
         assertThat(root().run("revert", "--prefix", "e/", "--to", "0").err()).contains("0 is not a revision");
         assertThat(root().run("revert", "--prefix", "e/", "--to", "noon").err()).contains("'noon' is not a time");

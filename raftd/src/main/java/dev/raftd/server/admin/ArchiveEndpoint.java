@@ -19,7 +19,9 @@ import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.restore.ClusterPosition;
 import dev.raftd.server.restore.MemberArchive;
+import dev.raftd.server.restore.RevisionTimes;
 import dev.raftd.server.storage.StorageException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -43,17 +45,20 @@ public final class ArchiveEndpoint {
 
     private final Gate gate;
     private final @Nullable MemberArchive archive;
+    private final RevisionTimes times;
     private final Budget jobs;
 
-    private ArchiveEndpoint(Gate gate, @Nullable MemberArchive archive) {
+    private ArchiveEndpoint(Gate gate, @Nullable MemberArchive archive, RevisionTimes times) {
         this.gate = gate;
         this.archive = archive;
+        this.times = times;
         jobs = gate.budgets().count("archive_reads", JOBS_MAX);
     }
 
     /// @param archive null if the member has none
-    public static List<Route> routes(Gate gate, @Nullable MemberArchive archive) {
-        ArchiveEndpoint endpoint = new ArchiveEndpoint(gate, archive);
+    /// @param times   used if the member has no archive
+    public static List<Route> routes(Gate gate, @Nullable MemberArchive archive, RevisionTimes times) {
+        ArchiveEndpoint endpoint = new ArchiveEndpoint(gate, archive, times);
         return List.of(Route.get(Paths.BACKUP, "backup", Access.ROOT, endpoint::list),
                 Route.get(Paths.BACKUP_VERIFY, "backup_verify", Access.ROOT, endpoint::verify),
                 Route.get(Paths.BACKUP_REVISION, "backup_revision", Access.ROOT, endpoint::revision),
@@ -74,7 +79,23 @@ public final class ArchiveEndpoint {
     private void revision(ClientRequest request, Exchange exchange) throws BadRequestException {
         long millis = required(request.query("time"), "time", 0);
         long nowMillis = System.currentTimeMillis();
-        start(exchange, false, (files, now, out) -> ArchiveFrame.ofRevision(files.revisionAt(millis, now, nowMillis, out::report)));
+        if (millis > nowMillis) {
+            throw BadRequestException.invalid("the time " + Instant.ofEpochMilli(millis) + " is in the future; the member's clock shows "
+                    + Instant.ofEpochMilli(nowMillis));
+        }
+        if (archive == null) {
+            readPosition(exchange, false, now -> recentRevision(exchange, times.revisionAt(millis, now.revision())));
+        } else {
+            start(exchange, false, (files, now, out) -> ArchiveFrame.ofRevision(files.revisionAt(millis, now, out::report)));
+        }
+    }
+
+    private static void recentRevision(Exchange exchange, @Nullable Long revision) {
+        if (revision == null) {
+            exchange.problem(ErrorCode.NO_ARCHIVE, "this member does not remember that time, and it runs without --backup-to");
+        } else {
+            exchange.ok(Paths.NDJSON, ArchiveStream.completeResponse(ArchiveFrame.ofRevision(revision)));
+        }
     }
 
     private void keys(ClientRequest request, Exchange exchange) throws BadRequestException {
@@ -97,7 +118,7 @@ public final class ArchiveEndpoint {
     }
 
     private void start(Exchange exchange, boolean serializable, ArchiveJob job) {
-        Reply<ClusterPosition> reply = exchange.reply(now -> {
+        readPosition(exchange, serializable, now -> {
             MemberArchive files = archive;
             if (files == null) {
                 exchange.problem(ErrorCode.NO_ARCHIVE, "this member has no archive, because it runs without --backup-to");
@@ -109,6 +130,10 @@ public final class ArchiveEndpoint {
                 Thread.ofPlatform().daemon().name("archive-read").start(() -> run(job, files, now, out));
             }
         });
+    }
+
+    private void readPosition(Exchange exchange, boolean serializable, Consumer<ClusterPosition> onRead) {
+        Reply<ClusterPosition> reply = exchange.reply(onRead);
         gate.maintenance().storeForArchive(exchange.caller(), serializable, reply.after(view -> reply.ok(position(view))));
     }
 

@@ -7,6 +7,7 @@ import dev.raftd.api.Paths;
 import dev.raftd.server.http.JsonBodies;
 import dev.raftd.server.http.StreamOutput;
 import dev.raftd.server.http.Streaming;
+import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -101,6 +102,14 @@ final class ArchiveStream implements Streaming {
             out.write(line(ArchiveFrame.of(progress)));
             out.flush();
         }
+    }
+
+    /// The whole response for a result that needs no job.
+    static byte[] completeResponse(ArchiveFrame result) {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        body.writeBytes(line(result));
+        body.writeBytes(line(ArchiveFrame.DONE));
+        return body.toByteArray();
     }
 
     private static byte[] line(ArchiveFrame frame) {

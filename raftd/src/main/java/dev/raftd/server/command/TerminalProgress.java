@@ -26,7 +26,8 @@ final class TerminalProgress implements Consumer<ArchiveProgress>, AutoCloseable
         if (isEnabled && (!progress.step().equals(step) || System.nanoTime() - drawnNanos >= PERIOD_NANOS)) {
             step = progress.step();
             drawnNanos = System.nanoTime();
-            err.print(CLEAR + progress.text());
+            // a log line that is written meanwhile starts at the margin
+            err.print(CLEAR + progress.text() + "\r");
             err.flush();
         }
     }

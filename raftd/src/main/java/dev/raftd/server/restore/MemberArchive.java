@@ -24,6 +24,8 @@ import java.util.function.Consumer;
 
 /// Answers questions about the archive of a running member. Each method blocks; its `progress` may throw to cancel it. Thread-safe.
 public final class MemberArchive {
+    /// A working archive is a few seconds behind at most.
+    public static final Duration LAG_MAX = Duration.ofSeconds(30);
     /// The member's own log must be able to grow during a replay.
     private static final long RESERVED_BYTES = 256 << 20;
     private static final long POLL_MILLIS = 250;
@@ -62,14 +64,9 @@ public final class MemberArchive {
 
     /// The store's revision at a time.
     ///
-    /// @param now       the result of a linearizable read
-    /// @param nowMillis a time before that read started
-    public long revisionAt(long millis, ClusterPosition now, long nowMillis, Consumer<ArchiveProgress> progress)
+    /// @param now the result of a linearizable read that started after that time
+    public long revisionAt(long millis, ClusterPosition now, Consumer<ArchiveProgress> progress)
             throws RecoveryException, InterruptedException {
-        if (millis > nowMillis) {
-            throw new RecoveryException(RecoveryFault.NOT_IN_ARCHIVE, "the time " + ArchiveListing.time(millis)
-                    + " is in the future; the member's clock shows " + ArchiveListing.time(nowMillis));
-        }
         ArchiveReader first = open(now, progress);
         boolean isRecent = first.catalog().ranges().isEmpty() || first.catalog().ranges().getLast().completeMillis() < millis;
         ArchiveReader archive = isRecent && first.lastIndex() < now.index() ? awaitPosition(now, progress) : first;

@@ -15,7 +15,7 @@
 /// 3. The heap holds the index of one store and one chunk. Large values are in a temporary file.
 /// 4. The archive is only read.
 ///
-/// Threads: everything here is confined to one thread, except for [MemberArchive]. A member reads its archive on `archive-read`.
+/// Threads: everything here is confined to one thread, except for [MemberArchive] and [RevisionTimes]. A member reads its archive on `archive-read`.
 ///
 /// ## Decisions
 ///

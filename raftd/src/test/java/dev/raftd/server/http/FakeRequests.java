@@ -75,6 +75,7 @@ import dev.raftd.server.replica.Requests;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
+import dev.raftd.server.restore.RevisionTimes;
 import dev.raftd.server.transport.PeerDialer;
 import dev.raftd.server.watch.Watches;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -182,7 +183,7 @@ public final class FakeRequests implements Requests, Inspection {
         Gate gate = gate(config);
         services = etcd(gate, config.id(), false, _ -> -1);
         return ClientPort.create(config, gate, services.methods(), services.jsonPaths(),
-                Stream.concat(services.routes().stream(), ArchiveEndpoint.routes(gate, null).stream()).toList(), new PrometheusRegistry());
+                Stream.concat(services.routes().stream(), ArchiveEndpoint.routes(gate, null, new RevisionTimes()).stream()).toList(), new PrometheusRegistry());
     }
 
     public ClientServer port(long id) {

@@ -277,10 +277,9 @@ final class ArchiveReaderTest {
     void aMemberKnowsTheRevisionAtATimeAfterTheLastEntryOnlyIfTheArchiveIsComplete() throws Exception {
         writeNineRevisions();
         MemberArchive member = member(archive, Long.MAX_VALUE);
-        assertThat(member.revisionAt(50_000, archive.position(), 60_000, _ -> {})).isEqualTo(9);
-        assertThatThrownBy(() -> member.revisionAt(70_000, archive.position(), 60_000, _ -> {})).hasMessageContaining("in the future");
+        assertThat(member.revisionAt(50_000, archive.position(), _ -> {})).isEqualTo(9);
         archive.put("late", "1");
-        assertThatThrownBy(() -> member.revisionAt(50_000, archive.position(), 60_000, _ -> {})).hasMessageContaining("does not reach");
+        assertThatThrownBy(() -> member.revisionAt(50_000, archive.position(), _ -> {})).hasMessageContaining("does not reach");
     }
 
     @Test
