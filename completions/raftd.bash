@@ -239,7 +239,7 @@ function _picocli_raftd_start() {
 
   local commands=""
   local flag_opts="'--audit-writes' '--i-accept-plaintext' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--self-repair' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--config-file' '--id' '--peers' '--join' '--cluster-token' '--listen-client' '--advertise-client' '--listen-peer' '--listen-metrics' '--data-dir' '--heartbeat' '--election' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--max-format-level' '--max-connections' '--max-connections-per-address' '--host-whitelist' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--quota' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-every' '--retain' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--snapshot-rate' '--journey-entries' '--record-events' '--record' '--record-size' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--self-repair-limit' '--log-level' '--log-format'"
+  local arg_opts="'--config-file' '--id' '--name' '--peers' '--join' '--cluster-token' '--listen-client' '--advertise-client' '--listen-peer' '--listen-metrics' '--data-dir' '--heartbeat' '--election' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--max-format-level' '--max-connections' '--max-connections-per-address' '--host-whitelist' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--quota' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-every' '--retain' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--snapshot-rate' '--journey-entries' '--record-events' '--record' '--record-size' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--self-repair-limit' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format'"
   local MODE_option_args=("periodic" "revision") # --auto-compaction-mode values
 
   type compopt &>/dev/null && compopt +o default
@@ -249,6 +249,9 @@ function _picocli_raftd_start() {
       return
       ;;
     '--id')
+      return
+      ;;
+    '--name')
       return
       ;;
     '--peers')
@@ -454,6 +457,30 @@ function _picocli_raftd_start() {
     '--self-repair-limit')
       return
       ;;
+    '--backup-to')
+      return
+      ;;
+    '--backup-retention')
+      return
+      ;;
+    '--backup-s3-endpoint')
+      return
+      ;;
+    '--backup-s3-region')
+      return
+      ;;
+    '--backup-s3-access-key')
+      return
+      ;;
+    '--backup-s3-secret-key')
+      return
+      ;;
+    '--backup-s3-credentials-file')
+      return
+      ;;
+    '--backup-s3-ca-file')
+      return
+      ;;
     '--log-level')
       return
       ;;
@@ -479,7 +506,7 @@ function _picocli_raftd_etcd() {
 
   local commands=""
   local flag_opts="'--audit-writes' '--strict-reconfig-check' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--force-new-cluster' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--self-repair' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--name' '--data-dir' '--wal-dir' '--listen-client-urls' '--listen-client-http-urls' '--listen-metrics-urls' '--advertise-client-urls' '--listen-peer-urls' '--initial-advertise-peer-urls' '--initial-cluster' '--initial-cluster-state' '--initial-cluster-token' '--heartbeat-interval' '--election-timeout' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-count' '--quota-backend-bytes' '--index-limit' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--max-txn-ops' '--max-learners' '--max-format-level' '--max-request-bytes' '--watch-progress-notify-interval' '--host-whitelist' '--cors' '--max-concurrent-streams' '--snapshot-catchup-entries' '--warning-unary-request-duration' '--wait-cluster-ready-timeout' '--config-file' '--log-level' '--log-outputs' '--log-format' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--self-repair-limit'"
+  local arg_opts="'--name' '--data-dir' '--wal-dir' '--listen-client-urls' '--listen-client-http-urls' '--listen-metrics-urls' '--advertise-client-urls' '--listen-peer-urls' '--initial-advertise-peer-urls' '--initial-cluster' '--initial-cluster-state' '--initial-cluster-token' '--heartbeat-interval' '--election-timeout' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-count' '--quota-backend-bytes' '--index-limit' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--max-txn-ops' '--max-learners' '--max-format-level' '--max-request-bytes' '--watch-progress-notify-interval' '--host-whitelist' '--cors' '--max-concurrent-streams' '--snapshot-catchup-entries' '--warning-unary-request-duration' '--wait-cluster-ready-timeout' '--config-file' '--log-level' '--log-outputs' '--log-format' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--self-repair-limit' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file'"
   local MODE_option_args=("periodic" "revision") # --auto-compaction-mode values
 
   type compopt &>/dev/null && compopt +o default
@@ -691,6 +718,30 @@ function _picocli_raftd_etcd() {
     '--self-repair-limit')
       return
       ;;
+    '--backup-to')
+      return
+      ;;
+    '--backup-retention')
+      return
+      ;;
+    '--backup-s3-endpoint')
+      return
+      ;;
+    '--backup-s3-region')
+      return
+      ;;
+    '--backup-s3-access-key')
+      return
+      ;;
+    '--backup-s3-secret-key')
+      return
+      ;;
+    '--backup-s3-credentials-file')
+      return
+      ;;
+    '--backup-s3-ca-file')
+      return
+      ;;
   esac
 
   if [[ "${curr_word}" == -* ]]; then
@@ -898,7 +949,7 @@ function _picocli_raftd_simulate() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--trace' '--shrink' '--coverage' '-h' '--help' '-V' '--version'"
+  local flag_opts="'--trace' '--shrink' '--coverage' '--self-repair' '-h' '--help' '-V' '--version'"
   local arg_opts="'--seed' '--seeds' '--time' '--threads' '--members' '--clients' '--without' '--faults'"
 
   type compopt &>/dev/null && compopt +o default
@@ -947,7 +998,7 @@ function _picocli_raftd_config_check() {
 
   local commands=""
   local flag_opts="'--audit-writes' '--i-accept-plaintext' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--self-repair' '-h' '--help' '-V' '--version'"
-  local arg_opts="'-o' '--output' '--config-file' '--id' '--peers' '--join' '--cluster-token' '--listen-client' '--advertise-client' '--listen-peer' '--listen-metrics' '--data-dir' '--heartbeat' '--election' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--max-format-level' '--max-connections' '--max-connections-per-address' '--host-whitelist' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--quota' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-every' '--retain' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--snapshot-rate' '--journey-entries' '--record-events' '--record' '--record-size' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--self-repair-limit' '--log-level' '--log-format'"
+  local arg_opts="'-o' '--output' '--config-file' '--id' '--name' '--peers' '--join' '--cluster-token' '--listen-client' '--advertise-client' '--listen-peer' '--listen-metrics' '--data-dir' '--heartbeat' '--election' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--max-format-level' '--max-connections' '--max-connections-per-address' '--host-whitelist' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--quota' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-every' '--retain' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--snapshot-rate' '--journey-entries' '--record-events' '--record' '--record-size' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--self-repair-limit' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format'"
   local FORMAT_option_args=("text" "json") # --output values
   local MODE_option_args=("periodic" "revision") # --auto-compaction-mode values
 
@@ -963,6 +1014,9 @@ function _picocli_raftd_config_check() {
       return
       ;;
     '--id')
+      return
+      ;;
+    '--name')
       return
       ;;
     '--peers')
@@ -1166,6 +1220,30 @@ function _picocli_raftd_config_check() {
       return
       ;;
     '--self-repair-limit')
+      return
+      ;;
+    '--backup-to')
+      return
+      ;;
+    '--backup-retention')
+      return
+      ;;
+    '--backup-s3-endpoint')
+      return
+      ;;
+    '--backup-s3-region')
+      return
+      ;;
+    '--backup-s3-access-key')
+      return
+      ;;
+    '--backup-s3-secret-key')
+      return
+      ;;
+    '--backup-s3-credentials-file')
+      return
+      ;;
+    '--backup-s3-ca-file')
       return
       ;;
     '--log-level')

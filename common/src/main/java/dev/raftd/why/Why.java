@@ -44,7 +44,8 @@ public final class Why {
             return SeparateClusters.addTo(current, survey);
         }
         Diagnosis all = new TlsTrouble(state).addTo(ranked(state, new TimingTrouble(state).addTo(new Instability(state).addTo(current))));
-        return SeparateClusters.addTo(WaitingMembers.addTo(new BackupTrouble(state).addTo(all), survey.silent(), state.leader() != null), survey);
+        return SeparateClusters.addTo(WaitingMembers.addTo(new BackupTrouble(state).addTo(all), survey.silent(), state.leader() != null),
+                survey);
     }
 
     /// @deprecated Use [#diagnose(ClusterEvidence, WhyQuestion)].

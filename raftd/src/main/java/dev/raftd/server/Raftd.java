@@ -228,7 +228,8 @@ public final class Raftd {
             ArchiveSettings archive = config.storage().archive();
             archiving = archive == null
                     ? null
-                    : archiving(new ArchivedReplica(identity.clusterId(), replica, recovered, knownPeers).archiver(archive), replica, registry);
+                    : archiving(new ArchivedReplica(identity.clusterId(), replica, recovered, knownPeers).archiver(archive), replica,
+                            registry);
             transport.serve(clients);
             addresses.selfSign(disk);
             addresses.listen(transport, clients);

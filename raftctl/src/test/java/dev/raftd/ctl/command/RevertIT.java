@@ -200,7 +200,8 @@ final class RevertIT {
         assertThat(succeeded(alice.run("revert", "--prefix", "app/", "--to", revision, "-y"))).contains("reverted 1 key");
         assertThat(alice.run("revert", "--prefix", "shared/", "--to", revision, "-y").err()).contains("permission_denied", "0 of 1 key");
         assertThat(alice.run("revert", "--prefix", "secret/", "--to", revision, "-y").err()).contains("permission_denied");
-        assertThat(alice.run("revert", "--prefix", "app/", "--to", "10m").err()).contains("the revision at that time is unknown", "lacks role root");
+        assertThat(alice.run("revert", "--prefix", "app/", "--to", "10m").err()).contains("the revision at that time is unknown",
+                "lacks role root");
         assertThat(alice.run("backup", "list").err()).contains("permission_denied");
         assertThat(alice.run("backup", "verify").err()).contains("permission_denied");
     }

@@ -164,7 +164,8 @@ final class ArchiveUpkeep {
         List<String> names = new ArrayList<>();
         target.list(folder, "", file -> {
             T parsed = parser.apply(file);
-            return parsed == null || (index.applyAsLong(parsed) <= lastIndex && names.add(file.name()) && names.size() < DELETE_BATCH_FILES);
+            return parsed == null
+                    || (index.applyAsLong(parsed) <= lastIndex && names.add(file.name()) && names.size() < DELETE_BATCH_FILES);
         });
         return names;
     }

@@ -136,7 +136,8 @@ public final class S3Target implements ArchiveTarget {
         } catch (IOException e) {
             try {
                 call("abort the upload of", name,
-                        s3 -> s3.abortMultipartUpload(AbortMultipartUploadArgs.builder().bucket(bucket).object(key).uploadId(upload).build()));
+                        s3 -> s3.abortMultipartUpload(
+                                AbortMultipartUploadArgs.builder().bucket(bucket).object(key).uploadId(upload).build()));
             } catch (IOException abort) {
                 e.addSuppressed(abort);
             }
@@ -204,7 +205,7 @@ public final class S3Target implements ArchiveTarget {
             case InvalidResponseException _ -> "the response is not that of an S3 server; check --backup-s3-endpoint and the server";
             case UnknownHostException _ -> "the host name is unknown; check --backup-s3-endpoint";
             case SSLException _ -> "TLS failed: " + oneLine(e.getMessage()) + "; check --backup-s3-endpoint and --backup-s3-ca-file";
-            case TimeoutException _, InterruptedIOException _ -> "the server did not answer in time";
+            case TimeoutException _,InterruptedIOException _ -> "the server did not answer in time";
             case UncheckedIOException credentials -> String.valueOf(Objects.requireNonNull(credentials.getCause()).getMessage());
             default -> oneLine(e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage());
         };

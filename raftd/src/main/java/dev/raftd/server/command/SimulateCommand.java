@@ -96,7 +96,8 @@ final class SimulateCommand implements Callable<Integer> {
             printSummary(first, summary);
             for (SimulationResult outcome : summary.violations()) {
                 if (selfRepair) {
-                    print(outcome.seed(), Objects.requireNonNull(outcome.violation()), "raftd simulate --self-repair --seed " + outcome.seed());
+                    print(outcome.seed(), Objects.requireNonNull(outcome.violation()),
+                            "raftd simulate --self-repair --seed " + outcome.seed());
                 } else {
                     printViolation(outcome, options);
                 }

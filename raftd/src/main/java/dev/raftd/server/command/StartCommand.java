@@ -316,7 +316,8 @@ final class StartCommand implements Callable<Integer> {
         RaftdConfig.Tuning tuning = new RaftdConfig.Tuning(snapshotLogBytes, retainEntries,
                 new RaftdConfig.LogSizes(segmentSizeBytes, cache, reserveSizeBytes), scrubBytesPerSecond, snapshotBytesPerSecond,
                 journeyEntries, snapshotEvery == null ? 0 : snapshotEvery);
-        RaftdConfig config = new RaftdConfig(self, memberName(self), new RaftdConfig.ClusterOptions(members, parseAll("--join", join), clusterToken),
+        RaftdConfig config = new RaftdConfig(self, memberName(self),
+                new RaftdConfig.ClusterOptions(members, parseAll("--join", join), clusterToken),
                 new RaftdConfig.Addresses(client, advertised, peer),
                 new RaftdConfig.Timing(heartbeat, election, requestTimeout, hashCheck),
                 new RaftdConfig.StorageOptions(parseDataDir(self), tuning, retention(parseDataDir(self)), features()), recording(),

@@ -57,7 +57,8 @@ final class RepairMember implements Transport {
         snapshots = new SnapshotFiles(recovered.snapshots());
         StartRecord start = dir.start(world.random.nextLong(), world.random.nextLong());
         SmallFile peers = dir.peers(KnownPeers.BYTES_MAX);
-        known = new KnownPeers(new IncarnationHistory(new Incarnation(start.directoryId(), start.startCount(), start.startId()), start.previous()),
+        known = new KnownPeers(
+                new IncarnationHistory(new Incarnation(start.directoryId(), start.startCount(), start.startId()), start.previous()),
                 peers.content(), peers::replace);
         StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(id, machine.plan.name(), Identity.hex(clusterId), "sim",
                 new StatusResponse.Urls(machine.plan.peerUrl(), "http://client-" + machine.plan.name()), "memory");

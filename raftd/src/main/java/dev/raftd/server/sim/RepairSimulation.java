@@ -58,7 +58,8 @@ public final class RepairSimulation {
         } catch (RepairWorld.BrokenInvariant e) {
             violation = new Violation(e.invariant, String.valueOf(e.getMessage()), events.nowNanos(), List.of());
         } catch (RuntimeException | Error e) {
-            violation = new Violation("NO_BUG", e + " at " + Arrays.stream(e.getStackTrace()).limit(6).toList(), events.nowNanos(), List.of());
+            violation = new Violation("NO_BUG", e + " at " + Arrays.stream(e.getStackTrace()).limit(6).toList(), events.nowNanos(),
+                    List.of());
         }
         return new SimulationResult(seed, violation, events.steps(), events.nowNanos(), events.hash(), simulation.world.coverage.counts());
     }
@@ -104,7 +105,8 @@ public final class RepairSimulation {
         disturb(List.of());
         recover();
         check(idOf(victim) != oldId, "REPLACED", victim.plan.name() + " runs on a damaged " + file);
-        check(victim.disk().contents().entrySet().stream().anyMatch(e -> e.getKey().startsWith("set-aside-") && Arrays.equals(e.getValue(), damaged)),
+        check(victim.disk().contents().entrySet().stream()
+                .anyMatch(e -> e.getKey().startsWith("set-aside-") && Arrays.equals(e.getValue(), damaged)),
                 "SET_ASIDE", victim.plan.name() + " has not kept its damaged " + file);
     }
 
@@ -112,7 +114,8 @@ public final class RepairSimulation {
     private void rollBackVolumes() {
         List<RepairMachine> victims = minority();
         List<SimDisk> copies = victims.stream()
-                .map(victim -> (random.percent(50) ? victim.disk() : Objects.requireNonNull(firstVolumes.get(victim.plan.name()))).copy()).toList();
+                .map(victim -> (random.percent(50) ? victim.disk() : Objects.requireNonNull(firstVolumes.get(victim.plan.name()))).copy())
+                .toList();
         victims.forEach(RepairMachine::restart);
         recover();
         List<Long> oldIds = victims.stream().map(RepairSimulation::idOf).toList();
@@ -126,7 +129,8 @@ public final class RepairSimulation {
 
     /// Only the leader can reveal this loss, so the episode has no other faults.
     private void rollBackWithinARun() {
-        RepairMachine victim = random.pick(world.running().stream().filter(member -> member.replica.leader() != member.id).toList()).machine;
+        RepairMachine victim = random
+                .pick(world.running().stream().filter(member -> member.replica.leader() != member.id).toList()).machine;
         long oldId = idOf(victim);
         SimDisk copy = victim.disk().copy();
         pass(2 * SECOND);

@@ -38,7 +38,8 @@ public final class SeedRun {
     }
 
     /// @param scenario runs one seed
-    public SeedRun(long first, long count, LongFunction<SimulationResult> scenario, BooleanSupplier keepRunning, Consumer<Summary> progress) {
+    public SeedRun(long first, long count, LongFunction<SimulationResult> scenario, BooleanSupplier keepRunning,
+            Consumer<Summary> progress) {
         this.scenario = scenario;
         this.keepRunning = keepRunning;
         this.progress = progress;

@@ -183,7 +183,8 @@ public final class FakeRequests implements Requests, Inspection {
         Gate gate = gate(config);
         services = etcd(gate, config.id(), false, _ -> -1);
         return ClientPort.create(config, gate, services.methods(), services.jsonPaths(),
-                Stream.concat(services.routes().stream(), ArchiveEndpoint.routes(gate, null, new RevisionTimes()).stream()).toList(), new PrometheusRegistry());
+                Stream.concat(services.routes().stream(), ArchiveEndpoint.routes(gate, null, new RevisionTimes()).stream()).toList(),
+                new PrometheusRegistry());
     }
 
     public ClientServer port(long id) {

@@ -39,8 +39,10 @@ class SelfRepairTest {
     }
 
     private static PeerState ledByOne(long clusterId) {
-        return new PeerState(Phase.RUNNING, clusterId, List.of(new Member(1, ONE, null, false, true), new Member(2, TWO, null, false, false),
-                new Member(3, THREE, null, false, false)), null, 0);
+        return new PeerState(Phase.RUNNING, clusterId,
+                List.of(new Member(1, ONE, null, false, true), new Member(2, TWO, null, false, false),
+                        new Member(3, THREE, null, false, false)),
+                null, 0);
     }
 
     private StartStep round(Map<String, PeerState> peers) {
@@ -65,7 +67,8 @@ class SelfRepairTest {
     void foundingTakesTwoPhases() {
         assertThat(round(Map.of(ONE, waiting(Phase.EMPTY, CLUSTER), THREE, waiting(Phase.EMPTY, CLUSTER)))).isInstanceOf(KeepWaiting.class);
         assertThat(repair.state().phase()).isEqualTo(Phase.FOUNDING);
-        assertThat(round(Map.of(ONE, waiting(Phase.FOUNDING, CLUSTER), THREE, waiting(Phase.EMPTY, CLUSTER)))).isInstanceOf(KeepWaiting.class);
+        assertThat(round(Map.of(ONE, waiting(Phase.FOUNDING, CLUSTER), THREE, waiting(Phase.EMPTY, CLUSTER))))
+                .isInstanceOf(KeepWaiting.class);
         assertThat(round(Map.of(ONE, waiting(Phase.FOUNDING, CLUSTER), THREE, waiting(Phase.FOUNDING, CLUSTER))))
                 .isEqualTo(new RunMember(2, CLUSTER, StartKind.FOUND));
     }

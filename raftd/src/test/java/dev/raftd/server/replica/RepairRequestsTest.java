@@ -59,13 +59,15 @@ class RepairRequestsTest {
         assertThat(ask(new RepairRequest(name, url, TOKEN, follower, 0, true))).isEqualTo(new RepairAnswer(Verdict.REMOVED, follower, ""));
         RepairAnswer offer = ask(new RepairRequest(name, url, TOKEN, 0, 0, false));
         assertThat(offer.verdict()).isEqualTo(Verdict.OFFERED);
-        assertThat(ask(new RepairRequest(name, url, TOKEN, 0, offer.id(), false))).isEqualTo(new RepairAnswer(Verdict.GRANTED, offer.id(), ""));
+        assertThat(ask(new RepairRequest(name, url, TOKEN, 0, offer.id(), false)))
+                .isEqualTo(new RepairAnswer(Verdict.GRANTED, offer.id(), ""));
     }
 
     @Test
     void aLearnerThatAnOperatorAddedKeepsItsId() {
         TestCluster.ok(cluster.<MembersResponse>ask(
                 reply -> cluster.replica(cluster.leader()).requests().change(new MemberChange.Add(4, "http://peer4", true), false, reply)));
-        assertThat(ask(new RepairRequest("member-4", "http://peer4", TOKEN, 0, 0, false))).isEqualTo(new RepairAnswer(Verdict.GRANTED, 4, ""));
+        assertThat(ask(new RepairRequest("member-4", "http://peer4", TOKEN, 0, 0, false)))
+                .isEqualTo(new RepairAnswer(Verdict.GRANTED, 4, ""));
     }
 }
