@@ -207,6 +207,13 @@ class InputFilesIT {
         assertThat(changes().get("k")).hasSize(value.length());
     }
 
+    /// JSON needs six bytes for each of these.
+    @Test
+    void importAcceptsALargeValueOfControlCharacters() throws IOException {
+        assertThat(ctl().input("{\"key\":\"k\",\"value\":\"" + "\\u0001".repeat(1_500_000) + "\"}").run("import").err()).isEmpty();
+        assertThat(changes().get("k")).hasSize(1_500_000);
+    }
+
     @Test
     void importNamesWhatItCannotKeep() {
         Run run = ctl().input("""
