@@ -184,13 +184,7 @@ final class ArchiveUpkeep {
 
     private @Nullable String faultOf(ArchivedSnapshot snapshot) throws IOException {
         try (InputStream in = target.read(snapshot.name())) {
-            // the reader asks for the bytes in order
-            BackupReader.ByteSource bytes = (buffer, _) -> {
-                byte[] piece = in.readNBytes(buffer.remaining());
-                buffer.put(piece);
-                return piece.length == 0 ? -1 : piece.length;
-            };
-            BackupReader reader = new BackupReader(bytes, snapshot.sizeBytes());
+            BackupReader reader = new BackupReader(new StreamBytes(in), snapshot.sizeBytes());
             while (reader.next() != null) {
                 // reading verifies the checksums
             }

@@ -108,7 +108,8 @@ final class ChunkWriter {
         }
         oldMarks.clear();
         rangeStart = start;
-        archived = new AppliedState(start, archived.revision(), 0);
+        AppliedState known = timeline.lastState(start, start);
+        archived = known != null ? known : new AppliedState(start, archived.revision(), 0);
     }
 
     /// Records that the archive has all entries that were committed before a time.

@@ -11,6 +11,7 @@ import dev.raftd.server.archive.ArchivedChunk;
 import dev.raftd.server.archive.ArchivedEntry;
 import dev.raftd.server.archive.ArchivedSnapshot;
 import dev.raftd.server.archive.ChunkFormat;
+import dev.raftd.server.archive.StreamBytes;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.SnapshotDecoder;
 import dev.raftd.server.recovery.RecoveryException.RecoveryFault;

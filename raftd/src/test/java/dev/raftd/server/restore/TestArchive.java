@@ -36,8 +36,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Applies entries to a store in the heap, and writes them to an archive when the test says so. Entry N is committed at second N.
-final class TestArchive {
-    static final long CLUSTER = 42;
+public final class TestArchive {
+    public static final long CLUSTER = 42;
 
     final DirectoryTarget target;
     final KvStore store = new KvStore();
@@ -112,18 +112,24 @@ final class TestArchive {
     }
 
     Path snapshot() throws IOException {
+        String name = new ArchivedSnapshot(entries.size(), 2, store.revision(), store.hash(), entries.getLast().time(), 0).name();
+        target.create(name, snapshotFile(store, 2));
+        return root.resolve(name);
+    }
+
+    /// The bytes of a snapshot of a published store.
+    public static byte[] snapshotFile(KvStore store, long term) throws IOException {
+        SnapshotMetadata metadata = new SnapshotMetadata(ConfState.of(List.of(1L)), store.appliedIndex(), term);
         SimDisk disk = new SimDisk();
         try (DataDir dir = DataDir.open(disk, new Identity(1, CLUSTER))) {
             Recovery.Recovered fresh = Recovery.open(dir, new LogConfig(4096, 0, 0));
-            try (SnapshotWriter writer = fresh.snapshots().begin(new SnapshotMetadata(ConfState.of(List.of(1L)), entries.size(), 2))) {
+            try (SnapshotWriter writer = fresh.snapshots().begin(metadata)) {
                 writer.write(content(store));
                 writer.commit();
             }
             fresh.log().close();
         }
-        String name = new ArchivedSnapshot(entries.size(), 2, store.revision(), store.hash(), entries.getLast().time(), 0).name();
-        target.create(name, disk.subdirectory("snap").contents().values().iterator().next());
-        return root.resolve(name);
+        return disk.subdirectory("snap").contents().values().iterator().next();
     }
 
     /// Everything in a store: keys with their history, leases, users, members and request ids.

@@ -1,4 +1,4 @@
-package dev.raftd.server.restore;
+package dev.raftd.server.archive;
 
 import dev.raftd.Invariant;
 import dev.raftd.backup.BackupReader;
@@ -8,13 +8,13 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /// Lets a [BackupReader] read a stream. It reads the start of the header twice, and everything else once and in order.
-final class StreamBytes implements BackupReader.ByteSource {
+public final class StreamBytes implements BackupReader.ByteSource {
     private static final int REREAD_BYTES_MAX = 1 << 10;
 
     private final InputStream in;
     private long position;
 
-    StreamBytes(InputStream in) {
+    public StreamBytes(InputStream in) {
         this.in = new BufferedInputStream(in);
         this.in.mark(REREAD_BYTES_MAX);
     }
