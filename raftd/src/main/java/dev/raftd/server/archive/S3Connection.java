@@ -52,7 +52,9 @@ final class S3Connection extends BaseS3Client {
     private static OkHttpClient httpClient(S3Settings settings) throws IOException {
         OkHttpClient.Builder builder = new OkHttpClient.Builder()
                 .dispatcher(new Dispatcher(Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("s3").factory())))
-                .connectTimeout(CONNECT_TIMEOUT).readTimeout(SILENCE_TIMEOUT).writeTimeout(SILENCE_TIMEOUT).followRedirects(false);
+                .connectTimeout(CONNECT_TIMEOUT).readTimeout(SILENCE_TIMEOUT).writeTimeout(SILENCE_TIMEOUT).followRedirects(false)
+                // S3 answers some requests with 500 or 503 in normal operation, and a restore makes thousands
+                .addInterceptor(new Http.StatusRetryInterceptor());
         if (!settings.authorities().isEmpty()) {
             trustOnly(settings.authorities(), builder);
         }

@@ -15,10 +15,12 @@ import io.minio.messages.Item;
 import io.minio.messages.ListBucketResultV2;
 import io.minio.messages.Part;
 import java.io.EOFException;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
@@ -93,7 +95,33 @@ public final class S3Target implements ArchiveTarget {
 
     @Override
     public InputStream read(String name) throws IOException {
-        return call("read", name, s3 -> s3.get(GetObjectArgs.builder().bucket(settings.bucket()).object(keyPrefix + name).build()));
+        return new Download(name,
+                call("read", name, s3 -> s3.get(GetObjectArgs.builder().bucket(settings.bucket()).object(keyPrefix + name).build())));
+    }
+
+    /// Names the file if the connection fails in the middle of it.
+    private final class Download extends FilterInputStream {
+        private final String name;
+
+        Download(String name, InputStream body) {
+            super(body);
+            this.name = name;
+        }
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+        }
+
+        @Override
+        public int read(byte[] bytes, int from, int length) throws IOException {
+            try {
+                return in.read(bytes, from, length);
+            } catch (IOException e) {
+                throw failure("read", name, e);
+            }
+        }
     }
 
     @Override
@@ -204,6 +232,7 @@ public final class S3Target implements ArchiveTarget {
             };
             case InvalidResponseException _ -> "the response is not that of an S3 server; check --backup-s3-endpoint and the server";
             case UnknownHostException _ -> "the host name is unknown; check --backup-s3-endpoint";
+            case ConnectException _ -> "no connection; check that the server runs, and check --backup-s3-endpoint";
             case SSLException _ -> "TLS failed: " + oneLine(e.getMessage()) + "; check --backup-s3-endpoint and --backup-s3-ca-file";
             case TimeoutException _,InterruptedIOException _ -> "the server did not answer in time";
             case UncheckedIOException credentials -> String.valueOf(Objects.requireNonNull(credentials.getCause()).getMessage());
