@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -29,7 +30,7 @@ final class ArchiveOptions {
     private static final int PORT_MAX = 65_535;
 
     @Option(names = "--backup-s3-endpoint", paramLabel = "URL", description = {
-            "URL of the S3 server that holds the archive (default: Amazon S3)."})
+            "URL of the S3 server that holds the archive (default: AWS_ENDPOINT_URL, or else Amazon S3)."})
     private String endpoint = "";
 
     @Option(names = "--backup-s3-region", paramLabel = "REGION", description = {
@@ -60,11 +61,31 @@ final class ArchiveOptions {
     ///
     /// @param option the option or parameter that gave the location, for errors
     ArchiveTarget open(String option, String location) throws UsageException {
+        useMemberVariables(System.getenv());
         ArchiveTarget target = open(option, location, System.getenv());
         if (!isUrl(location)) {
             requireDirectory(option, Path.of(target.location()));
         }
         return target;
+    }
+
+    /// Takes missing options from the variables of `raftd start`, so that a command in a member's environment reaches the same server.
+    void useMemberVariables(Map<String, String> variables) {
+        endpoint = valueOr(endpoint, variables, "RAFTD_BACKUP_S3_ENDPOINT");
+        region = valueOr(region, variables, "RAFTD_BACKUP_S3_REGION");
+        caFile = valueOr(caFile, variables, "RAFTD_BACKUP_S3_CA_FILE");
+        if (!isSet(credentialsFile)) {
+            boolean hasKey = isSet(accessKey) || isSet(secretKey);
+            credentialsFile = hasKey ? "" : valueOr("", variables, "RAFTD_BACKUP_S3_CREDENTIALS_FILE");
+            accessKey = valueOr(accessKey, variables, "RAFTD_BACKUP_S3_ACCESS_KEY");
+            secretKey = valueOr(secretKey, variables, "RAFTD_BACKUP_S3_SECRET_KEY");
+        }
+    }
+
+    /// The value of an option if it is set, or else that of the first variable that is set, or else an empty text.
+    private static String valueOr(String value, Map<String, String> variables, String... names) {
+        return Stream.concat(Stream.of(value), Stream.of(names).map(name -> variables.getOrDefault(name, "")))
+                .filter(ArchiveOptions::isSet).findFirst().orElse("");
     }
 
     /// Like [#open(String, String)], but does not access a directory either.
@@ -90,7 +111,8 @@ final class ArchiveOptions {
             throw new UsageException(option + ": the prefix '" + prefix + "' contains '//', '.', '..', '?', a backslash or a control "
                     + "character; use names separated by single slashes");
         }
-        return new S3Target(new S3Settings(endpoint(), region(variables), bucket, prefix, keys(variables), authorities()));
+        URI server = endpoint(variables);
+        return new S3Target(new S3Settings(server, region(server, variables), bucket, prefix, keys(variables), authorities()));
     }
 
     static void requireDirectory(String option, Path directory) throws UsageException {
@@ -101,13 +123,17 @@ final class ArchiveOptions {
         }
     }
 
-    private URI endpoint() throws UsageException {
-        String text = isSet(endpoint) ? endpoint : AMAZON;
+    private URI endpoint(Map<String, String> variables) throws UsageException {
+        String text = valueOr(endpoint, variables, "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL");
+        if (!isSet(text)) {
+            return URI.create(AMAZON);
+        }
+        String source = isSet(endpoint) ? "--backup-s3-endpoint" : "AWS_ENDPOINT_URL";
         if (text.contains("@")) {
-            throw new UsageException("--backup-s3-endpoint: the URL contains credentials; use --backup-s3-credentials-file for them");
+            throw new UsageException(source + ": the URL contains credentials; use --backup-s3-credentials-file for them");
         }
         UsageException invalid = new UsageException(
-                "--backup-s3-endpoint: '" + text + "' is not a URL of the form https://HOST[:PORT] or http://HOST[:PORT]");
+                source + ": '" + text + "' is not a URL of the form https://HOST[:PORT] or http://HOST[:PORT]");
         try {
             URI uri = new URI(text);
             if (!text.matches("https?://[^/?#]+/?") || uri.getHost() == null || uri.getPort() == 0 || uri.getPort() > PORT_MAX) {
@@ -120,10 +146,10 @@ final class ArchiveOptions {
         }
     }
 
-    private @Nullable String region(Map<String, String> variables) throws UsageException {
-        String name = isSet(region) ? region : variables.getOrDefault("AWS_REGION", "");
+    private @Nullable String region(URI server, Map<String, String> variables) throws UsageException {
+        String name = valueOr(region, variables, "AWS_REGION", "AWS_DEFAULT_REGION");
         if (!isSet(name)) {
-            return isSet(endpoint) && !endpoint.contains(".amazonaws.com") ? DEFAULT_REGION : null;
+            return server.toString().contains(".amazonaws.com") ? null : DEFAULT_REGION;
         }
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9_-]{0,62}")) {
             throw new UsageException(
@@ -145,8 +171,8 @@ final class ArchiveOptions {
             }
             return () -> S3Credentials.read(file);
         }
-        String access = isSet(accessKey) ? accessKey : variables.getOrDefault("AWS_ACCESS_KEY_ID", "");
-        String secret = isSet(secretKey) ? secretKey : variables.getOrDefault("AWS_SECRET_ACCESS_KEY", "");
+        String access = valueOr(accessKey, variables, "AWS_ACCESS_KEY_ID");
+        String secret = valueOr(secretKey, variables, "AWS_SECRET_ACCESS_KEY");
         if (!isSet(access) || !isSet(secret)) {
             throw new UsageException("the " + (isSet(access) ? "secret" : "access") + " key for S3 is missing; set AWS_ACCESS_KEY_ID and "
                     + "AWS_SECRET_ACCESS_KEY, or use --backup-s3-credentials-file, or --backup-s3-access-key and --backup-s3-secret-key");

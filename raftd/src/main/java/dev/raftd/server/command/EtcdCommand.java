@@ -21,6 +21,7 @@ import dev.raftd.server.transport.PeerDialer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -244,9 +245,10 @@ final class EtcdCommand implements Callable<Integer> {
         return LoggerFactory.getLogger(EtcdCommand.class);
     }
 
-    /// A configuration file replaces the other flags and the environment variables.
+    /// A configuration file replaces the other flags and their environment variables. Those for S3 stay, to keep secrets out of the file.
     void useConfigFile() {
-        environment = Map.of();
+        environment = new HashMap<>(environment);
+        environment.keySet().removeIf(variable -> !variable.startsWith("AWS_"));
         ignored.clear();
     }
 

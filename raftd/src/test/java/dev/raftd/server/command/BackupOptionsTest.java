@@ -1,0 +1,77 @@
+package dev.raftd.server.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.raftd.server.archive.ArchiveSettings;
+import dev.raftd.server.process.UsageException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/// The options of the continuous backup. Checking them contacts no server.
+final class BackupOptionsTest {
+    private static final Map<String, String> KEYS = Map.of("AWS_ACCESS_KEY_ID", "access", "AWS_SECRET_ACCESS_KEY", "secret");
+
+    private static ArchiveSettings settings(Map<String, String> environment, String... args) throws Exception {
+        EtcdCommand command = new EtcdCommand(environment);
+        new CommandLine(command).parseArgs(args);
+        return command.config().storage().archive();
+    }
+
+    @Test
+    void etcdCommandTakesThemFromFlagsAndVariables() throws Exception {
+        assertThat(settings(Map.of())).isNull();
+        assertThat(settings(Map.of(), "--backup-to=/backup").retention()).isEqualTo(Duration.ofDays(1));
+        ArchiveSettings settings = settings(Map.of("ETCD_BACKUP_TO", "backup"), "--backup-retention", "7d12h");
+        assertThat(settings.target().location()).isEqualTo(Path.of("backup").toAbsolutePath().toString());
+        assertThat(settings.retention()).isEqualTo(Duration.ofHours(180));
+    }
+
+    @Test
+    void etcdsConfigurationFileDoesNotHideTheKeysInTheEnvironment(@TempDir Path dir) throws Exception {
+        Path file = Files.writeString(dir.resolve("etcd.yml"), "backup-to: s3://bucket/a/b/\nbackup-s3-endpoint: http://127.0.0.1:9000\n");
+        assertThat(settings(KEYS, "--config-file=" + file).target().location()).isEqualTo("s3://bucket/a/b");
+    }
+
+    @Test
+    void missingKeysAreAnErrorInsteadOfAReasonToSearchForThem() {
+        assertThatThrownBy(() -> settings(Map.of(), "--backup-to=s3://bucket", "--backup-s3-endpoint=http://127.0.0.1:9000"))
+                .isInstanceOf(UsageException.class).hasMessageContaining("the access key for S3 is missing; set AWS_ACCESS_KEY_ID");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            --backup-to=default.etcd/backup                               | is in the data directory
+            --backup-to=s3:/bucket                                        | 's3:/bucket' is not a directory or s3://BUCKET/PREFIX
+            --backup-to=http://127.0.0.1:9000/bucket                      | belongs in --backup-s3-endpoint
+            --backup-to=s3://Bucket                                       | 'Bucket' is not the name of a bucket
+            --backup-to=s3://bucket/a/../b                                | the prefix 'a/../b'
+            --backup-to=s3://access:hunter2@bucket                        | the URL contains credentials
+            --backup-to=s3://bucket --backup-s3-endpoint=127.0.0.1:9000   | '127.0.0.1:9000' is not a URL
+            --backup-to=s3://bucket --backup-s3-credentials-file=/missing | cannot read the credentials file /missing
+            --backup-to=/backup --backup-retention=0s                     | '0s' is not a duration of at least 1s
+            --backup-to=/backup --backup-retention=7                      | '7' is not a duration
+            """)
+    void invalidValueIsNamed(String flags, String message) {
+        assertThatThrownBy(() -> settings(KEYS, flags.split(" "))).isInstanceOf(UsageException.class).hasMessageContaining(message)
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AWS_ENDPOINT_URL, AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL", "AWS_DEFAULT_REGION, AWS_REGION",
+            "RAFTD_BACKUP_S3_ENDPOINT, --backup-s3-endpoint", "RAFTD_BACKUP_S3_REGION, --backup-s3-region",
+            "RAFTD_BACKUP_S3_CREDENTIALS_FILE, --backup-s3-credentials-file"})
+    void readerOfAnArchiveUsesTheVariablesOfAMember(String variable, String reported) {
+        Map<String, String> variables = Map.of(variable, "not valid");
+        ArchiveOptions options = new ArchiveOptions();
+        options.useMemberVariables(variables);
+        assertThatThrownBy(() -> options.open("ARCHIVE", "s3://bucket", variables)).hasMessageContainingAll(reported, "not valid");
+    }
+}
