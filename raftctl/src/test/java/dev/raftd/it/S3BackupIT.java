@@ -151,9 +151,11 @@ final class S3BackupIT {
     void memberWithEtcdsFlagsDeletesWhatIsOlderThanTheRetentionPeriod() throws Exception {
         String clientUrl = TestPorts.reserveUrl();
         String peerUrl = TestPorts.reserveUrl();
-        List<String> command = Dist.command("raftd", "etcd", "--data-dir", dir.resolve("data").toString(), "--listen-client-urls", clientUrl,
+        List<String> command = Dist.command("raftd", "etcd", "--data-dir", dir.resolve("data").toString(), "--listen-client-urls",
+                clientUrl,
                 "--advertise-client-urls", clientUrl, "--listen-peer-urls", peerUrl, "--initial-advertise-peer-urls", peerUrl,
-                "--initial-cluster", "default=" + peerUrl, "--backup-to", "s3://" + S3Server.BUCKET + "/retention", "--backup-retention", "2s",
+                "--initial-cluster", "default=" + peerUrl, "--backup-to", "s3://" + S3Server.BUCKET + "/retention", "--backup-retention",
+                "2s",
                 "--backup-s3-endpoint", s3.url, "--backup-s3-access-key", S3Server.KEYS.accessKey(), "--backup-s3-secret-key",
                 S3Server.KEYS.secretKey());
         try (Member member = new Member(1, clientUrl, dir.resolve("log"), command, Map.of());
@@ -179,7 +181,8 @@ final class S3BackupIT {
     }
 
     private static Map<String, String> variables() {
-        return Map.of("AWS_ACCESS_KEY_ID", S3Server.KEYS.accessKey(), "AWS_SECRET_ACCESS_KEY", S3Server.KEYS.secretKey(), "AWS_SESSION_TOKEN",
+        return Map.of("AWS_ACCESS_KEY_ID", S3Server.KEYS.accessKey(), "AWS_SECRET_ACCESS_KEY", S3Server.KEYS.secretKey(),
+                "AWS_SESSION_TOKEN",
                 "");
     }
 

@@ -58,7 +58,8 @@ final class S3Server implements AutoCloseable {
 
     /// Creates the bucket, and waits until it accepts a file.
     void awaitReady() {
-        HttpRequest createBucket = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get("filer.port") + "/buckets/" + BUCKET + "/"))
+        HttpRequest createBucket = HttpRequest
+                .newBuilder(URI.create("http://127.0.0.1:" + ports.get("filer.port") + "/buckets/" + BUCKET + "/"))
                 .timeout(Duration.ofSeconds(Dist.WAIT_SECONDS)).POST(HttpRequest.BodyPublishers.noBody()).build();
         try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(); S3Target probe = target("probe")) {
             RealCluster.await("the S3 server", () -> {
