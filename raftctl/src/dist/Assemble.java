@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -97,8 +98,9 @@ final class Assemble {
         var raftctl = program("raftctl");
         libraries(raftd, raftctl);
         nativeLibraries(raftd);
-        launcher(raftd);
-        launcher(raftctl);
+        var commit = commit();
+        launcher(raftd, commit);
+        launcher(raftctl, commit);
         licenses();
         documents();
         if (!skipAot && Stream.of(raftd, raftctl).anyMatch(program -> !Files.exists(lib.resolve(program.cache)))) {
@@ -249,13 +251,26 @@ final class Assemble {
         }
     }
 
+    /// The commit of the sources, or nothing if it is unknown. It is in the launchers, so that a new commit alone changes no jar or cache.
+    private String commit() throws IOException, InterruptedException {
+        var commit = Files.readString(top.resolve("raftctl/src/dist/commit")); // 'git archive' fills it in
+        if (Files.exists(top.resolve(".git"))) {
+            var git = new ProcessBuilder("sh", "-c", "git describe --always --abbrev=12 --exclude='*' --dirty=-modified")
+                    .directory(top.toFile()).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+            commit = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            git.waitFor();
+        }
+        var known = Pattern.compile("([0-9a-f]{12})[0-9a-f]*(-modified|)").matcher(commit.strip());
+        return known.matches() ? known.group(1) + known.group(2) : "";
+    }
+
     /// Replaces the launcher by renaming, because a shell reads a script while it runs it.
-    private void launcher(Program program) throws IOException {
+    private void launcher(Program program, String commit) throws IOException {
         var bin = Files.createDirectories(dist.resolve("bin"));
         var script = Files.readString(top.resolve("raftctl/src/dist/bin").resolve(program.name));
         var fresh = bin.resolve(program.name + ".new");
         Files.writeString(fresh, script.replace("@cache@", program.cache).replace("@access@", ACCESS)
-                .replace("@aot@", PORTABLE + " " + MAPPED).replace("@picocli@", PICOCLI));
+                .replace("@aot@", PORTABLE + " " + MAPPED).replace("@picocli@", PICOCLI).replace("@commit@", commit));
         Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rwxr-xr-x"));
         Files.move(fresh, bin.resolve(program.name), StandardCopyOption.ATOMIC_MOVE);
     }
@@ -366,8 +381,8 @@ final class Assemble {
         command.addAll(Arrays.asList(arguments.split(" ")));
         var builder = new ProcessBuilder(command).directory(log.getParent().toFile()).redirectErrorStream(true)
                 .redirectOutput(log.toFile());
-        // the builder's variables may name a user or certificates of another cluster
-        builder.environment().keySet().removeIf(name -> name.startsWith("RAFTCTL_") || name.startsWith("ETCDCTL_"));
+        // the builder's variables may name the data, a user or certificates of another cluster
+        builder.environment().keySet().removeIf(name -> name.matches("(RAFTD|RAFTCTL|ETCDCTL)_.*"));
         builder.environment().put(program.name.toUpperCase(Locale.ROOT) + "_JAVA_OPTS", javaOptions);
         return builder.start();
     }

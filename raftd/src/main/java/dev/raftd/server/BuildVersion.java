@@ -6,6 +6,12 @@ public final class BuildVersion {
 
     private BuildVersion() {}
 
+    /// The program's name and version, and the commit if the launcher knows it.
+    public static String text() {
+        String commit = System.getProperty("raftd.commit", "");
+        return "raftd " + NUMBER + (commit.isEmpty() ? "" : " (commit " + commit + ")");
+    }
+
     private static String number() {
         String version = BuildVersion.class.getPackage().getImplementationVersion();
         return version == null ? "unpackaged" : version;

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.command;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.raftd.ctl.output.LineOutput;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,24 +9,26 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-@Command(name = "version", description = "Prints the version of raftctl.")
+@Command(name = "version", description = "Prints the version of raftctl and the commit of its sources.")
 final class VersionCommand implements Callable<Integer> {
     private final Invocation invocation;
 
-    record ProgramVersion(String raftctl) {
+    /// @param commit empty if the launcher does not know it
+    record ProgramVersion(String raftctl, @JsonInclude(JsonInclude.Include.NON_EMPTY) String commit) {
         static ProgramVersion current() {
             try (InputStream resource = ProgramVersion.class.getResourceAsStream("/dev/raftd/ctl/version")) {
                 if (resource == null) {
                     throw new IllegalStateException("the version resource is missing");
                 }
-                return new ProgramVersion(new String(resource.readAllBytes(), StandardCharsets.UTF_8).strip());
+                return new ProgramVersion(new String(resource.readAllBytes(), StandardCharsets.UTF_8).strip(),
+                        System.getProperty("raftd.commit", ""));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
 
         void print(LineOutput out) {
-            out.line("raftctl " + raftctl);
+            out.line("raftctl " + raftctl + (commit.isEmpty() ? "" : " (commit " + commit + ")"));
         }
     }
 

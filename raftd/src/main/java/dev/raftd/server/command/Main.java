@@ -30,8 +30,8 @@ import picocli.CommandLine;
         "78:durable data is damaged", "79:the member was removed from its cluster"})
 public final class Main {
     private static final List<Class<?>> COMMANDS = List.of(StartCommand.class, EtcdCommand.class, ConfigCommand.class,
-            LogFilesCommand.class,
-            RecoverCommand.class, RestoreCommand.class, ArchiveCommand.class, CertsCommand.class, SimulateCommand.class);
+            LogFilesCommand.class, RecoverCommand.class, RestoreCommand.class, ArchiveCommand.class, CertsCommand.class,
+            SimulateCommand.class, DaemonVersionCommand.class);
     /// The commands that run a member. They start faster without the models of the other commands.
     private static final Map<String, Class<?>> MEMBER_COMMANDS = Map.of("start", StartCommand.class, "etcd", EtcdCommand.class);
 
@@ -100,7 +100,7 @@ public final class Main {
     static final class VersionText implements IVersionProvider {
         @Override
         public String[] getVersion() {
-            return new String[]{"raftd " + BuildVersion.NUMBER};
+            return new String[]{BuildVersion.text()};
         }
     }
 }
