@@ -40,6 +40,8 @@
     <!-- With less inlining, the JIT compiler leaves more CPU time to the tests. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:FreqInlineSize=70 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=600 -XX:LoopOptsCount=5 ${jvm.access}</test.jvm>
     <skip.aot>false</skip.aot>
+    <!-- The phase of the steps that write target/packages. The profiles 'packages', 'full' and 'campaign' turn them on. -->
+    <packages.phase>none</packages.phase>
 
     <!-- The default tier; the profile 'full' changes these. Short tests end before the optimizing JIT compiler pays off. -->
     <test.full>false</test.full>
@@ -62,6 +64,8 @@
     <jetcd.version>0.8.6</jetcd.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
+    <jdeb.version>1.15</jdeb.version>
+    <jib.version>0.28.1</jib.version>
     <jline.version>4.5.0</jline.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -282,6 +286,21 @@
         </execution></executions>
       </plugin>
       <plugin>
+        <!-- Lists the libraries of all modules. The packaging program adds what does not come from Maven. -->
+        <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version><inherited>false</inherited>
+        <executions><execution>
+          <id>libraries</id><phase>${packages.phase}</phase>
+          <goals><goal>makeAggregateBom</goal></goals>
+          <configuration>
+            <projectType>application</projectType>
+            <includeProvidedScope>false</includeProvidedScope>
+            <outputFormat>json</outputFormat>
+            <outputName>libraries.cdx</outputName>
+            <skipAttach>true</skipAttach>
+          </configuration>
+        </execution></executions>
+      </plugin>
+      <plugin>
         <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
         <configuration>
           <!-- the index of clean files does not detect changes of eclipse.xml -->
@@ -407,12 +426,18 @@
       </plugin></plugins></build>
     </profile>
     <profile>
+      <!-- writes the tarball, the Debian package, the image, the chart, the library's jars and the SBOM to target/packages -->
+      <id>packages</id>
+      <properties><packages.phase>package</packages.phase></properties>
+    </profile>
+    <profile>
       <!-- all tests, the random ones at their full size -->
       <id>full</id>
       <properties>
         <test.full>true</test.full>
         <test.excludedTags>nothing</test.excludedTags>
         <test.jit/>
+        <packages.phase>package</packages.phase>
         <difference.operations>20000</difference.operations>
       </properties>
     </profile>
@@ -439,6 +464,7 @@
         <test.full>true</test.full>
         <test.excludedTags>nothing</test.excludedTags>
         <test.jit/>
+        <packages.phase>package</packages.phase>
         <difference.operations>20000</difference.operations>
         <campaign.seconds>600</campaign.seconds>
         <diagnosis>all</diagnosis>

@@ -57,6 +57,25 @@
           </configuration>
         </execution></executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.3.1</version>
+        <executions><execution><id>sources</id><phase>${packages.phase}</phase><goals><goal>jar-no-fork</goal></goals></execution></executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.11.2</version>
+        <executions><execution>
+          <id>javadoc</id><phase>${packages.phase}</phase>
+          <goals><goal>jar</goal></goals>
+          <configuration>
+            <doclint>none</doclint>
+            <quiet>true</quiet>
+            <notimestamp>true</notimestamp>
+            <detectOfflineLinks>false</detectOfflineLinks>
+            <additionalJOptions><option>-J-XX:TieredStopAtLevel=1</option><option>-J-XX:+UseSerialGC</option></additionalJOptions>
+            <additionalOptions><option>--no-fonts</option></additionalOptions>
+          </configuration>
+        </execution></executions>
+      </plugin>
     </plugins>
   </build>
 

@@ -11,6 +11,11 @@
   <artifactId>raftctl</artifactId>
   <description>The command line and interactive shell</description>
 
+  <properties>
+    <!-- jdeb registers its own copy of Bouncy Castle as a security provider, which the tests must not see. -->
+    <maven.test.dependency.excludes>org.vafer:jdeb</maven.test.dependency.excludes>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.raftd</groupId><artifactId>common</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
@@ -31,6 +36,19 @@
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
+    <!-- Only for the packaging program in src/build/java. The exclusions keep the versions of the programs' own libraries. -->
+    <dependency>
+      <groupId>com.google.cloud.tools</groupId><artifactId>jib-core</artifactId><version>${jib.version}</version><scope>test</scope>
+      <exclusions><exclusion><groupId>com.fasterxml.jackson.core</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>${jdeb.version}</version><scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>org.apache.maven</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>org.codehaus.plexus</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>org.sonatype.plexus</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -71,6 +89,22 @@
               <argument>${top.dir}</argument>
               <argument>${dist.dir}</argument>
               <argument>${skip.aot}</argument>
+            </arguments>
+          </configuration>
+        </execution><execution>
+          <id>packages</id><phase>${packages.phase}</phase>
+          <goals><goal>exec</goal></goals>
+          <configuration>
+            <executable>java</executable>
+            <classpathScope>test</classpathScope>
+            <arguments>
+              <argument>-XX:+UseSerialGC</argument>
+              <argument>-cp</argument><classpath/>
+              <argument>${project.basedir}/src/build/java/dev/raftd/packaging/Packages.java</argument>
+              <argument>${top.dir}</argument>
+              <argument>${dist.dir}</argument>
+              <argument>${project.version}</argument>
+              <argument>${project.build.outputTimestamp}</argument>
             </arguments>
           </configuration>
         </execution></executions>
