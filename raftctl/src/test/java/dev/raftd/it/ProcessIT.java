@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 @Timeout(900)
 final class ProcessIT {
     /// Prints the datagrams that arrive at a socket. Java has no such sockets.
-    private static final String RECEIVER = """
+    static final String RECEIVER = """
             import socket, sys
             s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
             s.bind(sys.argv[1].replace("@", "\\0"))
