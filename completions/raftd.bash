@@ -163,6 +163,7 @@ function _complete_raftd() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup" ];    then _picocli_raftd; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} certs" ];    then _picocli_raftd; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} simulate" ];    then _picocli_raftd; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} version" ];    then _picocli_raftd; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} config check" ];    then _picocli_raftd_config; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log dump" ];    then _picocli_raftd_log; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log ls" ];    then _picocli_raftd_log; return $?; fi
@@ -182,23 +183,25 @@ function _complete_raftd() {
   local cmds6=(backup)
   local cmds7=(certs)
   local cmds8=(simulate)
-  local cmds9=(config check)
-  local cmds10=(log dump)
-  local cmds11=(log ls)
-  local cmds12=(log verify)
-  local cmds13=(recover apply)
-  local cmds14=(recover inspect)
-  local cmds15=(backup list)
-  local cmds16=(backup verify)
+  local cmds9=(version)
+  local cmds10=(config check)
+  local cmds11=(log dump)
+  local cmds12=(log ls)
+  local cmds13=(log verify)
+  local cmds14=(recover apply)
+  local cmds15=(recover inspect)
+  local cmds16=(backup list)
+  local cmds17=(backup verify)
 
-  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftd_backup_verify; return $?; fi
-  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftd_backup_list; return $?; fi
-  if CompWordsContainsArray "${cmds14[@]}"; then _picocli_raftd_recover_inspect; return $?; fi
-  if CompWordsContainsArray "${cmds13[@]}"; then _picocli_raftd_recover_apply; return $?; fi
-  if CompWordsContainsArray "${cmds12[@]}"; then _picocli_raftd_log_verify; return $?; fi
-  if CompWordsContainsArray "${cmds11[@]}"; then _picocli_raftd_log_ls; return $?; fi
-  if CompWordsContainsArray "${cmds10[@]}"; then _picocli_raftd_log_dump; return $?; fi
-  if CompWordsContainsArray "${cmds9[@]}"; then _picocli_raftd_config_check; return $?; fi
+  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftd_backup_verify; return $?; fi
+  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftd_backup_list; return $?; fi
+  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftd_recover_inspect; return $?; fi
+  if CompWordsContainsArray "${cmds14[@]}"; then _picocli_raftd_recover_apply; return $?; fi
+  if CompWordsContainsArray "${cmds13[@]}"; then _picocli_raftd_log_verify; return $?; fi
+  if CompWordsContainsArray "${cmds12[@]}"; then _picocli_raftd_log_ls; return $?; fi
+  if CompWordsContainsArray "${cmds11[@]}"; then _picocli_raftd_log_dump; return $?; fi
+  if CompWordsContainsArray "${cmds10[@]}"; then _picocli_raftd_config_check; return $?; fi
+  if CompWordsContainsArray "${cmds9[@]}"; then _picocli_raftd_version; return $?; fi
   if CompWordsContainsArray "${cmds8[@]}"; then _picocli_raftd_simulate; return $?; fi
   if CompWordsContainsArray "${cmds7[@]}"; then _picocli_raftd_certs; return $?; fi
   if CompWordsContainsArray "${cmds6[@]}"; then _picocli_raftd_backup; return $?; fi
@@ -218,7 +221,7 @@ function _picocli_raftd() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="start etcd config log recover restore backup certs simulate"
+  local commands="start etcd config log recover restore backup certs simulate version"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -980,6 +983,24 @@ function _picocli_raftd_simulate() {
       return
       ;;
   esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `version` subcommand.
+function _picocli_raftd_version() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+
+  local commands=""
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts=""
 
   if [[ "${curr_word}" == -* ]]; then
     COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
