@@ -38,7 +38,7 @@ final class ImageIT {
         List<String> variables = strings(config.required("Env"));
         assertThat(config.path("User").asText("")).as("kubeadm's keys need root").isEmpty();
 
-        try (PrivateRoot root = new PrivateRoot(dir, """
+        try (PrivateRoot root = new PrivateRoot(dir, config.required("WorkingDir").asText(), """
                 mount --bind root root
                 mount -o remount,bind,ro root
                 mount -t tmpfs -o mode=700,uid=54321 volume root/var/lib/raftd

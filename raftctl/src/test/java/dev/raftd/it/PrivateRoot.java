@@ -13,12 +13,15 @@ import java.util.stream.Stream;
 /// are invisible outside, and end with the last process inside.
 final class PrivateRoot implements AutoCloseable {
     private final Path root;
+    private final String workingDirectory;
     private final BackgroundProcess holder;
     private final String pid;
 
-    /// @param mounts a shell script that mounts the root at `root`; it runs in `dir`
-    PrivateRoot(Path dir, String mounts) throws IOException, InterruptedException {
+    /// @param workingDirectory where commands run, as a path inside the root
+    /// @param mounts           a shell script that mounts the root at `root`; it runs in `dir`
+    PrivateRoot(Path dir, String workingDirectory, String mounts) throws IOException, InterruptedException {
         assumePossible();
+        this.workingDirectory = workingDirectory;
         root = Files.createDirectories(dir.resolve("root"));
         String script = mounts + """
                 mount -t proc proc root/proc
@@ -40,7 +43,7 @@ final class PrivateRoot implements AutoCloseable {
 
     /// A root that starts as a copy of this machine's. All changes stay in memory.
     static PrivateRoot overlay(Path dir) throws IOException, InterruptedException {
-        return new PrivateRoot(dir, """
+        return new PrivateRoot(dir, "/", """
                 mkdir changes
                 mount -t tmpfs changes changes
                 mkdir changes/upper changes/work
@@ -55,7 +58,8 @@ final class PrivateRoot implements AutoCloseable {
     /// @param user `USER:GROUP`, as names or numbers
     List<String> command(String user, List<String> variables, List<String> command) {
         return Stream.of(List.of("nsenter", "--target", pid, "--mount", "--net", "env", "-i"), variables,
-                List.of("/usr/sbin/chroot", "--userspec=" + user, root.toString()), command).flatMap(List::stream).toList();
+                List.of("/usr/sbin/chroot", "--userspec=" + user, root.toString()),
+                List.of("/bin/sh", "-c", "cd \"$0\" && exec \"$@\"", workingDirectory), command).flatMap(List::stream).toList();
     }
 
     /// Where this process sees a file of the root.
