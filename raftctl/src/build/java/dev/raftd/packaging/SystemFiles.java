@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -45,7 +45,7 @@ record SystemFiles(List<Path> files, List<Owner> owners, List<String> dependenci
                     + "build the packages on Debian or Ubuntu");
         }
         List<Path> machineCode = machineCode(dist);
-        SortedSet<Path> libraries = libraries(machineCode);
+        NavigableSet<Path> libraries = libraries(machineCode);
         libraries.removeIf(library -> library.normalize().startsWith(dist));
         List<String> dependencies = new ArrayList<>();
         for (Owner owner : owners(libraries)) {
@@ -53,7 +53,7 @@ record SystemFiles(List<Path> files, List<Owner> owners, List<String> dependenci
         }
 
         libraries.addAll(libraries(PROGRAMS));
-        SortedSet<Path> files = new TreeSet<>(libraries);
+        NavigableSet<Path> files = new TreeSet<>(libraries);
         libraries.forEach(library -> RESOLVERS.stream().map(library::resolveSibling).filter(Files::exists).forEach(files::add));
         files.addAll(PROGRAMS);
         files.add(LOCALE);
@@ -76,8 +76,8 @@ record SystemFiles(List<Path> files, List<Owner> owners, List<String> dependenci
         return found;
     }
 
-    private static SortedSet<Path> libraries(List<Path> programs) throws IOException, InterruptedException {
-        SortedSet<Path> found = new TreeSet<>();
+    private static NavigableSet<Path> libraries(List<Path> programs) throws IOException, InterruptedException {
+        NavigableSet<Path> found = new TreeSet<>();
         Matcher line = LIBRARY.matcher(output(Stream.concat(Stream.of("ldd"), programs.stream().map(Path::toString)).toList()));
         while (line.find()) {
             found.add(Path.of(line.group(1)));
@@ -86,14 +86,14 @@ record SystemFiles(List<Path> files, List<Owner> owners, List<String> dependenci
     }
 
     private static int glibcMinorVersion(List<Path> machineCode) throws IOException {
-        SortedSet<Integer> versions = new TreeSet<>();
+        NavigableSet<Integer> versions = new TreeSet<>();
         for (Path file : machineCode) {
             SYMBOL_VERSION.matcher(Files.readString(file, ISO_8859_1)).results().forEach(m -> versions.add(Integer.valueOf(m.group(1))));
         }
         return Collections.max(versions);
     }
 
-    private static List<Owner> owners(SortedSet<Path> files) throws IOException, InterruptedException {
+    private static List<Owner> owners(NavigableSet<Path> files) throws IOException, InterruptedException {
         // dpkg knows a file either in /lib or in /usr/lib, although one directory is a link to the other.
         List<String> patterns = new ArrayList<>(List.of("dpkg-query", "--search"));
         for (Path file : files) {
