@@ -81,11 +81,11 @@ final class MonitoringIT {
         for (List<String> queries : List.of(dashboardQueries(), ruleQueries())) {
             queries.forEach(query -> missing.addAll(series(query)));
         }
-        // some series need a peer, and others a certificate or an alarm
-        try (RealCluster pair = RealCluster.steady(Files.createDirectory(dir.resolve("pair")), 2);
+        // some series need a peer or an archive, and others a certificate or an alarm
+        String archive = Files.createDirectory(dir.resolve("archive")).toString();
+        try (RealCluster pair = RealCluster.steady(Files.createDirectory(dir.resolve("pair")), 2, "--backup-to", archive);
                 Member full = Member.alone(dir, Map.of(), "--listen-client", "https://127.0.0.1:" + Dist.freePorts(1).getFirst(),
-                        "--auto-tls",
-                        "--quota", "1MiB")) {
+                        "--auto-tls", "--quota", "1MiB")) {
             full.start();
             full.awaitStartOrExit();
             int[] keys = {0};
