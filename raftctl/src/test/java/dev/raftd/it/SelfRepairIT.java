@@ -54,7 +54,7 @@ class SelfRepairIT {
         three.start();
         members.forEach(this::awaitReady);
         put(one, "first", "the-first-value");
-        String cluster = one.get(Paths.MEMBERS, MembersResponse.class).clusterId();
+        String cluster = membership(one).clusterId();
 
         // a lost volume
         one.kill();
@@ -89,7 +89,7 @@ class SelfRepairIT {
         start(addMember(4, startCommand(4, 4)));
         for (Member member : members) {
             awaitVoters(member, 4);
-            assertThat(member.get(Paths.MEMBERS, MembersResponse.class).clusterId()).isEqualTo(cluster);
+            assertThat(membership(member).clusterId()).isEqualTo(cluster);
             for (String key : List.of("first", "second", "third")) {
                 assertThat(member.awaitRead(Paths.KV + "/" + key, JsonNode.class).toString()).contains("the-" + key + "-value");
             }
@@ -115,6 +115,7 @@ class SelfRepairIT {
         loseVolume(three);
         start(three);
         assertThat(three.output()).contains("the data directory of m3 was empty; joining as");
+        awaitSecuredVoters();
 
         two.kill();
         three.kill();
@@ -130,10 +131,7 @@ class SelfRepairIT {
         Member survivor = one.withCommand(command -> Stream.concat(command.stream(), Stream.of("--force-new-cluster")).toList(), Map.of());
         members.set(0, survivor);
         survivor.start();
-        await("three voters", () -> {
-            Dist.Result listed = ctl("members", "-o", "json");
-            return listed.status() == 0 && hasVoters(Member.JSON.readValue(listed.out(), MembersResponse.class), 3);
-        });
+        awaitSecuredVoters();
         awaitCtl("hello", "get", "greeting");
         awaitCtl("Authentication Status: true", "auth", "status");
     }
@@ -211,20 +209,27 @@ class SelfRepairIT {
     private void restartAndAwaitNewId(Member member, long oldId) throws IOException, InterruptedException {
         start(member);
         for (Member other : members) {
+            await("the end of the replacement", () -> membership(other).members().stream().noneMatch(m -> m.id() == oldId));
             awaitVoters(other, 3);
-            await("the end of the replacement", () -> other.get(Paths.MEMBERS, MembersResponse.class).members().stream()
-                    .noneMatch(m -> m.id() == oldId));
         }
         long newId = member.status().self().id();
         assertThat(newId).isNotEqualTo(oldId);
-        assertThat(member.get(Paths.MEMBERS, MembersResponse.class).members()).filteredOn(m -> m.id() == newId).singleElement()
+        assertThat(membership(member).members()).filteredOn(m -> m.id() == newId).singleElement()
                 .satisfies(m -> assertThat(m.name() + " " + m.peerUrl()).isEqualTo("member-" + oldId + " " + peerUrl("http", (int) oldId)));
     }
 
     private void awaitVoters(Member member, int count) {
-        await(count + " voters", () -> {
-            var response = member.get(Paths.MEMBERS);
-            return response.statusCode() == 200 && hasVoters(Member.JSON.readValue(response.body(), MembersResponse.class), count);
+        await(count + " voters", () -> hasVoters(membership(member), count));
+    }
+
+    private static MembersResponse membership(Member member) throws IOException {
+        return member.awaitRead(Paths.MEMBERS, MembersResponse.class);
+    }
+
+    private void awaitSecuredVoters() {
+        await("three voters", () -> {
+            Dist.Result listed = ctl("members", "-o", "json");
+            return listed.status() == 0 && hasVoters(Member.JSON.readValue(listed.out(), MembersResponse.class), 3);
         });
     }
 
