@@ -44,6 +44,9 @@ final class ConfigCommand {
     static final class CheckSettings implements Callable<Integer> {
         /// A longer value shifts only its own line.
         private static final int VALUE_WIDTH_MAX = 40;
+        /// The variables that [ArchiveOptions] reads for a setting without a value.
+        private static final Map<String, String> AWS_VARIABLES = Map.of("backup-s3-region", "AWS_REGION", "backup-s3-access-key",
+                "AWS_ACCESS_KEY_ID", "backup-s3-secret-key", "AWS_SECRET_ACCESS_KEY");
 
         @Spec
         private CommandSpec spec = CommandSpec.create();
@@ -74,7 +77,7 @@ final class ConfigCommand {
                 // a misspelled variable may be the cause of the error
                 warnings.forEach(warning -> spec.commandLine().getErr().println("raftd: warning: " + printable(warning)));
             }
-            List<EffectiveSetting> settings = effective(start.sources().settings(), derivedDefaults(config));
+            List<EffectiveSetting> settings = effective(start.sources(), derivedDefaults(config));
             PrintWriter out = spec.commandLine().getOut();
             switch (output) {
                 case text -> printTable(settings, out);
@@ -93,12 +96,16 @@ final class ConfigCommand {
                     "auto-compaction-retention", history.time().toMinutes() + "m");
         }
 
-        private static List<EffectiveSetting> effective(Settings settings, Map<String, String> derived) {
+        private static List<EffectiveSetting> effective(StartSources sources, Map<String, String> derived) {
+            Settings settings = sources.settings();
             List<EffectiveSetting> all = new ArrayList<>();
             for (OptionSpec option : settings.options()) {
                 String name = Settings.name(option);
                 GivenValue given = settings.given(name);
-                if (given == null) {
+                GivenValue aws = given == null ? awsVariable(name, sources) : null;
+                if (aws != null) {
+                    all.add(new EffectiveSetting(name, aws.shown(), "variable", aws.source()));
+                } else if (given == null) {
                     all.add(new EffectiveSetting(name, derived.containsKey(name) ? derived.get(name) : declaredDefault(option), "default",
                             null));
                 } else {
@@ -108,6 +115,18 @@ final class ConfigCommand {
             }
             all.sort(Comparator.comparing(EffectiveSetting::name));
             return all;
+        }
+
+        /// Null unless the member takes this setting from one of Amazon's variables.
+        private static @Nullable GivenValue awsVariable(String name, StartSources sources) {
+            String variable = AWS_VARIABLES.get(name);
+            GivenValue target = sources.settings().given("backup-to");
+            if (variable == null || target == null || !ArchiveOptions.isUrl(target.value())
+                    || (Settings.isSecret(name) && sources.settings().given("backup-s3-credentials-file") != null)) {
+                return null;
+            }
+            String value = sources.environment().getOrDefault(variable, "");
+            return value.isBlank() ? null : new GivenValue(name, value, Settings.SourceKind.VARIABLE, variable);
         }
 
         /// The value as the member reads it, so `yes` is `true`, and `1e3` is `1000`.

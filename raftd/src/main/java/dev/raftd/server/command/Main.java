@@ -74,6 +74,10 @@ public final class Main {
             return (e.getCommandLine().getSubcommands().isEmpty() ? "unexpected argument " : "unknown command ") + "'"
                     + unmatched.getUnmatched().getFirst() + "'";
         }
+        if (e instanceof UnmatchedArgumentException unmatched) {
+            // the value of a misspelled option may be a secret
+            return "Unknown option: '" + oneLine(unmatched.getUnmatched().getFirst().split("=", 2)[0]) + "'";
+        }
         return oneLine(e.getMessage()).replaceFirst("^Invalid value for option '([^']+)'(?: \\([^)]*\\))?: ", "$1: ").replaceFirst(
                 " is not (a long|an int)$",
                 " is not a number");

@@ -266,6 +266,63 @@ final class StartSettingsTest {
     }
 
     @Test
+    void repairAndBackupTakeTheirSettingsFromTheFileAndFromVariables() throws Exception {
+        byte[] content = utf8(MEMBER + "self-repair: yes\nself-repair-limit: 5\nbackup-to: " + dir.resolve("a") + "\nbackup-retention: 7d");
+        RaftdConfig config = config(content);
+        assertThat(config.cluster().repair().limit()).isEqualTo(5);
+        assertThat(config.storage().archive().target().location()).isEqualTo(dir.resolve("a").toString());
+        assertThat(config.storage().archive().retention()).hasDays(7);
+
+        environment.putAll(
+                Map.of("RAFTD_SELF_REPAIR_LIMIT", "9", "RAFTD_BACKUP_TO", dir.resolve("b").toString(), "RAFTD_BACKUP_RETENTION", "90m"));
+        config = config(content);
+        assertThat(config.cluster().repair().limit()).isEqualTo(9);
+        assertThat(config.storage().archive().target().location()).isEqualTo(dir.resolve("b").toString());
+        assertThat(config.storage().archive().retention()).hasMinutes(90);
+
+        environment.put("RAFTD_SELF_REPAIR", "false");
+        assertThat(config(content).cluster().repair()).isNull();
+        assertThat(config(content, "--self-repair").cluster().repair()).isNotNull();
+        assertThat(config(content, "--backup-to=").storage().archive()).isNull();
+        assertThat(dir.toFile().list()).containsExactly("raftd.yml");
+    }
+
+    @Test
+    void aBadSettingOfRepairOrBackupIsReportedWithItsLine() throws IOException {
+        assertThat(yaml(MEMBER + "self-repair: maybe").error()).startsWith("FILE:3: self-repair: 'maybe' is not a boolean");
+        assertThat(yaml(MEMBER + "self-repair-limit: 0").error()).startsWith("FILE:3: self-repair-limit: 0 is too low");
+        assertThat(yaml(MEMBER + "backup-retention: 7").error()).startsWith("FILE:3: backup-retention: '7' is not a duration");
+        assertThat(yaml(MEMBER + "backup-to: s3://A").error()).startsWith("FILE:3: backup-to: 'A' is not the name of a bucket");
+    }
+
+    @Test
+    void theKeysForS3AreNeverShown() throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String s3 = MEMBER + "backup-to: s3://bucket/a\nbackup-s3-endpoint: http://127.0.0.1:" + server.getLocalPort() + "\n";
+            String keys = s3 + "backup-s3-access-key: hunter1\nbackup-s3-secret-key: hunter2\n";
+            assertThat(yaml(keys).row("backup-s3-secret-key")).isEqualTo("(hidden) file " + file + ":6");
+            assertThat(List.of(yaml(keys), yaml(keys, "-o", "json"), yaml(keys, "--backup-s3-secret-key", "hunter3"),
+                    yaml(keys, "--backup-s3-secret-key=hunter 3"), yaml(keys, "--backup-s3-secret-kye=hunter3"),
+                    yaml(keys, "--backup-s3-secret-kye", "hunter3"), yaml(keys, "--backup-s3-credentials-file=none"),
+                    yaml(keys, "--backup-to=s3://me:hunter/3@bucket"), yaml(s3 + "backup-s3-access-key: hunter1"),
+                    yaml(s3 + "backup-s3-secret-kye: hunter2"), yaml(s3 + "backup-s3-secret-key: [hunter2]"),
+                    yaml(s3 + "backup-s3-secret-key:hunter2"), yaml(s3 + "backup-s3-secret-key: \"hunter2")))
+                    .allSatisfy(result -> assertThat(result.out() + result.err()).isNotEmpty().doesNotContain("hunter"));
+
+            environment.putAll(Map.of("AWS_ACCESS_KEY_ID", "hunter1", "AWS_SECRET_ACCESS_KEY", "hunter2", "AWS_REGION", "here"));
+            assertThat(yaml(s3).row("backup-s3-secret-key")).isEqualTo("(hidden) variable AWS_SECRET_ACCESS_KEY");
+            assertThat(yaml(s3).row("backup-s3-region")).isEqualTo("here variable AWS_REGION");
+            assertThat(yaml(MEMBER).row("backup-s3-secret-key")).isEqualTo("- default");
+            environment.put("RAFTD_BACKUP_S3_SECRET_KEY", "hunter3");
+            assertThat(yaml(s3).row("backup-s3-secret-key")).isEqualTo("(hidden) variable RAFTD_BACKUP_S3_SECRET_KEY");
+
+            StartCommand start = new StartCommand(environment);
+            new CommandLine(start).parseArgs();
+            assertThat(start.sources().summary()).contains("--backup-s3-secret-key=(hidden)").doesNotContain("hunter");
+        }
+    }
+
+    @Test
     void theReportInJsonListsEverySetting() throws IOException {
         JsonNode report = new ObjectMapper().readTree(yaml(MEMBER + "retain: 1e3", "-o", "json").out());
         Map<String, JsonNode> settings = new HashMap<>();
