@@ -52,7 +52,8 @@ final class KubeadmIT {
 
         replaceMembers(toRaftd, restoreRaftd);
         assertThat(startApiServers()).contains("3.6.14");
-        assertThat(first.shell(block("6. Check", 1))).contains("leader");
+        // a busy member may miss the command's own time limit, or be in an election
+        first.shell("until " + block("6. Check", 1).strip() + " | grep -w leader; do sleep 1; done");
         assertThat(read("on-etcd")).isEqualTo(onEtcd);
         String onRaftd = create("on-raftd");
 
