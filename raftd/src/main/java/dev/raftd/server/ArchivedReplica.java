@@ -44,7 +44,7 @@ record ArchivedReplica(long clusterId, Replica replica, Recovery.Recovered store
                 timeline.applied(new AppliedState(index, revision, hash));
             }
         });
-        return new Archiver(settings, this, timeline, InstantSource.system());
+        return new Archiver(settings, this, timeline, InstantSource.system(), () -> System.nanoTime() / 1_000_000);
     }
 
     @Override

@@ -25,6 +25,11 @@ public record ArchiveCatalog(long clusterId, List<ArchivedSnapshot> snapshots, L
     ///
     /// @throws ArchiveException MISSING, DAMAGED, NEWER_FORMAT
     public static ArchiveCatalog read(ArchiveTarget target) throws IOException {
+        return read(target, Long.MAX_VALUE);
+    }
+
+    /// @throws ArchiveException also TOO_LARGE, if there are more than `chunksMax` chunks
+    public static ArchiveCatalog read(ArchiveTarget target, long chunksMax) throws IOException {
         ArchiveOwner owner = ArchiveOwner.read(target);
         if (owner == null) {
             throw new ArchiveException(ArchiveFault.MISSING, target.location() + " is not an archive, because it has no file '"
@@ -33,7 +38,7 @@ public record ArchiveCatalog(long clusterId, List<ArchivedSnapshot> snapshots, L
         // Marks and snapshots are written after the chunks that they cover. In this order, a running writer causes no apparent gap.
         List<CompletionMark> marks = list(target, ArchiveNames.COMPLETE, "", CompletionMark::parse);
         List<ArchivedSnapshot> snapshots = list(target, ArchiveNames.SNAPSHOTS, "", ArchivedSnapshot::parse);
-        List<ArchivedChunk> chunks = list(target, ArchiveNames.CHANGES, "", ArchivedChunk::parse);
+        List<ArchivedChunk> chunks = listChunks(target, chunksMax);
         List<ArchiveGap> recorded = list(target, ArchiveNames.GAPS, "", ArchiveGap::parse);
         ArchiveCatalog catalog = of(owner.clusterId(), snapshots, chunks, marks, recorded);
         if (chunks.isEmpty() || catalog.gaps.stream().allMatch(ArchiveGap::isRecorded)) {
@@ -41,9 +46,22 @@ public record ArchiveCatalog(long clusterId, List<ArchivedSnapshot> snapshots, L
         }
         // A listing can miss a file that is created meanwhile and still show a later one. Retention may also have deleted files.
         long lastIndex = chunks.getLast().lastIndex();
-        chunks = list(target, ArchiveNames.CHANGES, "", ArchivedChunk::parse).stream().filter(c -> c.lastIndex() <= lastIndex).toList();
+        chunks = listChunks(target, chunksMax).stream().filter(c -> c.lastIndex() <= lastIndex).toList();
         Set<ArchivedSnapshot> remaining = Set.copyOf(list(target, ArchiveNames.SNAPSHOTS, "", ArchivedSnapshot::parse));
         return of(owner.clusterId(), snapshots.stream().filter(remaining::contains).toList(), chunks, marks, recorded);
+    }
+
+    private static List<ArchivedChunk> listChunks(ArchiveTarget target, long chunksMax) throws IOException {
+        List<ArchivedChunk> chunks = new ArrayList<>();
+        target.list(ArchiveNames.CHANGES, "", file -> {
+            ArchivedChunk chunk = ArchivedChunk.parse(file);
+            return chunk == null || (chunks.add(chunk) && chunks.size() <= chunksMax);
+        });
+        if (chunks.size() > chunksMax) {
+            throw new ArchiveException(ArchiveFault.TOO_LARGE, target.location() + " has more than " + chunksMax
+                    + " chunks, which do not fit into memory; use 'raftd backup' or 'raftd restore', or a larger heap");
+        }
+        return List.copyOf(chunks);
     }
 
     static <T> List<T> list(ArchiveTarget target, String folder, String after, Function<StoredFile, @Nullable T> parser)

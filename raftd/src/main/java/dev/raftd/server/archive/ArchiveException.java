@@ -11,7 +11,9 @@ public final class ArchiveException extends IOException {
         MISSING,
         NEWER_FORMAT,
         DAMAGED,
-        OTHER_CLUSTER
+        OTHER_CLUSTER,
+        /// The list of files does not fit into the reader's memory.
+        TOO_LARGE
     }
 
     private final ArchiveFault fault;

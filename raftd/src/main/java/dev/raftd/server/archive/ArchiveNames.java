@@ -11,6 +11,7 @@ final class ArchiveNames {
     static final String CHANGES = "changes";
     static final String COMPLETE = "complete";
     static final String GAPS = "gaps";
+    static final String CLOCK = "clock";
     private static final int DIGITS = 16;
 
     private ArchiveNames() {}

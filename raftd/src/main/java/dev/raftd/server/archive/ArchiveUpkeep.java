@@ -126,7 +126,7 @@ final class ArchiveUpkeep {
     ///
     /// @throws ArchiveException DAMAGED, if that snapshot cannot replace the older files
     void deleteExpired(ChunkWriter writer) throws IOException {
-        long cutoffMillis = clock.millis() - retention.toMillis();
+        long cutoffMillis = writer.reachedMillis(clock.millis()) - retention.toMillis();
         List<ArchivedSnapshot> snapshots = ArchiveCatalog.list(target, ArchiveNames.SNAPSHOTS, "", ArchivedSnapshot::parse);
         ArchivedSnapshot kept = snapshots.stream().takeWhile(snapshot -> snapshot.time().latestMillis() <= cutoffMillis)
                 .reduce((_, later) -> later).orElse(null);

@@ -4,6 +4,7 @@ import dev.raftd.api.BackupStatus;
 import dev.raftd.server.archive.ArchiveSource.AppliedState;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +52,7 @@ public final class Archiver {
     private final ArchiveSource source;
     private final CommitTimeline timeline;
     private final InstantSource clock;
+    private final LongSupplier monotonicMillis;
     private final ArchiveUpkeep upkeep;
     private final TaskFailure writing = new TaskFailure("the backup");
     private final TaskFailure marking = new TaskFailure("the removal of old marks from the archive");
@@ -75,7 +77,9 @@ public final class Archiver {
     private long keptRangeStart;
     private long lastUpkeepMillis;
 
-    public Archiver(ArchiveSettings settings, ArchiveSource source, CommitTimeline timeline, InstantSource clock) {
+    public Archiver(ArchiveSettings settings, ArchiveSource source, CommitTimeline timeline, InstantSource clock,
+            LongSupplier monotonicMillis) {
+        this.monotonicMillis = monotonicMillis;
         this.settings = settings;
         this.source = source;
         this.timeline = timeline;
@@ -121,7 +125,7 @@ public final class Archiver {
             throw new IOException(contradiction.message);
         }
         try {
-            current = new ChunkWriter(target, source, timeline, term);
+            current = new ChunkWriter(target, source, timeline, term, clock.millis(), monotonicMillis);
         } catch (ArchiveClaim.OtherHistoryException e) {
             ArchiveOwner owner = ArchiveOwner.read(target);
             contradiction = owner == null ? null : new Contradiction(owner, String.valueOf(e.getMessage()));
@@ -136,6 +140,7 @@ public final class Archiver {
     private void write(ChunkWriter current, boolean isLast) throws IOException {
         current.claim().registerMembers();
         long startMillis = clock.millis();
+        current.checkClock(startMillis);
         // without the confirmation of a quorum, a newer leader may have committed entries that this member lacks
         boolean isMarkDue = (isLast || Math.abs(startMillis - lastMarkMillis) >= MARK_INTERVAL_MILLIS) && source.awaitCommitted();
         AppliedState end = source.applied();

@@ -3,8 +3,10 @@ package dev.raftd.server.archive;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.server.archive.ArchiveSource.AppliedState;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,6 +17,8 @@ final class ChunkWriter {
     private static final long CHUNK_BYTES = 2 << 20;
     /// Small entries take much more memory than their size.
     private static final long CHUNK_ENTRIES_MAX = 16_384;
+    /// The clocks of members may differ by this much.
+    private static final long CLOCK_SKEW_MILLIS_MAX = 30_000;
 
     private final ArchiveTarget target;
     private final ArchiveSource source;
@@ -27,8 +31,15 @@ final class ChunkWriter {
     private CommitTime floor = CommitTime.NONE;
     private volatile AppliedState archived = new AppliedState(0, 0, 0);
     private volatile long rangeStart;
+    private final LongSupplier monotonicMillis;
+    /// The archive's time minus the monotonic time, when this writer took over.
+    private final long offsetMillis;
+    /// The end of the last recorded [ClockJump].
+    private long jumpEndMillis;
 
-    ChunkWriter(ArchiveTarget target, ArchiveSource source, CommitTimeline timeline, long term) throws IOException {
+    ChunkWriter(ArchiveTarget target, ArchiveSource source, CommitTimeline timeline, long term, long nowMillis,
+            LongSupplier monotonicMillis) throws IOException {
+        this.monotonicMillis = monotonicMillis;
         this.target = target;
         this.source = source;
         this.timeline = timeline;
@@ -47,6 +58,7 @@ final class ChunkWriter {
         if (mark != null) {
             floor = floor.notBefore(new CommitTime(mark.millis(), mark.millis()));
         }
+        offsetMillis = (floor.latestMillis() > 0 ? floor.latestMillis() : nowMillis) - monotonicMillis.getAsLong();
         // a mark before a gap tells how long the range before it stayed current
         List<ArchiveGap> gaps = ArchiveCatalog.list(target, ArchiveNames.GAPS, "", ArchiveGap::parse);
         oldMarks = new ArrayList<>(claim.marks());
@@ -68,6 +80,22 @@ final class ChunkWriter {
     /// The index of the local snapshot that the chunks continue, because the log lacked earlier entries; 0 if it never did.
     long rangeStart() {
         return rangeStart;
+    }
+
+    /// A time that has surely been reached, even if this member's clock is ahead or jumps forward.
+    long reachedMillis(long nowMillis) {
+        return Math.min(nowMillis, offsetMillis + monotonicMillis.getAsLong());
+    }
+
+    /// Records a [ClockJump] if the archive's times are ahead of the clock.
+    void checkClock(long nowMillis) throws IOException {
+        long endMillis = floor.latestMillis();
+        if (endMillis - nowMillis > CLOCK_SKEW_MILLIS_MAX && endMillis > jumpEndMillis) {
+            target.create(new ClockJump(nowMillis, endMillis).name(), new byte[0]);
+            jumpEndMillis = endMillis;
+            LOG.warn("the archive {} has times up to {}, which is ahead of this member's clock; until then, restore by revision only",
+                    target.location(), Instant.ofEpochMilli(endMillis));
+        }
     }
 
     /// Writes the next chunk of the entries up to `end`, which must be ahead of the archive.

@@ -15,6 +15,7 @@
 ///     changes/LAST-FIRST-REVISION-HASH-EARLIEST-LATEST.chunk    the committed entries FIRST to LAST; see `ChunkFormat`
 ///     complete/INDEX-TIME                                       empty: no entry after INDEX was committed before TIME
 ///     gaps/FIRST-LAST                                           empty: the log lost these entries before they were archived
+///     clock/FROM-TO                                             empty: a clock jumped, so the times in this period are unreliable
 ///
 /// Numbers have 16 or more decimal digits, so that names sort by index. A chunk's name starts with its last index, so that a listing can
 /// start at any entry. Ids and hashes are hexadecimal. Times are milliseconds since the epoch. Other files are ignored.
@@ -30,7 +31,8 @@
 ///    the chunks from the newest snapshot on.
 /// 5. A member writes and deletes only if the archive has its cluster id, names a data directory that it knows, and does not contradict its
 ///    log. The cluster id alone is not enough, because a cluster that is founded again with the same members has the same id.
-/// 6. Files are deleted only if they precede a snapshot that is older than the retention period and has just been verified.
+/// 6. Files are deleted only if they precede a snapshot that is older than the retention period and has just been verified. For this,
+///    time passes no faster than on the leader's monotonic clock.
 ///
 /// Threads: `archive` writes chunks, and `archive-upkeep` uploads snapshots and deletes old files. The raft loop only notes times, and
 /// never waits for them. Targets are thread-safe, and catalogs are immutable.

@@ -11,6 +11,7 @@ import dev.raftd.server.archive.ArchivedChunk;
 import dev.raftd.server.archive.ArchivedEntry;
 import dev.raftd.server.archive.ArchivedSnapshot;
 import dev.raftd.server.archive.ChunkFormat;
+import dev.raftd.server.archive.ClockJump;
 import dev.raftd.server.archive.StreamBytes;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.SnapshotDecoder;
@@ -59,6 +60,14 @@ final class ArchiveFiles {
     private void advance(long bytes) {
         progress = new ArchiveProgress(progress.step(), progress.bytes() + bytes, progress.totalBytes());
         listener.accept(progress);
+    }
+
+    List<ClockJump> clockJumps() throws RecoveryException {
+        try {
+            return ClockJump.list(target);
+        } catch (IOException e) {
+            throw failure(e);
+        }
     }
 
     List<ArchivedEntry> read(ArchivedChunk chunk) throws RecoveryException {
@@ -120,6 +129,7 @@ final class ArchiveFiles {
                 case NEWER_FORMAT -> RecoveryFault.NEWER_FORMAT;
                 case DAMAGED -> RecoveryFault.CORRUPT;
                 case OTHER_CLUSTER -> RecoveryFault.MIXED;
+                case TOO_LARGE -> RecoveryFault.NO_ROOM;
             }, message);
             case NoSuchFileException _ -> new RecoveryException(RecoveryFault.MISSING,
                     message + "; its retention period may have ended just now; run the command again");

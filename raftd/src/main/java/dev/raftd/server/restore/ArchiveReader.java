@@ -8,6 +8,7 @@ import dev.raftd.server.archive.ArchiveTarget;
 import dev.raftd.server.archive.ArchivedChunk;
 import dev.raftd.server.archive.ArchivedEntry;
 import dev.raftd.server.archive.ArchivedSnapshot;
+import dev.raftd.server.archive.ClockJump;
 import dev.raftd.server.archive.RestorableRange;
 import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
 import dev.raftd.server.recovery.RecoveryException;
@@ -24,6 +25,11 @@ public final class ArchiveReader {
     /// @param index       the last entry that is known to have been committed by then
     /// @param isUncertain whether the next entry may have been committed by then, too
     record TimePosition(RestorableRange range, long index, boolean isUncertain) {}
+
+    /// The default retention period at one chunk per second, with the time between two snapshots.
+    private static final long CHUNKS_OF_A_DAY = 150_000;
+    /// An estimate for the catalog of one reader, with room for a second one.
+    private static final long BYTES_PER_CHUNK = 256;
 
     private final ArchiveCatalog catalog;
     private final ArchiveFiles files;
@@ -44,7 +50,7 @@ public final class ArchiveReader {
             throws RecoveryException {
         progress.accept(new ArchiveProgress("listing the archive", 0, 0));
         try {
-            ArchiveCatalog catalog = ArchiveCatalog.read(target);
+            ArchiveCatalog catalog = ArchiveCatalog.read(target, Math.max(CHUNKS_OF_A_DAY, space.indexBytesMax() / BYTES_PER_CHUNK));
             return new ArchiveReader(catalog, new ArchiveFiles(target, catalog.clusterId(), progress), space);
         } catch (IOException e) {
             throw ArchiveFiles.failure(e);
@@ -149,6 +155,12 @@ public final class ArchiveReader {
     }
 
     private TimePosition locate(RestorableRange range, long millis) throws RecoveryException {
+        ClockJump jump = last(files.clockJumps(), each -> each.contains(millis));
+        if (jump != null) {
+            throw new RecoveryException(RecoveryFault.NOT_IN_ARCHIVE,
+                    "the archive " + files.location() + " has no reliable times from " + ArchiveListing.time(jump.fromMillis()) + " to "
+                            + ArchiveListing.time(jump.toMillis()) + ", because a member's clock was wrong; choose a revision instead");
+        }
         // a cluster cannot start before the first entry
         long index = Math.max(1, range.firstIndex());
         for (ArchivedChunk chunk : range.chunks()) {

@@ -1,6 +1,7 @@
 package dev.raftd.server.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.api.ArchiveReport;
 import dev.raftd.api.ArchiveReport.ArchiveProblem;
@@ -37,7 +38,8 @@ final class ArchiverTest {
     private final Path root;
     private final FailingTarget target;
     private Instant now = Instant.parse("2026-03-05T00:00:00Z");
-    private final InstantSource clock = () -> now;
+    private Duration clockError = Duration.ZERO;
+    private final InstantSource clock = () -> now.plus(clockError);
     private final FakeLeader leader = new FakeLeader(clock);
     private final Archiver archiver;
 
@@ -101,7 +103,7 @@ final class ArchiverTest {
     }
 
     private Archiver archiverOf(FakeLeader member) {
-        return new Archiver(new ArchiveSettings(target, RETENTION), member, member.timeline, clock);
+        return new Archiver(new ArchiveSettings(target, RETENTION), member, member.timeline, clock, () -> now.toEpochMilli());
     }
 
     /// Lets time pass, and runs both tasks once.
@@ -253,6 +255,36 @@ final class ArchiverTest {
         assertThat(catalog.chunks()).extracting(ArchivedChunk::lastIndex).containsExactly(8L);
         assertThat(foreign).exists();
         assertThat(faults(leader)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void clockThatJumpsForwardDeletesNothing(boolean isNewLeader) throws Exception {
+        putEachHour(4);
+        List<ArchivedSnapshot> before = catalog().snapshots();
+        clockError = Duration.ofDays(1);
+        run(isNewLeader ? archiverOf(leader) : archiver);
+        assertThat(catalog().snapshots()).hasSizeGreaterThan(1).isEqualTo(before);
+    }
+
+    @Test
+    void clockThatWasAheadLeavesOneRecordOfTheUnreliablePeriod() throws Exception {
+        putEachHour(1);
+        clockError = Duration.ofDays(1);
+        run(archiver);
+        long wrongMillis = clock.millis();
+        clockError = Duration.ZERO;
+        run(archiver);
+        ClockJump expected = new ClockJump(clock.millis(), wrongMillis);
+        putEachHour(1);
+        assertThat(ClockJump.list(target)).containsExactly(expected);
+    }
+
+    @Test
+    void catalogRefusesMoreChunksThanItsReaderHasRoomFor() throws Exception {
+        putEachHour(2);
+        assertThat(ArchiveCatalog.read(target, 2).chunks()).hasSize(2);
+        assertThatThrownBy(() -> ArchiveCatalog.read(target, 1)).hasMessageContaining("more than 1 chunks");
     }
 
     @Test

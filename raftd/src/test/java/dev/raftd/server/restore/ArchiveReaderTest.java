@@ -84,6 +84,15 @@ final class ArchiveReaderTest {
         return files;
     }
 
+    @Test
+    void timeInsideAClockJumpIsRefused() throws Exception {
+        writeNineRevisions();
+        long millis = reader().catalog().ranges().getLast().completeMillis();
+        archive.target.create("clock/%016d-%016d".formatted(millis, millis + 60_000), new byte[0]);
+        assertThatThrownBy(() -> reader().locate(millis)).hasMessageContaining("has no reliable times from");
+        assertThat(reader().locate(millis - 1).index()).isPositive();
+    }
+
     private static void flipByte(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length / 2] ^= 1;
