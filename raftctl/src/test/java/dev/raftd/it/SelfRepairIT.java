@@ -136,6 +136,63 @@ class SelfRepairIT {
         awaitCtl("Authentication Status: true", "auth", "status");
     }
 
+    @Test
+    void originalVolumesSurviveAClusterThatStartedWithoutThem() throws Exception {
+        for (int n = 1; n <= 3; n++) {
+            addMember(n, startCommand(n, 3)).start();
+        }
+        members.forEach(this::awaitReady);
+        Member one = members.getFirst();
+        put(one, "key", "the-original-value");
+        members.forEach(Member::kill);
+        for (Member member : members) {
+            Files.move(data(member), dir.resolve("original-" + member.id));
+        }
+        for (Member member : members) {
+            member.start();
+        }
+        for (Member member : members) {
+            await("the empty cluster", () -> member.output().indexOf(READY) < member.output().lastIndexOf(READY));
+        }
+
+        one.kill();
+        attachOriginal(one);
+        one.start();
+        await("the member to refuse the empty cluster", () -> {
+            if (Integer.valueOf(75).equals(one.exitStatus())) {
+                one.start();
+            }
+            return one.output().contains("the cluster was created twice");
+        });
+        members.forEach(Member::kill);
+        attachOriginal(members.get(1));
+        attachOriginal(members.get(2));
+        for (Member member : members) {
+            member.start();
+        }
+        await("the original cluster", () -> one.output().lastIndexOf(READY) > one.output().indexOf("the cluster was created twice"));
+        assertThat(one.awaitRead(Paths.KV + "/key", JsonNode.class).toString()).contains("the-original-value");
+        assertThat(data(one).resolve("set-aside-1")).doesNotExist();
+    }
+
+    @Test
+    void anArchivePreventsASecondFounding() throws Exception {
+        Path archive = dir.resolve("archive");
+        Member only = addMember(1, Stream.concat(startCommand(1, 1).stream(), Stream.of("--backup-to", archive.toString())).toList());
+        start(only);
+        await("the archive", () -> Files.exists(archive.resolve("owner")));
+        only.kill();
+        loseVolume(only);
+        only.start();
+        awaitOutput(only, "shows that a cluster existed");
+        assertThat(data(only).resolve("identity")).doesNotExist();
+    }
+
+    private void attachOriginal(Member member) throws IOException {
+        Files.move(data(member), dir.resolve("unwanted-" + member.id));
+        Files.move(dir.resolve("original-" + member.id), data(member));
+    }
+
     private List<String> startCommand(int n, int size) {
         String peers = IntStream.rangeClosed(1, size).mapToObj(i -> i + "=" + peerUrl("http", i)).collect(Collectors.joining(","));
         return Dist.command("raftd", "start", "--self-repair", LIMIT, "--id", Integer.toString(n), "--peers", peers, "--listen-client",

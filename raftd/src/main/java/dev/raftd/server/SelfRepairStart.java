@@ -3,6 +3,8 @@ package dev.raftd.server;
 import dev.raftd.MemberIds;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.Problem;
+import dev.raftd.server.archive.ArchiveOwner;
+import dev.raftd.server.archive.ArchiveSettings;
 import dev.raftd.server.process.ExitReason;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.LostDataException;
@@ -71,6 +73,7 @@ final class SelfRepairStart {
     private String lastReport = "";
     private @Nullable String summary;
     private boolean isJoining;
+    private boolean isArchiveUnreadable;
 
     SelfRepairStart(RaftdConfig config, RaftdConfig.RepairSettings settings, MemberTls tls, PeerDialer dialer)
             throws UnavailableException, UsageException {
@@ -170,7 +173,25 @@ final class SelfRepairStart {
         if (ports == null || ports.quietMillis() < QUIET_MILLIS) {
             return "it first listens for members of an existing cluster";
         }
-        return null;
+        return repair.state().phase() == PeerState.Phase.EMPTY ? existingArchive() : null;
+    }
+
+    /// An unreachable archive is no objection, because it must never stop the cluster.
+    private @Nullable String existingArchive() {
+        ArchiveSettings archive = config.storage().archive();
+        if (archive == null || isArchiveUnreadable) {
+            return null;
+        }
+        try {
+            return ArchiveOwner.read(archive.target()) == null
+                    ? null
+                    : "the archive " + archive.target().location() + " shows that a cluster existed; attach its volumes, restore it "
+                            + "with 'raftd restore', or use another --backup-to for a new cluster";
+        } catch (IOException e) {
+            isArchiveUnreadable = true;
+            LOG.warn("self-repair: cannot look for an earlier cluster in the archive: {}", e.getMessage());
+            return null;
+        }
     }
 
     private void report(KeepWaiting waiting) throws UnavailableException {
@@ -290,7 +311,9 @@ final class SelfRepairStart {
     }
 
     private void storeLoss(Throwable cause) {
-        if (cause instanceof LostDataException) {
+        if (cause instanceof LostDataException lost && lost.isOtherDirectory()) {
+            repair.otherDirectory();
+        } else if (cause instanceof LostDataException) {
             repair.rolledBack();
         } else if (isLoss(cause)) {
             repair.damaged();

@@ -49,6 +49,11 @@ public final class LostDataException extends Exception {
                 + " NEW=URL, or remove it and add a new one with a new id";
     }
 
+    /// Whether the member had another directory, rather than a newer state of this one.
+    public boolean isOtherDirectory() {
+        return code.equals("data_missing");
+    }
+
     /// A stable error code, in lower case.
     String code() {
         return code;

@@ -142,6 +142,13 @@ public final class SelfRepair {
         noteLoss(NoteStage.ROLLED_BACK);
     }
 
+    /// A peer knows this member with another directory. Data that existed before this start may be the only good copy, so it stays.
+    public void otherDirectory() {
+        if (!(volume instanceof Volume.Intact)) {
+            rolledBack();
+        }
+    }
+
     private void noteLoss(NoteStage stage) {
         Identity identity = DataDir.identityUnlessDamaged(root);
         if (identity != null) {

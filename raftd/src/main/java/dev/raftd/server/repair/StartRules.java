@@ -40,11 +40,22 @@ record StartRules(RepairPlan plan, Map<String, PeerState> peers) {
     private StartDecision intact(Volume.Intact volume) {
         long id = volume.identity().memberId();
         long clusterId = volume.identity().clusterId();
+        if (running(clusterId).anyMatch(peer -> knowsOtherDirectory(peer, volume.next()))) {
+            return new StartDecision(null, new KeepWaiting("the others know this member with another directory, so the cluster was "
+                    + "created twice; if this directory has the data that you want, restart the others on their original volumes, "
+                    + "and otherwise empty it"));
+        }
         boolean isRolledBack = running(clusterId).anyMatch(peer -> hasSuccessor(peer, id) || hasSeenLater(peer, volume.next()));
         if (isRolledBack) {
             return lost(new RepairNote(NoteStage.ROLLED_BACK, clusterId, id));
         }
         return new StartDecision(null, volume.isRemoved() ? new StayRemoved(id) : new RunMember(id, clusterId, StartKind.CONTINUE));
+    }
+
+    /// A repair gives a new id, so two directories with one id stem from two foundings. Only an operator knows which of them counts.
+    private static boolean knowsOtherDirectory(PeerState peer, @Nullable IncarnationHistory next) {
+        Incarnation known = peer.known();
+        return known != null && next != null && known.directoryId() != next.current().directoryId();
     }
 
     /// Whether the volume is a copy from before a completed repair.

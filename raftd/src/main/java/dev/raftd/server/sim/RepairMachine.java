@@ -17,6 +17,7 @@ import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.StorageException;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -108,10 +109,10 @@ final class RepairMachine {
     }
 
     /// Ends the process as the daemon does when a peer reports that it has lost data.
-    void rolledBack() {
+    void lostData(Consumer<SelfRepair> report) {
         run(() -> {
             world.coverage.hit("running member learns that it was rolled back");
-            Objects.requireNonNull(repair).rolledBack();
+            report.accept(Objects.requireNonNull(repair));
             restart();
         });
     }

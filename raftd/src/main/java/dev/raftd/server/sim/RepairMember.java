@@ -14,6 +14,7 @@ import dev.raftd.server.membership.PeerProbe;
 import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairRequest;
+import dev.raftd.server.repair.SelfRepair;
 import dev.raftd.server.replica.Bootstrap;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.ReplicaConfig;
@@ -145,7 +146,7 @@ final class RepairMember implements Transport {
         HandshakeVerdict verdict = receiver.known.checkAndStore(id, known.self(), known.of(expectedId), receiver.replica::isRemoved);
         boolean hasLostData = verdict == HandshakeVerdict.SENDER_DATA_MISSING || verdict == HandshakeVerdict.SENDER_DATA_ROLLED_BACK;
         if (hasLostData && equals(machine.member())) {
-            machine.rolledBack();
+            machine.lostData(verdict == HandshakeVerdict.SENDER_DATA_MISSING ? SelfRepair::otherDirectory : SelfRepair::rolledBack);
         }
         return verdict == HandshakeVerdict.ACCEPTED;
     }
