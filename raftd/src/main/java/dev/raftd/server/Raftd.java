@@ -110,6 +110,8 @@ public final class Raftd {
     /// Separate from `checks`, so that a stalled disk does not stop the recording of incidents. At most one save waits.
     private final ExecutorService saves = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1),
             Thread.ofPlatform().daemon().name("history").factory(), new ThreadPoolExecutor.DiscardPolicy());
+    /// Whether the process outlives its removed member. Guarded by this.
+    private boolean isClosed;
 
     /// Runs until the process is stopped or a fatal error occurs; both terminate the process.
     ///
@@ -195,7 +197,7 @@ public final class Raftd {
                     receiver, new SnapshotFiles(recovered.snapshots()), view, knownPeers, registry));
             Replica replica = new Replica(configs.replica(), recovered, entry.bootstrap(identity, recovered),
                     new Replica.ReplicaEnvironment(holder::make, background, exit, System::nanoTime, new UrlProbe(dialer),
-                            () -> Thread.ofPlatform().name("removed").start(this::stopAfterRemoval),
+                            () -> Thread.ofPlatform().name("removed").start(() -> stopAfterRemoval(repair)),
                             new FlightRecording(config.recording().events(), plan.bytes(MemoryPlan.Share.RECORDING), recordings)),
                     preload);
             preload.close();
@@ -423,6 +425,9 @@ public final class Raftd {
     /// Handles SIGTERM and SIGINT: transfers leadership, answers pending requests and flushes the log. Then terminates the process
     /// explicitly, because its exit status would not be 0 otherwise.
     private synchronized void stop() {
+        if (isClosed) {
+            return;
+        }
         try {
             LOG.info("stopping");
             ServiceManager.notify("STOPPING=1");
@@ -451,15 +456,24 @@ public final class Raftd {
     }
 
     /// Stops a removed member. By now, it has reported the removal to its clients for a while, and the others can work without it.
-    private synchronized void stopAfterRemoval() {
+    private synchronized void stopAfterRemoval(@Nullable SelfRepairStart repair) {
         try {
+            List.of(checks, timer, reloads).forEach(ExecutorService::shutdownNow);
+            if (archiving != null) {
+                archiving.close();
+            }
             threads.close();
             closePorts();
             saves.shutdown();
             historyFiles.save();
             markRemoved();
             dir.close();
-            exit.halt(new RemovedException(config.id()));
+            if (repair != null && repair.rejoins()) {
+                isClosed = true;
+                repair.waitAfterRemoval();
+            } else {
+                exit.halt(new RemovedException(config.id()));
+            }
         } catch (Throwable e) {
             exit.halt(e);
         }

@@ -44,7 +44,8 @@ public record RaftdConfig(long id, String name, ClusterOptions cluster, Addresse
     /// @param peerUrl      the URL at which the others reach this member
     /// @param limit        maximum number of new ids for one member in an hour
     /// @param usesStoredId whether the member takes any id from its data directory, as with `raftd etcd`
-    public record RepairSettings(Address peerUrl, int limit, boolean usesStoredId) {}
+    /// @param rejoins      whether a removed member waits, and joins as a new member at its next start
+    public record RepairSettings(Address peerUrl, int limit, boolean usesStoredId, boolean rejoins) {}
 
     /// A copy with another id and other members.
     public RaftdConfig withMember(long newId, ClusterOptions newCluster) {

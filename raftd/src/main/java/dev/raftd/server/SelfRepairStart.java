@@ -88,7 +88,8 @@ final class SelfRepairStart {
         plan = new RepairPlan(config.name(), settings.peerUrl().url(),
                 Stream.concat(cluster.peers().values().stream(), cluster.join().stream()).filter(url -> !url.equals(settings.peerUrl()))
                         .map(Address::url).toList(),
-                cluster.token(), founderId, cluster.peers().isEmpty() ? 0 : DerivedIds.cluster(cluster.peers(), cluster.token()));
+                cluster.token(), founderId, cluster.peers().isEmpty() ? 0 : DerivedIds.cluster(cluster.peers(), cluster.token()),
+                settings.rejoins());
         Disk disk = RealDisk.open(config.storage().dataDir());
         addresses.selfSign(disk);
         repair = new SelfRepair(plan, disk);
@@ -248,6 +249,20 @@ final class SelfRepairStart {
             throw LostDataException.entriesMissing(repair.acknowledgedIndex(), lastIndex);
         }
         repair.opened();
+    }
+
+    /// Whether a member that is removed while it runs must call [#waitAfterRemoval] instead of exiting.
+    boolean rejoins() {
+        return settings.rejoins();
+    }
+
+    /// Serves the ports of a removed member until the process is stopped. Call it when the member has closed them and its directory.
+    void waitAfterRemoval() throws UnavailableException {
+        PeerState lost = new PeerState(PeerState.Phase.LOST, 0, List.of(), null, 0);
+        CauseCode code = CauseCode.REPAIR_WAITING;
+        addresses.bind(new WaitingPorts(lost,
+                Problem.of(503, code.toString(), SelfRepair.REMOVED_UNTIL_RESTART, Outcome.NOT_APPLIED, code.next()))::port);
+        LOG.warn("self-repair: {}", SelfRepair.REMOVED_UNTIL_RESTART);
     }
 
     /// What the member's history should say about this start.

@@ -37,8 +37,8 @@ final class EtcdFlags implements IParameterPreprocessor {
             "discovery-insecure-skip-tls-verify", "discovery-insecure-transport", "enable-distributed-tracing", "enable-grpc-gateway",
             "enable-lease-checkpoint", "enable-lease-checkpoint-persist", "enable-log-rotation", "enable-pprof", "enable-v2",
             "force-new-cluster", "initial-corrupt-check", "initial-election-tick-advance", "memory-mlock", "peer-auto-tls",
-            "peer-client-cert-auth", "peer-skip-client-san-verification", "pre-vote", "self-repair", "socket-reuse-address",
-            "socket-reuse-port",
+            "peer-client-cert-auth", "peer-skip-client-san-verification", "pre-vote", "self-repair", "self-repair-rejoin",
+            "socket-reuse-address", "socket-reuse-port",
             "stop-grpc-service-on-defrag", "strict-reconfig-check", "txn-mode-write-with-shared-buffer", "unsafe-no-fsync");
 
     /// More flags that need no value and have no effect: those of etcd 0.4, which etcd still accepts, and some that its help omits.

@@ -17,6 +17,11 @@ final class RepairOptions {
             "Maximum number of times per hour that one member may replace itself or join; the leader's value applies (default: ${DEFAULT-VALUE})."})
     private int limit;
 
+    @Option(names = "--self-repair-rejoin", arity = "0..1", fallbackValue = "true", paramLabel = "BOOL", description = {
+            "Let a removed member set its data aside and join as a new member at its next start. Until then, it waits instead of exiting. "
+                    + "Needs --self-repair."})
+    private boolean rejoins;
+
     boolean isEnabled() {
         return isEnabled;
     }
@@ -25,6 +30,9 @@ final class RepairOptions {
     RaftdConfig addTo(RaftdConfig config, Address peerUrl, boolean usesStoredId) throws UsageException {
         if (limit < 1) {
             throw new UsageException("--self-repair-limit: " + limit + " is too low; use 1 or more");
+        }
+        if (rejoins && !isEnabled) {
+            throw new UsageException("--self-repair-rejoin needs --self-repair; set both or neither");
         }
         if (!isEnabled) {
             return config;
@@ -35,6 +43,6 @@ final class RepairOptions {
         }
         RaftdConfig.ClusterOptions cluster = config.cluster();
         return config.withMember(config.id(), new RaftdConfig.ClusterOptions(cluster.peers(), cluster.join(), cluster.token(),
-                new RaftdConfig.RepairSettings(peerUrl, limit, usesStoredId)));
+                new RaftdConfig.RepairSettings(peerUrl, limit, usesStoredId, rejoins)));
     }
 }

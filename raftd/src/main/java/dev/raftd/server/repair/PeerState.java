@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// @param members   the members in its store; empty unless it runs
 /// @param known     the latest incarnation of the starting member that it has seen, null for none
 /// @param acknowledgedIndex the last committed entry that the starting member has acknowledged to it; 0 unless it leads
-public record PeerState(Phase phase, long clusterId, List<Member> members, @Nullable Incarnation known, long acknowledgedIndex) {
+/// @param isRemoved whether it has applied the starting member's removal
+public record PeerState(Phase phase, long clusterId, List<Member> members, @Nullable Incarnation known, long acknowledgedIndex,
+        boolean isRemoved) {
     public enum Phase {
         /// It has no data, and has never seen a cluster.
         EMPTY,
@@ -26,6 +28,10 @@ public record PeerState(Phase phase, long clusterId, List<Member> members, @Null
     public PeerState {
         Objects.requireNonNull(phase);
         members = List.copyOf(members);
+    }
+
+    public PeerState(Phase phase, long clusterId, List<Member> members, @Nullable Incarnation known, long acknowledgedIndex) {
+        this(phase, clusterId, members, known, acknowledgedIndex, false);
     }
 
     /// The peer URL of the leader that this member knows, null for none.

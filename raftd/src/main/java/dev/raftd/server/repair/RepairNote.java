@@ -25,7 +25,9 @@ record RepairNote(NoteStage stage, long clusterId, long formerId, long offeredId
         EMPTIED,
         DAMAGED,
         ROLLED_BACK,
-        /// The new id is committed, and the old data is being moved.
+        /// The data is that of a removed member, which wants to join again.
+        REMOVED,
+        /// The new id is committed, or the old one is removed, and the old data is being moved.
         SETTING_ASIDE
     }
 

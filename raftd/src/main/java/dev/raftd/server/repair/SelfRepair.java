@@ -24,11 +24,16 @@ import org.jspecify.annotations.Nullable;
 /// The directory is not locked between the steps, so an operator can restore into it while the member waits. All methods may throw
 /// [dev.raftd.server.storage.StorageException].
 public final class SelfRepair {
+    /// Why a member that may rejoin waits after its removal.
+    public static final String REMOVED_UNTIL_RESTART = "the member was removed from its cluster; stop it, or restart it to join as a new member";
+
     private final RepairPlan plan;
     private final Disk root;
     private final RepairVolume files;
     private Volume volume = new Volume.Blank();
     private boolean hasFailedToOpen;
+    /// Whether the leader has known this process as a member. A removal is then newer than the start, so the process must not undo it.
+    private boolean wasMember;
     private long acknowledgedIndex;
 
     public SelfRepair(RepairPlan plan, Disk root) {
@@ -57,6 +62,7 @@ public final class SelfRepair {
     /// The state of the data directory in a word, such as `damaged`.
     public String condition() {
         return switch (volume) {
+            case Volume.Noted(RepairNote note) when note.stage() == NoteStage.REMOVED -> "that of a removed member";
             case Volume.Noted(RepairNote note) when note.hasData() -> note.stage() == NoteStage.DAMAGED ? "damaged" : "rolled back";
             case Volume.Noted _,Volume.Blank _ -> "empty";
             case Volume.Intact _ -> "intact";
@@ -85,6 +91,7 @@ public final class SelfRepair {
             throw new IllegalStateException("no request was due");
         }
         RepairRequest request = asked.request();
+        wasMember |= answer.verdict() != RepairAnswer.Verdict.REMOVED && answer.id() != 0;
         return switch (answer.verdict()) {
             case WAIT -> {
                 // with this id, the member notices if an operator removes it while it waits
@@ -103,8 +110,21 @@ public final class SelfRepair {
                 }
                 yield new RunMember(answer.id(), asked.clusterId(), StartKind.JOIN);
             }
-            case REMOVED -> new StartStep.StayRemoved(answer.id());
+            case REMOVED -> plan.rejoins() ? rejoin(note, asked.clusterId()) : new StartStep.StayRemoved(answer.id());
         };
+    }
+
+    /// Forgets the removed id, so that the next request is that of a new member.
+    private StartStep rejoin(RepairNote note, long clusterId) {
+        if (wasMember) {
+            return new KeepWaiting(REMOVED_UNTIL_RESTART);
+        }
+        RepairNote emptied = new RepairNote(NoteStage.EMPTIED, clusterId, 0);
+        if (note.hasData()) {
+            files.setAside(emptied);
+        }
+        store(emptied);
+        return new KeepWaiting("it was removed before this start, so it joins as a new member");
     }
 
     private void store(RepairNote note) {

@@ -49,6 +49,9 @@ record StartRules(RepairPlan plan, Map<String, PeerState> peers) {
         if (isRolledBack) {
             return lost(new RepairNote(NoteStage.ROLLED_BACK, clusterId, id));
         }
+        if (plan.rejoins() && (volume.isRemoved() || running(clusterId).anyMatch(PeerState::isRemoved))) {
+            return lost(new RepairNote(NoteStage.REMOVED, clusterId, id));
+        }
         return new StartDecision(null, volume.isRemoved() ? new StayRemoved(id) : new RunMember(id, clusterId, StartKind.CONTINUE));
     }
 

@@ -9,7 +9,7 @@
 ///    are founders or one of them has started. So an empty member that finds a running cluster never takes a founder's id.
 /// 2. A member that has data, or has seen a cluster, never reports that it is empty.
 /// 3. The leader offers each id to one request, and only the directory that stored the offer uses the id.
-/// 4. Old data is moved only after the new member is committed. Until then, `raftd recover` can use it.
+/// 4. Old data is moved only after the new member is committed, or the old one is removed. Until then, `raftd recover` can use it.
 /// 5. The leader admits a member only with a healthy quorum, while no other new member is catching up, and within the limit per hour.
 ///
 /// This package uses neither clocks, random numbers nor sockets, so the simulation runs it unchanged.
@@ -21,6 +21,8 @@
 /// - *The id of a repaired member contains its URL's hash and the time.* The store already keeps the ids of removed members, so the limit
 ///   survives lost volumes and leader changes without a new command or format.
 /// - *A silent learner is ignored, not removed.* If it returned to find itself removed, it could not tell that from an operator's decision.
+/// - *With `--self-repair-rejoin`, a removed member waits instead of exiting.* A kubelet would restart it at once, and undo the removal. So a
+///   start on a removed member's volume always means that the member is wanted again.
 /// - *The peer port needs no further credentials.* A program that can use this port can already forward any call in the name of any user.
 @NullMarked
 package dev.raftd.server.repair;

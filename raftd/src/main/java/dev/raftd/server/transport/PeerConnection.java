@@ -443,9 +443,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private void ownState(ChannelHandlerContext ctx, long asker) {
         state = PeerConnectionState.DONE;
         MembersResponse members = server.member().view().members();
+        boolean isRemoved = server.member().view().isRemoved(asker);
         server.member().view().acknowledgedIndex(asker,
                 index -> respondLater(ctx, new PeerState(PeerState.Phase.RUNNING, Long.parseUnsignedLong(server.config().clusterId(), 16),
-                        members == null ? List.of() : members.members(), server.senders().known().of(asker), index)));
+                        members == null ? List.of() : members.members(), server.senders().known().of(asker), index, isRemoved)));
     }
 
     private void repair(ChannelHandlerContext ctx, @Nullable RepairRequest request) {

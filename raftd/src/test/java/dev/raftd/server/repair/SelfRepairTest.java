@@ -30,6 +30,7 @@ class SelfRepairTest {
     private static final String TWO = "http://peer2";
     private static final String THREE = "http://peer3";
     private static final RepairPlan PLAN = new RepairPlan("m2", TWO, List.of(ONE, THREE), "token", 2, CLUSTER);
+    private static final RepairPlan REJOINING = new RepairPlan("m2", TWO, List.of(ONE, THREE), "token", 2, CLUSTER, true);
 
     private SimDisk disk = new SimDisk();
     private SelfRepair repair = new SelfRepair(PLAN, disk);
@@ -103,6 +104,37 @@ class SelfRepairTest {
         AskLeader ask = (AskLeader) round(Map.of(ONE, ledByOne(CLUSTER)));
         assertThat(repair.answered(ask, new RepairAnswer(Verdict.REMOVED, 2, ""))).isEqualTo(new StartStep.StayRemoved(2));
         assertThat(disk.contents()).containsKeys("identity", "wal/segment");
+    }
+
+    @Test
+    void withRejoinAMemberThatWasRemovedWhileItWasDownJoinsAsANewOne() throws IOException {
+        try (DataDir dir = DataDir.open(disk, new Identity(2, CLUSTER))) {
+            Recovery.open(dir, new LogConfig(4096, 1 << 20, 0, 0, 0)).log().close();
+        }
+        repair = new SelfRepair(REJOINING, disk);
+        assertThat(round(Map.of(ONE, ledByOne(CLUSTER)))).isEqualTo(new RunMember(2, CLUSTER, StartKind.CONTINUE));
+
+        Map<String, PeerState> without = Map.of(ONE,
+                new PeerState(Phase.RUNNING, CLUSTER, List.of(new Member(1, ONE, null, false, true)), null, 0, true));
+        AskLeader ask = (AskLeader) round(without);
+        assertThat(disk.contents()).containsKey("identity");
+        assertThat(repair.answered(ask, new RepairAnswer(Verdict.REMOVED, 2, ""))).isInstanceOf(KeepWaiting.class);
+        assertThat(disk.contents()).containsKey("set-aside-1/identity").doesNotContainKey("identity");
+        assertThat(round(without)).isEqualTo(new AskLeader(ONE, CLUSTER, new RepairRequest("m2", TWO, "token", 0, 0, false)));
+    }
+
+    @Test
+    void withRejoinOnlyTheNextProcessUndoesARemoval() {
+        Map<String, PeerState> peers = Map.of(ONE, ledByOne(CLUSTER));
+        RepairAnswer removed = new RepairAnswer(Verdict.REMOVED, 77, "");
+        repair = new SelfRepair(REJOINING, disk);
+        var _ = repair.answered((AskLeader) round(peers), new RepairAnswer(Verdict.OFFERED, 77, ""));
+        assertThat(repair.answered((AskLeader) round(peers), removed)).isEqualTo(new KeepWaiting(SelfRepair.REMOVED_UNTIL_RESTART));
+        assertThat(((AskLeader) round(peers)).request().offeredId()).isEqualTo(77);
+
+        repair = new SelfRepair(REJOINING, disk);
+        var _ = repair.answered((AskLeader) round(peers), removed);
+        assertThat(((AskLeader) round(peers)).request().offeredId()).isZero();
     }
 
     @Test
