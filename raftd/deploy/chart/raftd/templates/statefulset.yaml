@@ -69,6 +69,9 @@ spec:
             {{- if .Values.s3.caSecret }}
             - {name: s3-ca, mountPath: /etc/raftd/s3, readOnly: true}
             {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       {{- end }}
       containers:
         - name: raftd
@@ -76,6 +79,8 @@ spec:
           command: [raftd, etcd]
           args:
             - --self-repair
+            # Shrinking keeps the claims, so a pod that is added again finds the data of a removed member.
+            - --self-repair-rejoin
             {{- include "raftd.identityArgs" . | nindent 12 }}
             - {{ print "--advertise-client-urls=" (include "raftd.url" (list . "$(POD_NAME)" "client")) | quote }}
             - --listen-client-urls={{ $scheme }}://0.0.0.0:{{ int .Values.ports.client }}
