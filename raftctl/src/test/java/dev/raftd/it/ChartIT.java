@@ -232,7 +232,8 @@ final class ChartIT {
     private String raftctl(int ordinal, String... args) {
         AtomicReference<Dist.Result> result = new AtomicReference<>();
         RealCluster.await("raftctl " + String.join(" ", args), () -> {
-            result.set(kubelet.pod(statefulSet + "-" + ordinal).exec(Stream.concat(Stream.of("raftctl"), Stream.of(args)).toArray(String[]::new)));
+            result.set(kubelet.pod(statefulSet + "-" + ordinal)
+                    .exec(Stream.concat(Stream.of("raftctl"), Stream.of(args)).toArray(String[]::new)));
             return result.get().status() == 0;
         }, () -> result.get() + kubelet.logs());
         return result.get().out();

@@ -49,7 +49,8 @@ final class ProcessKubelet implements AutoCloseable {
 
     private void sync() throws IOException, InterruptedException {
         Map<String, JsonNode> wanted = new HashMap<>();
-        api.get("/api/v1/namespaces/" + namespace + "/pods").get("items").forEach(pod -> wanted.put(pod.at("/metadata/name").asText(), pod));
+        api.get("/api/v1/namespaces/" + namespace + "/pods").get("items")
+                .forEach(pod -> wanted.put(pod.at("/metadata/name").asText(), pod));
         for (Map.Entry<String, ProcessPod> pod : pods.entrySet()) {
             if (!wanted.containsKey(pod.getKey()) || !pod.getValue().is(wanted.get(pod.getKey()))) {
                 pod.getValue().terminate();
@@ -57,7 +58,9 @@ final class ProcessKubelet implements AutoCloseable {
             }
         }
         wanted.forEach((name, pod) -> pods.computeIfAbsent(name, _ -> new ProcessPod(api, pod, "127.0.77." + ++podCount, dir)));
-        Files.move(Files.writeString(dir.resolve("hosts.new"), pods.values().stream().map(ProcessPod::hostsLine).collect(Collectors.joining())),
+        Files.move(
+                Files.writeString(dir.resolve("hosts.new"),
+                        pods.values().stream().map(ProcessPod::hostsLine).collect(Collectors.joining())),
                 dir.resolve("hosts"), StandardCopyOption.ATOMIC_MOVE);
         for (ProcessPod pod : pods.values()) {
             pod.sync();

@@ -161,7 +161,8 @@ final class ProcessPod {
             return pod.at("/" + source.at("/fieldRef/fieldPath").asText().replace('.', '/')).asText();
         }
         JsonNode reference = source.required("configMapKeyRef");
-        return api.get(objects + "/configmaps/" + reference.get("name").asText()).get("data").required(reference.get("key").asText()).asText();
+        return api.get(objects + "/configmaps/" + reference.get("name").asText()).get("data").required(reference.get("key").asText())
+                .asText();
     }
 
     private synchronized Path volume(JsonNode volumeName) throws IOException, InterruptedException {
