@@ -51,7 +51,7 @@ final class ProcessKubelet implements AutoCloseable {
         Map<String, JsonNode> wanted = new HashMap<>();
         api.get("/api/v1/namespaces/" + namespace + "/pods").get("items")
                 .forEach(pod -> wanted.put(pod.at("/metadata/name").asText(), pod));
-        for (Map.Entry<String, ProcessPod> pod : pods.entrySet()) {
+        for (Map.Entry<String, ProcessPod> pod : Map.copyOf(pods).entrySet()) {
             if (!wanted.containsKey(pod.getKey()) || !pod.getValue().is(wanted.get(pod.getKey()))) {
                 pod.getValue().terminate();
                 pods.remove(pod.getKey());
