@@ -81,8 +81,17 @@ final class DebianPackageIT {
     @Test
     void lintianReportsNoError() throws Exception {
         BuiltPackages.assumeInstalled("lintian");
+        Path report = dir.resolve("lintian.txt");
 
-        assertThat(output("lintian", "--no-cfg", "--fail-on", "error", BuiltPackages.file("*.deb").toString())).doesNotContain("E: ");
+        // On a busy machine, lintian can take longer than Dist.run waits.
+        Process lintian = new ProcessBuilder("lintian", "--no-cfg", "--fail-on", "error", BuiltPackages.file("*.deb").toString())
+                .redirectErrorStream(true).redirectOutput(report.toFile()).start();
+        try {
+            int status = lintian.waitFor();
+            assertThat(status).as(Files.readString(report)).isZero();
+        } finally {
+            lintian.destroyForcibly();
+        }
     }
 
     private static void checkTheDocumentedCluster(PrivateRoot root) throws IOException, InterruptedException {
