@@ -1,6 +1,5 @@
 package dev.raftd.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param backup   null without `--backup-to`
 public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped RaftState raft, RaftLogStatus log, ConfigStatus config,
         List<PeerStatus> peers, StoreStatus store, DiskStatus disk, List<Alarm> alarms, long readySeq, long uptimeMillis,
-        ActivityStatus activity, @Nullable FormatStatus format, @Nullable Capacity capacity,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable BackupStatus backup) {
+        ActivityStatus activity, @Nullable FormatStatus format, @Nullable Capacity capacity, @Nullable BackupStatus backup) {
     /// A status without a backup.
     public StatusResponse(MemberIdentity self, RaftState raft, RaftLogStatus log, ConfigStatus config, List<PeerStatus> peers,
             StoreStatus store, DiskStatus disk, List<Alarm> alarms, long readySeq, long uptimeMillis, ActivityStatus activity,

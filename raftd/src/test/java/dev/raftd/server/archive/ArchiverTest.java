@@ -282,7 +282,8 @@ final class ArchiverTest {
 
     @Test
     void catalogRefusesMoreChunksThanItsReaderHasRoomFor() throws Exception {
-        putEachHour(2);
+        run(archiverOf(leader.put("a")));
+        run(archiverOf(leader.put("b")));
         assertThat(ArchiveCatalog.read(target, 2).chunks()).hasSize(2);
         assertThatThrownBy(() -> ArchiveCatalog.read(target, 1)).hasMessageContaining("more than 1 chunks");
     }
