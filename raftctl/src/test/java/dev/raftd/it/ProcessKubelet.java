@@ -36,6 +36,7 @@ final class ProcessKubelet implements AutoCloseable {
     private void run() {
         while (!isClosed) {
             try {
+                // polls the API server, where a real kubelet watches it
                 Thread.sleep(200);
                 sync();
             } catch (IOException | AssertionError e) {
