@@ -39,11 +39,13 @@ final class FileWindow {
     }
 
     private void load(long offset, int bytes) throws IOException {
-        if (bytes > buffer.capacity()) {
-            buffer = ByteBuffer.allocate(bytes);
+        // After a large part, only the next header is read ahead. More would be read again with the next large part.
+        int loaded = Math.clamp(sizeBytes - offset, 0, bytes > BYTES / 2 ? bytes + SegmentFormat.SECTOR_BYTES : BYTES);
+        if (loaded > buffer.capacity()) {
+            buffer = ByteBuffer.allocate(loaded);
         }
         start = offset;
-        buffer.clear().limit((int) Math.max(0, Math.min(buffer.capacity(), sizeBytes - offset)));
+        buffer.clear().limit(loaded);
         while (buffer.hasRemaining()) {
             if (file.read(buffer, start + buffer.position()) < 0) {
                 break;
