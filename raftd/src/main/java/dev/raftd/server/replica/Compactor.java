@@ -47,6 +47,8 @@ final class Compactor {
     private static final long LARGE_BYTES = 8 << 20;
     /// Minimum time between a snapshot and one that returns disk space.
     private static final long SHRINK_INTERVAL_MILLIS_MIN = 5_000;
+    /// The index file waits this long for a running snapshot, which would outdate it.
+    private static final long INDEX_WAIT_MILLIS = 3_000;
 
     private final ReplicaConfig.Compaction limits;
     private final SnapshotFiles files;
@@ -66,6 +68,9 @@ final class Compactor {
     private long logBytes;
     private long coveredBytes;
     private boolean running;
+    private long runningMillis;
+    /// The last snapshot that this member wrote. The store's places refer to it while the older files are still being deleted.
+    private long writtenIndex;
     /// The pacer of the current or most recent snapshot.
     private Pacer lastPacer = Pacer.none();
     /// Whether the disk became full during the running snapshot.
@@ -123,6 +128,7 @@ final class Compactor {
     void ticked(long tickMillis, MemberView view, long term) {
         millisUntilRetry -= tickMillis;
         millisSinceLast += tickMillis;
+        runningMillis = running ? runningMillis + tickMillis : 0;
         if (isRoomNeeded) {
             makeRoom(view, term);
         } else if (keepOnRetry > 0 && millisUntilRetry <= 0) {
@@ -175,7 +181,12 @@ final class Compactor {
 
     /// @param term term of the entry at the store's applied index
     void maybeWriteIndex(IndexWriter index, MemberView view, long term) {
-        if (!running) {
+        if (running && runningMillis < INDEX_WAIT_MILLIS) {
+            return;
+        }
+        if (writtenIndex > lastIndex) {
+            index.maybeWrite(view, term, writtenIndex, logBytes - coveredBytes);
+        } else {
             index.maybeWrite(view, term, lastIndex, logBytes);
         }
     }
@@ -258,7 +269,7 @@ final class Compactor {
                 files.write(store, metadata, pacer, relocation);
             } finally {
                 if (relocation != null) {
-                    onLoop.accept(relocation::finish);
+                    onLoop.accept(() -> writtenIndex = relocation.finish() ? metadata.index() : writtenIndex);
                 }
             }
             long compactTo = kept == 1 ? metadata.index() : compactTo(metadata, retainedEntries);

@@ -44,7 +44,7 @@ final class IndexWriter {
         return usage.diskBytes() >= Math.max(BYTES_MIN, usage.indexBytes());
     }
 
-    /// Call it only while no snapshot is being taken.
+    /// If a snapshot moves the places meanwhile, the file refers to two snapshots, and a start ignores it.
     ///
     /// @param term     term of the entry at the store's applied index
     /// @param base     index of the snapshot that the store's places refer to

@@ -56,8 +56,8 @@ final class Relocation {
         shared.add(new SharedValue(earlier, later));
     }
 
-    /// Call it on the raft loop, after [#move] or after the snapshot has failed.
-    void finish() {
+    /// Call it on the raft loop, after [#move] or after the snapshot has failed. Returns whether the places were moved.
+    boolean finish() {
         values.relocationEnded();
         if (isMoved) {
             for (SharedValue value : shared) {
@@ -66,5 +66,6 @@ final class Relocation {
             }
             values.movedTo(snapshot);
         }
+        return isMoved;
     }
 }

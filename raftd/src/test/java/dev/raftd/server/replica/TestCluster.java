@@ -143,6 +143,9 @@ final class TestCluster {
     private final Map<Long, Map<Long, String>> members = new TreeMap<>();
     private final ArrayDeque<Delivery> wire = new ArrayDeque<>();
     private final ArrayDeque<Runnable> background = new ArrayDeque<>();
+    /// Background tasks that match stay in [#delayed] until the test runs them.
+    Predicate<Runnable> delays = _ -> false;
+    final ArrayDeque<Runnable> delayed = new ArrayDeque<>();
     private final Set<Link> cut = new HashSet<>();
     private final Set<Long> paused = new HashSet<>();
     private final TreeMap<Long, String> founders = new TreeMap<>();
@@ -213,7 +216,7 @@ final class TestCluster {
                 Logger.SILENT, recording, history).with(node.features);
         node.recovered = recovered;
         node.replica = new Replica(config, recovered, bootstrap,
-                new Replica.ReplicaEnvironment(receiver -> new Wire(id, receiver), background::add, fatal::add, () -> readNanos(node),
+                new Replica.ReplicaEnvironment(receiver -> new Wire(id, receiver), task -> (delays.test(task) ? delayed : background).add(task), fatal::add, () -> readNanos(node),
                         probe,
                         () -> node.ended = true, flightRecording));
         node.check = new StateCheck(node.replica.comparison(), (url, question) -> hashes(id, url, question));

@@ -36,6 +36,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The members have no cache for values, so every read goes to their disks.
 class ValuesOnDiskTest {
@@ -236,6 +237,30 @@ class ValuesOnDiskTest {
     @Test
     void aMemberStartsFromItsIndexFile() {
         assertThat(restartAfterAnIndexFile(() -> {})).as("replayed entries").isLessThanOrEqualTo(2);
+    }
+
+    /// @param steps the steps of the snapshot that end before the crash: none, or the writing, but not the deletion of the older files
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aSlowSnapshotDoesNotHoldUpTheIndexFile(int steps) {
+        start(1, 100_000, 10_000, 0);
+        cluster.delays = task -> task.getClass().getNestHost() == Compactor.class;
+        put(0, 30, 10_000);
+        for (int i = 0; i < steps; i++) {
+            cluster.delayed.remove().run();
+        }
+        put(30, 50, 10_000);
+        cluster.tick(100);
+        assertThat(cluster.delayed).hasSize(1);
+        put(50, 51, 10_000);
+        long applied = cluster.store(1).appliedIndex();
+        cluster.replica(1).writer.idle();
+        cluster.kill(1);
+        cluster.delays = _ -> false;
+        cluster.start(1);
+        assertThat(applied - cluster.store(1).appliedIndex()).as("replayed entries").isLessThanOrEqualTo(2);
+        put(51, 200, 10_000);
+        assertValues(1, 200, 10_000);
     }
 
     @Test
