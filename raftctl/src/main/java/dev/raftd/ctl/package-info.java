@@ -7,7 +7,7 @@
 ///
 /// This package does not depend on individual commands.
 ///
-/// Threads: main.
+/// Threads: main, and for a moment the one of `ClientWarmUp`.
 @NullMarked
 package dev.raftd.ctl;
 
