@@ -216,7 +216,8 @@ final class TestCluster {
                 Logger.SILENT, recording, history).with(node.features);
         node.recovered = recovered;
         node.replica = new Replica(config, recovered, bootstrap,
-                new Replica.ReplicaEnvironment(receiver -> new Wire(id, receiver), task -> (delays.test(task) ? delayed : background).add(task), fatal::add, () -> readNanos(node),
+                new Replica.ReplicaEnvironment(receiver -> new Wire(id, receiver),
+                        task -> (delays.test(task) ? delayed : background).add(task), fatal::add, () -> readNanos(node),
                         probe,
                         () -> node.ended = true, flightRecording));
         node.check = new StateCheck(node.replica.comparison(), (url, question) -> hashes(id, url, question));
