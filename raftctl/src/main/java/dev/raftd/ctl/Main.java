@@ -1,6 +1,5 @@
 package dev.raftd.ctl;
 
-import dev.raftd.ctl.client.ClientWarmUp;
 import dev.raftd.ctl.command.CommandTree;
 import dev.raftd.ctl.command.Session;
 import dev.raftd.ctl.output.LineOutput;
@@ -13,8 +12,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Collections;
-import java.util.List;
 
 /// Entry point of raftctl.
 public final class Main {
@@ -25,15 +22,9 @@ public final class Main {
     /// Assumed width, because querying the terminal takes longer than most commands. The interactive shell uses the real width.
     private static final int TERMINAL_COLUMNS = 80;
 
-    /// Scripts call these commands in loops, so their start matters most.
-    private static final List<String> KEY_COMMANDS = List.of("get", "put", "del", "ls", "txn");
-
     private Main() {}
 
     public static void main(String[] args) {
-        if (!Collections.disjoint(KEY_COMMANDS, List.of(args))) {
-            ClientWarmUp.start();
-        }
         boolean isTerminal = System.console() != null;
         boolean useColour = isTerminal && System.getenv().getOrDefault("NO_COLOR", "").isEmpty() && !"dumb".equals(System.getenv("TERM"));
         StandardOutput output = new StandardOutput();

@@ -7,7 +7,7 @@
 ///
 /// This package does not depend on individual commands.
 ///
-/// Threads: main, and for a moment the one of `ClientWarmUp`.
+/// Threads: main.
 @NullMarked
 package dev.raftd.ctl;
 

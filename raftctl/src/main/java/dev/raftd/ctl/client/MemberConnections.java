@@ -2,6 +2,7 @@ package dev.raftd.ctl.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.raftd.api.ApiJson;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Paths;
 import dev.raftd.api.Problem;
@@ -41,7 +42,7 @@ public final class MemberConnections implements AutoCloseable {
 
     private final Duration downloadIdleTimeout;
     private final Duration streamIdleTimeout;
-    private final ObjectMapper mapper = ClientWarmUp.SharedMapper.LENIENT;
+    private final ObjectMapper mapper = ApiJson.lenient();
     private final ClientSecurity security;
     private final Authorization authorization = new Authorization(mapper);
     private final ConnectionPool pool;
