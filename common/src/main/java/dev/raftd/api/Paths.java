@@ -28,6 +28,10 @@ package dev.raftd.api;
 ///     POST   /v1/transfer               TransferRequest       -> TransferResponse
 ///     GET    /v1/why                                          -> Evidence          ?index=I, ?leader=true: forward to the leader
 ///     GET    /v1/incidents                                    -> IncidentsResponse ?since=MILLIS, since 1970
+///     GET    /v1/clients                                      -> ClientsResponse   ?window=minute|hour, &local=true: only this member
+///     GET    /v1/space                                        -> SpaceResponse     ?prefix=P&depth=N&limit=N
+///     GET    /v1/authors                                      -> ChangeAuthors     ?key=K, &local=true: only this member
+///     GET    /v1/limits                 the limits on clients and prefixes; PUT and DELETE change one
 ///     GET    /v1/log                                          -> LogResponse       ?from=I&to=J&limit=N
 ///     GET    /v1/journey                                      -> JourneyPart       ?index=I or ?key=K or ?last=true
 ///     GET    /v1/journey/cluster                              -> Journey           likewise, collected from all members
@@ -70,6 +74,12 @@ public final class Paths {
     /// Query parameter of [#WHY]: forward the request to the leader.
     public static final String LEADER = "leader";
     public static final String INCIDENTS = "/v1/incidents";
+    public static final String CLIENTS = "/v1/clients";
+    public static final String SPACE = "/v1/space";
+    public static final String AUTHORS = "/v1/authors";
+    public static final String LIMITS = "/v1/limits";
+    /// Query parameter of [#CLIENTS] and [#AUTHORS]: do not ask the other members.
+    public static final String LOCAL = "local";
     public static final String PROCESS_LOG = "/v1/process-log";
     public static final String LOG = "/v1/log";
     public static final String JOURNEY = "/v1/journey";

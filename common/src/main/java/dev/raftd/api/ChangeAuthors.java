@@ -1,0 +1,16 @@
+package dev.raftd.api;
+
+import java.util.List;
+
+/// Who made the recent changes of a key, oldest first. Each member remembers a fixed number of the writes that clients sent to it.
+///
+/// @param missing the members that were asked, but did not answer
+public record ChangeAuthors(List<ChangeAuthor> changes, List<Long> missing) {
+    public ChangeAuthors {
+        changes = List.copyOf(changes);
+        missing = List.copyOf(missing);
+    }
+
+    /// @param atMillis milliseconds since 1970, by the clock of the member that received the write
+    public record ChangeAuthor(long revision, long atMillis, ClientId client, long member) {}
+}

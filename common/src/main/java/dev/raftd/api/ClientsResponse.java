@@ -1,0 +1,44 @@
+package dev.raftd.api;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The heaviest clients and key prefixes of a period, heaviest first. Each member counts the requests that clients sent to it.
+///
+/// A member keeps only a fixed number of rows. The sums of a row are never too high, and its [Load#weight] is at most `weightError` too low.
+///
+/// @param members       the members whose counts are included
+/// @param missing       the members that were asked, but did not answer
+/// @param coveredMillis length of the period; shorter than requested if the members started recently
+/// @param total         all requests, including those of clients and prefixes that are not listed
+/// @param openWatches   all watches that are open now
+/// @param prefixes      only those that the caller may read
+/// @param hotKeys       the keys with the most failed compares; only those that the caller may read
+public record ClientsResponse(List<Long> members, List<Long> missing, long coveredMillis, Load total, long openWatches, long weightError,
+        List<ClientLoad> clients, List<PrefixLoad> prefixes, List<HotKey> hotKeys) {
+    public ClientsResponse {
+        members = List.copyOf(members);
+        missing = List.copyOf(missing);
+        clients = List.copyOf(clients);
+        prefixes = List.copyOf(prefixes);
+        hotKeys = List.copyOf(hotKeys);
+    }
+
+    /// @param openWatches the client's watches that are open now
+    /// @param prefix      where most of its load went; null if it named no key, or the caller may not read the prefix
+    /// @param lastError   the code of its newest error; null for none
+    public record ClientLoad(ClientId client, Load load, long openWatches, @Nullable Bytes prefix, @Nullable String lastError) {}
+
+    /// @param prefix see [KeyPrefixes#of]
+    /// @param client who caused most of its load
+    public record PrefixLoad(Bytes prefix, Load load, ClientId client) {}
+
+    /// @param client  whose compares failed most often
+    /// @param clients how many clients had a failed compare
+    public record HotKey(Bytes key, long failedCompares, ClientId client, int clients) {}
+
+    /// A count of the period as a rate.
+    public double perSecond(long count) {
+        return coveredMillis == 0 ? 0 : 1000.0 * count / coveredMillis;
+    }
+}
