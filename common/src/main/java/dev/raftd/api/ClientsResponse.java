@@ -1,6 +1,7 @@
 package dev.raftd.api;
 
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The heaviest clients and key prefixes of a period, heaviest first. Each member counts the requests that clients sent to it.
@@ -27,15 +28,30 @@ public record ClientsResponse(List<Long> members, List<Long> missing, long cover
     /// @param openWatches the client's watches that are open now
     /// @param prefix      where most of its load went; null if it named no key, or the caller may not read the prefix
     /// @param lastError   the code of its newest error; null for none
-    public record ClientLoad(ClientId client, Load load, long openWatches, @Nullable Bytes prefix, @Nullable String lastError) {}
+    /// @param watchedPrefix where most of its open watches are; null like `prefix`
+    public record ClientLoad(ClientId client, Load load, long openWatches, @Nullable Bytes prefix, @Nullable String lastError,
+            @Nullable Bytes watchedPrefix) {}
 
     /// @param prefix see [KeyPrefixes#of]
     /// @param client who caused most of its load
     public record PrefixLoad(Bytes prefix, Load load, ClientId client) {}
 
     /// @param client  whose compares failed most often
-    /// @param clients how many clients had a failed compare
+    /// @param clients a lower bound of the number of clients whose compares failed
     public record HotKey(Bytes key, long failedCompares, ClientId client, int clients) {}
+
+    /// Without the prefixes and keys that a caller may not read.
+    public ClientsResponse restricted(Predicate<Bytes> mayReadPrefix, Predicate<Bytes> mayReadKey) {
+        return new ClientsResponse(members, missing, coveredMillis, total, openWatches, weightError,
+                clients.stream().map(row -> new ClientLoad(row.client, row.load, row.openWatches, visible(row.prefix, mayReadPrefix),
+                        row.lastError, visible(row.watchedPrefix, mayReadPrefix))).toList(),
+                prefixes.stream().filter(row -> mayReadPrefix.test(row.prefix)).toList(),
+                hotKeys.stream().filter(row -> mayReadKey.test(row.key)).toList());
+    }
+
+    private static @Nullable Bytes visible(@Nullable Bytes prefix, Predicate<Bytes> mayRead) {
+        return prefix != null && mayRead.test(prefix) ? prefix : null;
+    }
 
     /// A count of the period as a rate.
     public double perSecond(long count) {

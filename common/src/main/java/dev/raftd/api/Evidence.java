@@ -22,11 +22,22 @@ import org.jspecify.annotations.Nullable;
 /// @param entry            the requested entry; null if none was requested
 /// @param tls              null if the member's release has no TLS
 /// @param valueReads       null if the member's release keeps all values in memory
+/// @param usage            null if the member's release does not count its clients
 public record Evidence(long id, String clusterId, long tickMillis, int electionTicks, @Nullable String notServingReason, String role,
         long term, long lead, int leaderChanges, int starts, List<Member> members, @Nullable StatusResponse status,
         @Nullable Election election,
         @Nullable LeaderEvidence leading, @Nullable WaitingRequests waiting, @Nullable EntryPlace entry, Loop loop, Cpu cpu, Writer writer,
-        List<LastHeard> heard, List<Link> links, @Nullable TlsEvidence tls, @Nullable ValueReads valueReads) {
+        List<LastHeard> heard, List<Link> links, @Nullable TlsEvidence tls, @Nullable ValueReads valueReads, @Nullable Workload usage) {
+    /// Evidence without the counts of clients.
+    public Evidence(long id, String clusterId, long tickMillis, int electionTicks, @Nullable String notServingReason, String role,
+            long term, long lead, int leaderChanges, int starts, List<Member> members, @Nullable StatusResponse status,
+            @Nullable Election election, @Nullable LeaderEvidence leading, @Nullable WaitingRequests waiting, @Nullable EntryPlace entry,
+            Loop loop, Cpu cpu, Writer writer, List<LastHeard> heard, List<Link> links, @Nullable TlsEvidence tls,
+            @Nullable ValueReads valueReads) {
+        this(id, clusterId, tickMillis, electionTicks, notServingReason, role, term, lead, leaderChanges, starts, members, status, election,
+                leading, waiting, entry, loop, cpu, writer, heard, links, tls, valueReads, null);
+    }
+
     /// Evidence of a member that reads no values from its disk.
     public Evidence(long id, String clusterId, long tickMillis, int electionTicks, @Nullable String notServingReason, String role,
             long term, long lead, int leaderChanges, int starts, List<Member> members, @Nullable StatusResponse status,
@@ -43,6 +54,11 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
             Loop loop, Cpu cpu, Writer writer, List<LastHeard> heard, List<Link> links) {
         this(id, clusterId, tickMillis, electionTicks, notServingReason, role, term, lead, leaderChanges, starts, members, status, election,
                 leading, waiting, entry, loop, cpu, writer, heard, links, null);
+    }
+
+    public Evidence withUsage(Workload counted) {
+        return new Evidence(id, clusterId, tickMillis, electionTicks, notServingReason, role, term, lead, leaderChanges, starts, members,
+                status, election, leading, waiting, entry, loop, cpu, writer, heard, links, tls, valueReads, counted);
     }
 
     /// The shortest time without a leader after which a member campaigns.

@@ -80,6 +80,8 @@ public final class Paths {
     public static final String LIMITS = "/v1/limits";
     /// Query parameter of [#CLIENTS] and [#AUTHORS]: do not ask the other members.
     public static final String LOCAL = "local";
+    /// Query parameter of [#WHY] and [#INCIDENTS]: with `false`, the response names no key or prefix.
+    public static final String KEYS = "keys";
     public static final String PROCESS_LOG = "/v1/process-log";
     public static final String LOG = "/v1/log";
     public static final String JOURNEY = "/v1/journey";

@@ -59,13 +59,23 @@ public enum CauseCode {
     STORE_FULL("delete keys, or on all members raise --quota for the data, or set a larger heap for the index"),
     ALARM("follow the next step of the alarm"),
 
+    // clients
+    STORE_FILLING("delete keys under the prefix that grows ('raftctl du' shows it), or raise the limit on all members"),
+    WRITE_FLOOD("slow that client down, or limit its rate with 'raftctl limit set'"),
+    HEAVY_READS("make that client read in pages, or watch instead of reading again; until then, limit its rate with 'raftctl limit set'"),
+    WATCH_LEAK("restart that client, and make it cancel the watches that it no longer needs"),
+    LEASE_LEAK("make that client reuse or revoke its leases"),
+    LEASES_EXPIRED("find out why the client that held the leases stopped renewing them"),
+    HOT_KEY("make the clients wait between their attempts, take a lock, or spread the data over more keys"),
+    REQUESTS_REFUSED("correct that client's requests or its permissions; 'raftctl clients' shows its last error"),
+
     // a member that participates, but is late
     MEMORY_SHORT("give the member a larger heap (RAFTD_JAVA_OPTS=-Xmx...), or store fewer keys"),
     CPU_STARVED("raise the CPU limit of that member, or move other work away from its machine"),
     SLOW_NETWORK(
             "check the network to that member for delay and packet loss; if it is meant to be slow, raise --heartbeat and --election on all members"),
     LOG_WRITER_QUEUE("if it persists, check that member's disk: it is too slow for the load"),
-    TOO_MANY_WRITES("find the client that writes the most ('raftctl log' shows the most recently written keys), and slow it down"),
+    TOO_MANY_WRITES("find the client that writes the most ('raftctl clients' shows it), and slow it down"),
     CRASH_LOOP(
             "look for the reason in 'raftctl why --since 10m' and in the log files; "
                     + "if the member did not fail by itself, stop the program that kills or restarts it"),
