@@ -35,7 +35,9 @@ public enum SystemTable {
     /// The names of the users that opened client sessions, by session.
     SESSION_OWNERS,
     /// How large an index each member can hold, by member id.
-    INDEX_LIMITS;
+    INDEX_LIMITS,
+    /// The limits that operators set on clients and prefixes.
+    LIMITS;
 
     /// Whether the table counts towards the quota, because clients can add any number of rows.
     boolean isCounted() {
