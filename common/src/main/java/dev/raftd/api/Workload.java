@@ -1,9 +1,17 @@
 package dev.raftd.api;
 
+import org.jspecify.annotations.Nullable;
+
 /// What clients do to one member, as part of its [Evidence].
 ///
 /// @param clients            the last ten to fifteen seconds
 /// @param hour               the last hour
 /// @param watchMemoryPercent how much of the memory for watches is in use
 /// @param leasesWithoutKeys  a lower bound: by how much the leases outnumber the keys
-public record Workload(ClientsResponse clients, ClientsResponse hour, int watchMemoryPercent, long leasesWithoutKeys) {}
+/// @param space              null until the member has measured its store
+public record Workload(ClientsResponse clients, ClientsResponse hour, int watchMemoryPercent, long leasesWithoutKeys,
+        @Nullable SpaceTrend space) {
+    public Workload(ClientsResponse clients, ClientsResponse hour, int watchMemoryPercent, long leasesWithoutKeys) {
+        this(clients, hour, watchMemoryPercent, leasesWithoutKeys, null);
+    }
+}
