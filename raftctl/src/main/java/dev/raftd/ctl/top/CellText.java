@@ -4,6 +4,7 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.StateName;
 import dev.raftd.api.StatusResponse.PeerStatus;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.ctl.output.Numbers;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.top.Frame.MemberRow;
 import java.util.List;

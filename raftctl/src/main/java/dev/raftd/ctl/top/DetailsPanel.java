@@ -11,6 +11,7 @@ import dev.raftd.api.StatusResponse.StoreSize;
 import dev.raftd.api.StatusResponse.StoreStatus;
 import dev.raftd.api.StatusResponse.WatchStatus;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.ctl.output.Numbers;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.top.Frame.MemberRow;
 import dev.raftd.ctl.top.TextStyle.Tone;

@@ -1,6 +1,7 @@
 package dev.raftd.ctl.top;
 
 import dev.raftd.api.StatusResponse.RaftLogStatus;
+import dev.raftd.ctl.output.Numbers;
 import dev.raftd.ctl.top.Frame.MemberRow;
 import dev.raftd.ctl.top.Grid.Column;
 import dev.raftd.ctl.top.TextStyle.Tone;

@@ -1,6 +1,7 @@
 package dev.raftd.ctl.top;
 
 import dev.raftd.MemberIds;
+import dev.raftd.ctl.output.Numbers;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.top.Frame.MemberRow;
 import dev.raftd.ctl.top.TextStyle.Tone;

@@ -2,6 +2,7 @@ package dev.raftd.ctl.top;
 
 import dev.raftd.api.StatusResponse.PeerStatus;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.ctl.output.Numbers;
 import dev.raftd.ctl.top.Grid.Column;
 import dev.raftd.ctl.top.TextStyle.Tone;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import dev.raftd.api.TransferResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.output.Numbers;
 import dev.raftd.ctl.top.Controls.UserAction;
 import dev.raftd.ctl.top.Keyboard.Key;
 import dev.raftd.ctl.top.StatusPoller.Poll;

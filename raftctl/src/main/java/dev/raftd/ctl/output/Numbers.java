@@ -1,15 +1,15 @@
-package dev.raftd.ctl.top;
+package dev.raftd.ctl.output;
 
 import java.util.Locale;
 
 /// Formats numbers compactly.
-final class Numbers {
+public final class Numbers {
     private static final String[] UNITS = {"", "k", "M", "G", "T", "P", "E"};
 
     private Numbers() {}
 
     /// At most five characters: `999`, `9999`, `12.3k`, `123k`, `1.23M`.
-    static String count(double value) {
+    public static String count(double value) {
         if (value < 0) {
             return "-";
         }
@@ -26,7 +26,7 @@ final class Numbers {
     }
 
     /// At most four characters and a unit: `0.12ms`, `12.3ms`, `1.23s`.
-    static String millis(double millis) {
+    public static String millis(double millis) {
         if (millis < 0) {
             return "-";
         }
@@ -34,12 +34,12 @@ final class Numbers {
     }
 
     /// `1.00`, `12.3`, `123`.
-    static String threeDigits(double value) {
+    public static String threeDigits(double value) {
         String format = value < 9.995 ? "%.2f" : value < 99.95 ? "%.1f" : "%.0f";
         return String.format(Locale.ROOT, format, value);
     }
 
-    static String bytes(long bytes) {
+    public static String bytes(long bytes) {
         double rest = bytes;
         String unit = "B";
         for (String next : new String[]{"KiB", "MiB", "GiB", "TiB"}) {
@@ -53,7 +53,7 @@ final class Numbers {
     }
 
     /// `59s`, `3m05s`, `2h07m`, `3d04h`.
-    static String duration(long seconds) {
+    public static String duration(long seconds) {
         if (seconds < 60) {
             return seconds + "s";
         }

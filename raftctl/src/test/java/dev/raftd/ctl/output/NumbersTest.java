@@ -1,4 +1,4 @@
-package dev.raftd.ctl.top;
+package dev.raftd.ctl.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
