@@ -3,7 +3,9 @@ package dev.raftd.ctl.client;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.raftd.api.ArchiveFrame;
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ChangeAuthors;
 import dev.raftd.api.ChangePreview;
+import dev.raftd.api.ClientsResponse;
 import dev.raftd.api.CompactRequest;
 import dev.raftd.api.CountResponse;
 import dev.raftd.api.DeleteResponse;
@@ -28,6 +30,7 @@ import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.api.ReadyResponse;
 import dev.raftd.api.RevisionResponse;
 import dev.raftd.api.SessionResponse;
+import dev.raftd.api.SpaceResponse;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.api.TransferRequest;
 import dev.raftd.api.TransferResponse;
@@ -67,6 +70,8 @@ public final class Cluster {
     private final Duration timeout;
     /// Time within which all endpoints are tried; null for the request's time limit.
     private final @Nullable Duration hedgeWindow;
+    /// Whether evidence and incidents must not name keys or prefixes.
+    private final boolean hidesKeys;
     private final AtomicLong sequence = new AtomicLong();
     /// Index of the endpoint that answered last.
     private final AtomicInteger preferred;
@@ -74,11 +79,11 @@ public final class Cluster {
     private volatile long session;
 
     public Cluster(MemberConnections transport, List<Endpoint> endpoints, Duration timeout) {
-        this(transport, endpoints, timeout, null, new AtomicInteger());
+        this(transport, endpoints, timeout, null, new AtomicInteger(), false);
     }
 
     private Cluster(MemberConnections transport, List<Endpoint> endpoints, Duration timeout, @Nullable Duration hedgeWindow,
-            AtomicInteger preferred) {
+            AtomicInteger preferred, boolean hidesKeys) {
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("no endpoints");
         }
@@ -87,17 +92,23 @@ public final class Cluster {
         this.timeout = timeout;
         this.hedgeWindow = hedgeWindow;
         this.preferred = preferred;
+        this.hidesKeys = hidesKeys;
     }
 
     /// A client that shares the connections but uses other endpoints or another timeout.
     public Cluster with(List<Endpoint> others, Duration otherTimeout) {
-        return new Cluster(transport, others, otherTimeout);
+        return new Cluster(transport, others, otherTimeout, null, new AtomicInteger(), hidesKeys);
+    }
+
+    /// A client that asks the members to leave keys and prefixes out of their evidence and incidents.
+    public Cluster hidingKeys() {
+        return new Cluster(transport, endpoints, timeout, hedgeWindow, preferred, true);
     }
 
     /// A client for reads that tries all endpoints within the window, but accepts an answer until the timeout. The endpoint that answers
     /// also gets this client's next request.
     public Cluster hedgingWithin(Duration window) {
-        return new Cluster(transport, endpoints, timeout, window, preferred);
+        return new Cluster(transport, endpoints, timeout, window, preferred, hidesKeys);
     }
 
     /// The clock for deadlines that are shorter than the timeout.
@@ -225,21 +236,74 @@ public final class Cluster {
     ///
     /// @param index index of the entry in question, 0 for none
     public Attempt<Evidence> why(Endpoint endpoint, long index, Duration timeLimit) {
-        return transport.attempt(endpoint,
-                ApiRequest.read(new RequestTarget(Paths.WHY).parameter("index", index).toString(), Evidence.class),
-                timeLimit);
+        return evidence(endpoint, new RequestTarget(Paths.WHY).parameter("index", index), timeLimit);
     }
 
     /// Fetches the leader's evidence through another member.
     public Attempt<Evidence> whyOfLeader(Endpoint endpoint, long index, Duration timeLimit) {
-        String target = new RequestTarget(Paths.WHY).parameter("index", index).parameter(Paths.LEADER, true).toString();
-        return transport.attempt(endpoint, ApiRequest.read(target, Evidence.class), timeLimit);
+        return evidence(endpoint, new RequestTarget(Paths.WHY).parameter("index", index).parameter(Paths.LEADER, true), timeLimit);
+    }
+
+    private Attempt<Evidence> evidence(Endpoint endpoint, RequestTarget target, Duration timeLimit) {
+        ApiRequest<Evidence> complete = ApiRequest.read(target.toString(), Evidence.class);
+        if (!hidesKeys) {
+            return transport.attempt(endpoint, complete, timeLimit);
+        }
+        Attempt<Evidence> hidden = transport.attempt(endpoint,
+                ApiRequest.read(target.parameter(Paths.KEYS, false).toString(), Evidence.class), timeLimit);
+        if (!(hidden instanceof Attempt.RefusedRequest<Evidence>)) {
+            return hidden;
+        }
+        // An earlier release rejects the parameter. It counts no prefixes, but may forward the request to a leader that does.
+        Attempt<Evidence> retry = transport.attempt(endpoint, complete, timeLimit);
+        return retry instanceof Attempt.Answered<Evidence>(Evidence evidence) && evidence.usage() != null ? hidden : retry;
     }
 
     /// Incidents that the connected member has recorded since the given Unix time in milliseconds.
     public IncidentsResponse incidents(long sinceMillis) throws RequestException {
-        return send(
-                ApiRequest.read(new RequestTarget(Paths.INCIDENTS).parameter("since", sinceMillis).toString(), IncidentsResponse.class));
+        RequestTarget target = new RequestTarget(Paths.INCIDENTS).parameter("since", sinceMillis);
+        ApiRequest<IncidentsResponse> complete = ApiRequest.read(target.toString(), IncidentsResponse.class);
+        if (hidesKeys) {
+            try {
+                return send(ApiRequest.read(target.parameter(Paths.KEYS, false).toString(), IncidentsResponse.class));
+            } catch (RequestException e) {
+                // an earlier release rejects the parameter, and its incidents name no prefixes
+                if (!e.is(ErrorCode.INVALID_ARGUMENT)) {
+                    throw e;
+                }
+            }
+        }
+        return send(complete);
+    }
+
+    /// The heaviest clients and prefixes of all members.
+    ///
+    /// @param window `minute` or `hour`
+    public ClientsResponse clients(String window) throws RequestException {
+        return readFromUpgraded(new RequestTarget(Paths.CLIENTS).parameter("window", window), ClientsResponse.class, "the load by client");
+    }
+
+    /// @param depth levels of the tree below the prefix
+    /// @param limit most children of one node
+    public SpaceResponse space(Bytes prefix, int depth, int limit) throws RequestException {
+        RequestTarget target = new RequestTarget(Paths.SPACE).parameter("prefix", prefix).parameter("depth", depth).parameter("limit", limit);
+        return readFromUpgraded(target, SpaceResponse.class, "the space by prefix");
+    }
+
+    /// The authors of the recent changes of a key, from all members.
+    public ChangeAuthors authors(Bytes key) throws RequestException {
+        return readFromUpgraded(new RequestTarget(Paths.AUTHORS).parameter("key", key), ChangeAuthors.class, "the authors of changes");
+    }
+
+    /// Reads from a path that earlier releases do not have.
+    private <T> T readFromUpgraded(RequestTarget target, Class<T> answer, String subject) throws RequestException {
+        try {
+            return send(ApiRequest.read(target.toString(), answer));
+        } catch (RequestException e) {
+            throw e.is(ErrorCode.NOT_FOUND)
+                    ? e.reworded("the member's release does not report " + subject, "upgrade it, or use -e to choose an upgraded member")
+                    : e;
+        }
     }
 
     /// The connected member's metrics in the Prometheus text format.
@@ -513,11 +577,11 @@ public final class Cluster {
         return ifRevision != null ? target.parameter("ifRevision", ifRevision) : target;
     }
 
-    private <T> ApiRequest<T> unrepeatableWrite(String method, String target, @Nullable Object body, Class<T> answer) {
+    <T> ApiRequest<T> unrepeatableWrite(String method, String target, @Nullable Object body, Class<T> answer) {
         return new ApiRequest<>(method, target, body == null ? null : transport.json(body), answer, Safety.WRITE, null);
     }
 
-    private <T> T send(ApiRequest<T> request) throws RequestException {
+    <T> T send(ApiRequest<T> request) throws RequestException {
         return send(request, timeout);
     }
 
