@@ -15,6 +15,9 @@ final class FormatLevelView {
     /// The level of release cf918151, which reports none.
     private static final int UNREPORTED_LEVEL = 2;
 
+    /// A cluster rises above this level only when a feature needs it.
+    private static final int AUTOMATIC_LEVEL_MAX = 3;
+
     private FormatLevelView() {}
 
     static void print(List<StatusResponse> members, LineOutput out) {
@@ -29,7 +32,7 @@ final class FormatLevelView {
             bySupport.computeIfAbsent(format == null ? UNREPORTED_LEVEL : format.supported(), _ -> new ArrayList<>())
                     .add(member.self().id());
         }
-        boolean isUniform = bySupport.size() == 1 && bySupport.firstKey() == level.getAsInt();
+        boolean isUniform = bySupport.size() == 1 && (bySupport.firstKey() == level.getAsInt() || level.getAsInt() >= AUTOMATIC_LEVEL_MAX);
         String support = bySupport.entrySet().stream().map(e -> "level " + e.getKey() + " by " + MemberIds.members(e.getValue()))
                 .collect(Collectors.joining("; "));
         out.line("format level: " + level.getAsInt() + (isUniform ? "" : " (supported: " + support + ")"));
