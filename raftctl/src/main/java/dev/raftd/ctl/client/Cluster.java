@@ -286,7 +286,8 @@ public final class Cluster {
     /// @param depth levels of the tree below the prefix
     /// @param limit most children of one node
     public SpaceResponse space(Bytes prefix, int depth, int limit) throws RequestException {
-        RequestTarget target = new RequestTarget(Paths.SPACE).parameter("prefix", prefix).parameter("depth", depth).parameter("limit", limit);
+        RequestTarget target = new RequestTarget(Paths.SPACE).parameter("prefix", prefix).parameter("depth", depth).parameter("limit",
+                limit);
         return readFromUpgraded(target, SpaceResponse.class, "the space by prefix");
     }
 
