@@ -68,7 +68,7 @@ final class KubeadmIT {
         Path config = dir.resolve("kubeadm.yaml");
         Files.writeString(config,
                 Files.readString(config).replace("---", "patches: {directory: " + first.root + "/etc/kubernetes/patches}\n---"));
-        assertThat(manifest("etcd", "etcd", "local")).contains("image: raftd:0.2.0", "--peer-cert-file");
+        assertThat(manifest("etcd", "etcd", "local")).contains("image: raftd:0.3.0", "--peer-cert-file");
     }
 
     private static String block(String heading, int index) throws IOException {
