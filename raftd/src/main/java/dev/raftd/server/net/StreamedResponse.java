@@ -11,7 +11,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A response of any size that is encoded as the client takes it.
@@ -26,6 +28,8 @@ public final class StreamedResponse extends OutputStream {
     private static final int CHUNK_CAPACITY = CHUNK_BYTES + (16 << 10);
     /// How long a client may take for each [#CHUNK_BYTES]. The limit exists because a body may hold a view of the store.
     private static final Duration CHUNK_TIMEOUT = Duration.ofMinutes(1);
+    /// A response of this size, such as a usual page of a list, does not pause between its chunks.
+    private static final int UNPAUSED_BYTES = 2 << 20;
     private static final int ITEMS_PER_TURN = 16 << 10;
 
     /// Writes the bytes of a response.
@@ -92,6 +96,9 @@ public final class StreamedResponse extends OutputStream {
     private @Nullable ByteBuf chunk;
     private int reservedBytes;
     private int items;
+    private long sentBytes;
+    private LongUnaryOperator pauses = _ -> 0;
+    private long workingSinceNanos;
 
     public StreamedResponse(ReadPool pool, UnreadResponses unread, Sink sink) {
         this(pool, unread, sink, CHUNK_TIMEOUT);
@@ -150,7 +157,9 @@ public final class StreamedResponse extends OutputStream {
         checkpoint();
         if (chunk != null && chunk.readableBytes() >= CHUNK_BYTES) {
             long timeoutNanos = chunkTimeout.toNanos() * (chunk.readableBytes() / CHUNK_BYTES);
+            long workNanos = System.nanoTime() - workingSinceNanos;
             await(written -> send(false, written), timeoutNanos);
+            giveWay(sentBytes > UNPAUSED_BYTES ? workNanos : 0);
         }
         while (reservedBytes == 0) {
             AtomicBoolean mayRetry = new AtomicBoolean();
@@ -165,9 +174,32 @@ public final class StreamedResponse extends OutputStream {
     /// Lets other responses work now and then. A body calls it for each item that it reads without writing.
     public void checkpoint() {
         if (++items % ITEMS_PER_TURN == 0) {
+            long workNanos = System.nanoTime() - workingSinceNanos;
             pool.pause(Thread::yield);
+            giveWay(workNanos);
         }
         requireNotAborted();
+    }
+
+    /// Makes a long response pause between its steps.
+    ///
+    /// @param pauseNanos gives the length of the pause for the length of the step
+    public void pauseBy(LongUnaryOperator pauseNanos) {
+        pauses = pauseNanos;
+        workingSinceNanos = System.nanoTime();
+    }
+
+    private void giveWay(long workNanos) {
+        long pauseNanos = workNanos == 0 ? 0 : pauses.applyAsLong(workNanos);
+        if (pauseNanos > 0) {
+            pool.pause(() -> LockSupport.parkNanos(pauseNanos));
+        }
+        workingSinceNanos = System.nanoTime();
+    }
+
+    /// The number of bytes that were written so far.
+    public long sizeBytes() {
+        return sentBytes + (chunk == null ? 0 : chunk.readableBytes());
     }
 
     /// Waits until a claim is granted. The body must release it.
@@ -222,6 +254,7 @@ public final class StreamedResponse extends OutputStream {
         }
         unread.remove(reservedBytes);
         reservedBytes = 0;
+        sentBytes += full.readableBytes();
         chunk = null;
         sink.execute(() -> sink.write(full, last, taken -> {
             unread.remove(countedBytes);

@@ -1,0 +1,64 @@
+package dev.raftd.server.fair;
+
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
+
+/// Limits large responses to an eighth of the processors while another connection sends small requests. All large responses share one
+/// allowance, which also lets a single one of moderate size run at full speed. Thread-safe.
+public final class ReadShare {
+    private static final int SHARE_DIVISOR = 8;
+    /// How long a connection with a small request is expected to send another.
+    static final long PROTECTION_NANOS = 2_000_000_000L;
+    /// The allowance of this much time can be saved up.
+    static final long SAVED_NANOS_MAX = 1_000_000_000L;
+    /// A step that takes longer has mostly waited for the disk or for a processor.
+    static final long STEP_NANOS_MAX = 2_000_000;
+    private static final long RENEWAL_NANOS = 100_000_000;
+
+    private record SmallRequest(long connection, long atNanos) {}
+
+    private final int processors;
+    private final LongSupplier nanoTime;
+    /// The newest small requests of two different connections. Races lose one of them, until the next request.
+    private volatile SmallRequest newest;
+    private volatile SmallRequest other;
+    /// When the work so far is paid for.
+    private long paidNanos;
+
+    public ReadShare(int processors, LongSupplier nanoTime) {
+        this.processors = processors;
+        this.nanoTime = nanoTime;
+        paidNanos = nanoTime.getAsLong() - SAVED_NANOS_MAX;
+        newest = new SmallRequest(0, nanoTime.getAsLong() - PROTECTION_NANOS);
+        other = newest;
+    }
+
+    public void smallRequest(long connection, long nowNanos) {
+        SmallRequest last = newest;
+        if (last.connection == connection ? isOld(last, nowNanos) : isOld(last, nowNanos) || isOld(other, nowNanos)) {
+            if (last.connection != connection) {
+                other = last;
+            }
+            newest = new SmallRequest(connection, nowNanos);
+        }
+    }
+
+    private static boolean isOld(SmallRequest request, long nowNanos) {
+        return nowNanos - request.atNanos >= RENEWAL_NANOS;
+    }
+
+    /// For a response on this connection: how long it must pause after a step of work, both in nanoseconds.
+    public LongUnaryOperator pauses(long connection) {
+        return workNanos -> {
+            long nowNanos = nanoTime.getAsLong();
+            SmallRequest last = newest;
+            SmallRequest foreign = last.connection == connection ? other : last;
+            return nowNanos - foreign.atNanos >= PROTECTION_NANOS ? 0 : charge(Math.min(workNanos, STEP_NANOS_MAX), nowNanos);
+        };
+    }
+
+    private synchronized long charge(long workNanos, long nowNanos) {
+        paidNanos = Math.max(paidNanos, nowNanos - SAVED_NANOS_MAX) + workNanos * SHARE_DIVISOR / processors;
+        return Math.max(0, paidNanos - nowNanos);
+    }
+}

@@ -1,0 +1,54 @@
+package dev.raftd.server.fair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class ReadShareTest {
+    private static final long MILLI = 1_000_000;
+    private static final long READER = 1;
+    private static final long NEIGHBOUR = 2;
+
+    private long nowNanos = -7 * MILLI;
+    private final ReadShare share = new ReadShare(2, () -> nowNanos);
+
+    /// The pauses of a response, while a connection sends a small request at each step.
+    private long pausedMillis(int steps, long stepNanos, long smallRequestsFrom) {
+        long pausedNanos = 0;
+        for (int i = 0; i < steps; i++) {
+            share.smallRequest(smallRequestsFrom, nowNanos);
+            nowNanos += stepNanos;
+            long pauseNanos = share.pauses(READER).applyAsLong(stepNanos);
+            nowNanos += pauseNanos;
+            pausedNanos += pauseNanos;
+        }
+        return pausedNanos / MILLI;
+    }
+
+    @Test
+    void readerWithoutNeighboursNeverPauses() {
+        assertThat(pausedMillis(10_000, MILLI, READER)).isZero();
+    }
+
+    @Test
+    void singleLargeResponseDoesNotPause() {
+        assertThat(pausedMillis(200, MILLI, NEIGHBOUR)).isZero();
+    }
+
+    @Test
+    void endlessReadsGetAQuarterOfOneOfTwoProcessors() {
+        assertThat(pausedMillis(10_000, MILLI, NEIGHBOUR)).isBetween(28_000L, 30_000L);
+    }
+
+    @Test
+    void waitingForTheDiskIsNotWork() {
+        assertThat(pausedMillis(1_000, 10 * MILLI, NEIGHBOUR)).isZero();
+    }
+
+    @Test
+    void pausesEndWhenTheNeighbourIsIdle() {
+        assertThat(pausedMillis(1_000, MILLI, NEIGHBOUR)).isPositive();
+        nowNanos += ReadShare.PROTECTION_NANOS;
+        assertThat(pausedMillis(1_000, MILLI, READER)).isZero();
+    }
+}
