@@ -1,7 +1,9 @@
 package dev.raftd.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The recent incidents that one member recorded, and its samples of the last hour, oldest first.
 public record IncidentsResponse(long id, List<Incident> incidents, List<LoadSample> samples) {
@@ -17,8 +19,20 @@ public record IncidentsResponse(long id, List<Incident> incidents, List<LoadSamp
     ///                 the most urgent cause found by a leader, or by a member without a leader
     /// @param member   the member concerned, 0 for the whole cluster
     /// @param detail   a description; at the end of a problem, it starts with `ended after`
-    public record Incident(long atMillis, String code, long member, String detail) {
+    /// @param detailWithKeys the description with the prefixes and keys that it concerns; only in a member's own records
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record Incident(long atMillis, String code, long member, String detail, @Nullable String detailWithKeys) {
         private static final String ENDED_PREFIX = "ended after ";
+
+        /// An incident that concerns no key.
+        public Incident(long atMillis, String code, long member, String detail) {
+            this(atMillis, code, member, detail, null);
+        }
+
+        /// This incident with only one of its descriptions.
+        public Incident shown(boolean withKeys) {
+            return detailWithKeys == null ? this : new Incident(atMillis, code, member, withKeys ? detailWithKeys : detail);
+        }
 
         public Incident {
             Objects.requireNonNull(code);

@@ -43,7 +43,8 @@ public final class Why {
         if (isDone) {
             return SeparateClusters.addTo(current, survey);
         }
-        Diagnosis all = new TlsTrouble(state).addTo(ranked(state, new TimingTrouble(state).addTo(new Instability(state).addTo(current))));
+        Diagnosis ofMachines = ranked(state, new TimingTrouble(state).addTo(new Instability(state).addTo(current)));
+        Diagnosis all = new TlsTrouble(state).addTo(ClientTrouble.addTo(ofMachines, state));
         return SeparateClusters.addTo(WaitingMembers.addTo(new BackupTrouble(state).addTo(all), survey.silent(), state.leader() != null),
                 survey);
     }
