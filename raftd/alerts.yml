@@ -133,6 +133,69 @@ groups:
           summary: "{{ $labels.instance }} cannot write to the archive, or cannot delete its old files"
           next: "Run 'raftctl status' to see the error."
           cause: "backup_behind; 'raftctl why --explain backup_behind' explains it"
+      - alert: RaftdStoreFilling
+        expr: raftd_client_trouble{code="store_filling"} == 1
+        for: 1m
+        labels: {severity: warning, why: store_filling}
+        annotations:
+          summary: "The store of {{ $labels.instance }} will soon be full"
+          next: "Run 'raftctl why' to see when, and which prefix grows. 'raftctl du' shows what takes the space."
+          cause: "store_filling; 'raftctl why --explain store_filling' explains it"
+      - alert: RaftdWriteFlood
+        expr: raftd_client_trouble{code="write_flood"} == 1
+        for: 2m
+        labels: {severity: warning, why: write_flood}
+        annotations:
+          summary: "One client floods {{ $labels.instance }} with writes"
+          next: "Run 'raftctl why' to see the client, its prefix and the next step."
+          cause: "write_flood; 'raftctl why --explain write_flood' explains it"
+      - alert: RaftdHeavyReads
+        expr: raftd_client_trouble{code="heavy_reads"} == 1
+        for: 2m
+        labels: {severity: warning, why: heavy_reads}
+        annotations:
+          summary: "One client reads heavily from {{ $labels.instance }}"
+          next: "Run 'raftctl why' to see the client, its prefix and the next step."
+          cause: "heavy_reads; 'raftctl why --explain heavy_reads' explains it"
+      - alert: RaftdWatchLeak
+        expr: raftd_client_trouble{code="watch_leak"} == 1
+        for: 2m
+        labels: {severity: warning, why: watch_leak}
+        annotations:
+          summary: "One client holds very many watches on {{ $labels.instance }}"
+          next: "Run 'raftctl why' to see the client, its prefix and the next step."
+          cause: "watch_leak; 'raftctl why --explain watch_leak' explains it"
+      - alert: RaftdLeaseLeak
+        expr: raftd_client_trouble{code="lease_leak"} == 1
+        for: 2m
+        labels: {severity: warning, why: lease_leak}
+        annotations:
+          summary: "A client of {{ $labels.instance }} is granted leases that it does not use"
+          next: "Run 'raftctl why' to see the client, its prefix and the next step."
+          cause: "lease_leak; 'raftctl why --explain lease_leak' explains it"
+      - alert: RaftdLeasesExpired
+        expr: raftd_client_trouble{code="leases_expired"} == 1
+        labels: {severity: warning, why: leases_expired}
+        annotations:
+          summary: "{{ $labels.instance }} saw many leases expire at once"
+          next: "Run 'raftctl why --since 15m' to see the client and the deleted keys."
+          cause: "leases_expired; 'raftctl why --explain leases_expired' explains it"
+      - alert: RaftdHotKey
+        expr: raftd_client_trouble{code="hot_key"} == 1
+        for: 2m
+        labels: {severity: warning, why: hot_key}
+        annotations:
+          summary: "Many compares fail on one key of {{ $labels.instance }}"
+          next: "Run 'raftctl why' to see the client, its prefix and the next step."
+          cause: "hot_key; 'raftctl why --explain hot_key' explains it"
+      - alert: RaftdRequestsRefused
+        expr: raftd_client_trouble{code="requests_refused"} == 1
+        for: 2m
+        labels: {severity: warning, why: requests_refused}
+        annotations:
+          summary: "{{ $labels.instance }} refuses almost all requests of one client"
+          next: "Run 'raftctl why' to see the client, its prefix and the next step."
+          cause: "requests_refused; 'raftctl why --explain requests_refused' explains it"
       - alert: RaftdAlarm
         expr: raftd_alarm{code!~"store_full|no_space"} == 1
         labels: {severity: page, why: alarm}

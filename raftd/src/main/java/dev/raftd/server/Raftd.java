@@ -10,6 +10,7 @@ import dev.raftd.server.archive.Archiver;
 import dev.raftd.server.audit.AuditLog;
 import dev.raftd.server.etcd.EtcdServices;
 import dev.raftd.server.gate.Gate;
+import dev.raftd.server.gate.WorkloadGate;
 import dev.raftd.server.http.ClientServer;
 import dev.raftd.server.http.Route;
 import dev.raftd.server.incarnation.Incarnation;
@@ -263,7 +264,7 @@ public final class Raftd {
                         1,
                         TimeUnit.SECONDS);
             }
-            scheduleIncidentTasks(replica.inspection());
+            scheduleIncidentTasks(replica.inspection(), gate.workload());
             timer.scheduleWithFixedDelay(
                     new RepeatedTask("the connection check",
                             () -> clients.reportConnectionLimit(replica.instruments().alarms(), System.nanoTime())),
@@ -366,10 +367,11 @@ public final class Raftd {
         ServiceManager.notify("READY=1");
     }
 
-    private void scheduleIncidentTasks(Inspector inspector) {
+    private void scheduleIncidentTasks(Inspector inspector, WorkloadGate workload) {
         Runnable save = new RepeatedTask("saving the history", historyFiles::saveDue);
         checks.scheduleWithFixedDelay(new RepeatedTask("the incident check", () -> {
             sample(inspector);
+            inspector.sampleClients(workload.own(), WorkloadGate::withoutKeys);
             saves.execute(save);
         }), 1, 1, TimeUnit.SECONDS);
     }

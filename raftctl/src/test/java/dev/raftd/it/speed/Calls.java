@@ -2,6 +2,7 @@ package dev.raftd.it.speed;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
@@ -29,6 +30,11 @@ final class Calls {
     static double during(int seconds, int inFlight, IntFunction<CompletableFuture<?>> call) {
         long startNanos = System.nanoTime();
         return new Calls(call, _ -> Wait.secondsSince(startNanos) < seconds).run(inFlight);
+    }
+
+    /// @return calls per second
+    static double until(BooleanSupplier isDone, int inFlight, IntFunction<CompletableFuture<?>> call) {
+        return new Calls(call, _ -> !isDone.getAsBoolean()).run(inFlight);
     }
 
     private double run(int inFlight) {

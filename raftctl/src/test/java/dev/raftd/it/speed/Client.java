@@ -11,6 +11,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -39,8 +40,12 @@ final class Client implements AutoCloseable {
     private final ManagedChannel channel;
 
     Client(int port) {
+        this(port, "benchmark");
+    }
+
+    Client(int port, String agent) {
         channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().directExecutor().maxInboundMessageSize(Integer.MAX_VALUE)
-                .build();
+                .userAgent(agent).build();
     }
 
     private static <Q extends Message, R extends Message> MethodDescriptor<Q, R> unary(String name, Q request, R response) {
@@ -70,8 +75,14 @@ final class Client implements AutoCloseable {
 
     /// Watches until this client is closed. If the stream fails, the responses stop.
     void watch(EtcdApi.WatchCreateRequest request, Consumer<EtcdApi.WatchResponse> responses) {
-        ClientCalls.asyncBidiStreamingCall(channel.newCall(WATCH, CallOptions.DEFAULT), new Responses<>(responses, _ -> {}))
-                .onNext(EtcdApi.WatchRequest.newBuilder().setCreateRequest(request).build());
+        watch(List.of(request), responses);
+    }
+
+    /// Opens all watches on one stream.
+    void watch(List<EtcdApi.WatchCreateRequest> requests, Consumer<EtcdApi.WatchResponse> responses) {
+        StreamObserver<EtcdApi.WatchRequest> stream = ClientCalls.asyncBidiStreamingCall(channel.newCall(WATCH, CallOptions.DEFAULT),
+                new Responses<>(responses, _ -> {}));
+        requests.forEach(request -> stream.onNext(EtcdApi.WatchRequest.newBuilder().setCreateRequest(request).build()));
     }
 
     /// The end of the range of keys that start with the prefix, which ends with a slash.

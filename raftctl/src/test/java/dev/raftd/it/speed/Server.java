@@ -12,12 +12,14 @@ import java.util.regex.Pattern;
 final class Server implements AutoCloseable {
     final String clientUrl;
     final Client client;
+    final int port;
     private final Path data;
     private final ProcessBuilder builder;
     private Process process;
 
     Server(ProcessBuilder builder, int clientPort, Path data) throws IOException {
         this.data = data;
+        port = clientPort;
         this.builder = builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(Path.of(data + ".log").toFile()));
         process = builder.start();
         clientUrl = Servers.url(clientPort);

@@ -16,19 +16,22 @@ import org.junit.jupiter.api.io.TempDir;
 final class SpeedAgainstEtcd {
     /// The parts that the name `speed` stands for.
     private static final List<String> SPEED = List.of("rates", "start", "idle", "kubernetes");
-    private static final List<String> PARTS = List.of(System.getProperty("speed.parts", "speed,store").split(",", -1));
+    private static final List<String> PARTS = List.of(System.getProperty("speed.parts", "speed,store,fairness").split(",", -1));
 
     @Test
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void measure(@TempDir Path dir) throws Exception {
         assertThat(PARTS).as("speed.parts")
-                .allSatisfy(part -> assertThat(part).isIn("speed", "store", "rates", "start", "idle", "kubernetes"));
+                .allSatisfy(part -> assertThat(part).isIn("speed", "store", "fairness", "rates", "start", "idle", "kubernetes"));
         List<String> parts = PARTS.contains("speed") ? SPEED : PARTS;
         if (!Collections.disjoint(parts, SPEED)) {
             measureSpeed(parts, dir, new Report("speed"));
         }
         if (PARTS.contains("store")) {
             LargeStore.compare(dir, new Report("store"));
+        }
+        if (PARTS.contains("fairness")) {
+            NoisyNeighbour.compare(dir, new Report("fairness"));
         }
     }
 

@@ -29,11 +29,14 @@ public final class AdminRoutes {
         LiveEndpoint live = new LiveEndpoint(gate, new LiveFeed(loop), counts.streams().max(), context.metrics());
         SnapshotEndpoint snapshots = new SnapshotEndpoint(gate, counts.snapshotsMax(), Thread::startVirtualThread);
         HealthEndpoint health = new HealthEndpoint(config.id(), gate, registry);
+        ClientsEndpoint clients = new ClientsEndpoint(config, gate);
         PageEndpoint page = new PageEndpoint(origins);
         List<Route> routes = new ArrayList<>(List.of(
                 Route.get(Paths.STATUS, "status", Access.IDENTITY, inspect::status),
                 Route.get(Paths.WHY, "why", Access.IDENTITY, inspect::why).alsoFor(ListenerRole.PEERS),
                 Route.get(Paths.INCIDENTS, "incidents", Access.IDENTITY, inspect::incidents),
+                Route.get(Paths.CLIENTS, "clients", Access.IDENTITY, clients::clients).alsoFor(ListenerRole.PEERS),
+                Route.get(Paths.AUTHORS, "authors", Access.KEYS, clients::authors).alsoFor(ListenerRole.PEERS),
                 Route.get(Paths.PROCESS_LOG, "process_log", Access.ROOT, health::processLog),
                 Route.get(Paths.LOG, "log", Access.ROOT, inspect::log),
                 Route.get(Paths.JOURNEY, "journey", Access.ROOT, journeys::part).alsoFor(ListenerRole.PEERS),

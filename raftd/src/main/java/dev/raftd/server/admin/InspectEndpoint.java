@@ -59,14 +59,20 @@ final class InspectEndpoint {
     }
 
     void why(ClientRequest request, Exchange exchange) throws BadRequestException {
-        Query query = request.query("index", Paths.LEADER);
+        Query query = request.query("index", Paths.LEADER, Paths.KEYS);
         long index = query.number("index", 0, 0);
+        boolean withKeys = withKeys(query);
+        Runnable answer = () -> gate.inspection().why(exchange.caller(), index, withKeys,
+                exchange.reply(withKeys ? writer(exchange, evidenceWriter) : StatusWithoutKeys.WRITER));
         if (query.flag(Paths.LEADER)) {
-            LeaderProxy.atLeader(gate, request, exchange,
-                    () -> gate.inspection().why(exchange.caller(), index, exchange.reply(writer(exchange, evidenceWriter))));
+            LeaderProxy.atLeader(gate, request, exchange, answer);
         } else {
-            gate.inspection().why(exchange.caller(), index, exchange.reply(writer(exchange, evidenceWriter)));
+            answer.run();
         }
+    }
+
+    private static boolean withKeys(Query query) throws BadRequestException {
+        return query.text(Paths.KEYS) == null || query.flag(Paths.KEYS);
     }
 
     private ObjectWriter writer(Exchange exchange, ObjectWriter complete) {
@@ -74,9 +80,10 @@ final class InspectEndpoint {
     }
 
     void incidents(ClientRequest request, Exchange exchange) throws BadRequestException {
-        long sinceMillis = request.query("since").number("since", 0, 0);
-        gate.inspection().incidents(exchange.caller(), sinceMillis, exchange.reply((IncidentsResponse response) -> exchange
-                .encode(JsonBodies.MEDIA_TYPE, () -> JsonBodies.bytes(incidentsWriter, response))));
+        Query query = request.query("since", Paths.KEYS);
+        gate.inspection().incidents(exchange.caller(), query.number("since", 0, 0), withKeys(query),
+                exchange.reply((IncidentsResponse response) -> exchange
+                        .encode(JsonBodies.MEDIA_TYPE, () -> JsonBodies.bytes(incidentsWriter, response))));
     }
 
     void log(ClientRequest request, Exchange exchange) throws BadRequestException {

@@ -106,7 +106,8 @@ public final class Admission {
     /// Answers with the caller and its verified user, or with the refusal.
     ///
     /// @param name the route or method, for the audit log
-    public void admit(Caller caller, Access access, String name, Reply<Caller> reply) {
+    public void admit(Caller caller, Access access, String name, Reply<Caller> unmetered) {
+        Reply<Caller> reply = guard.meter().other(caller).untilFailure(unmetered);
         Action.Enter action = new Action.Enter(name, access);
         if (mayLackUsers(Access.KEYS)) {
             guard.onlyAfterCatchingUp(reply, () -> identify(caller, action, reply));

@@ -25,8 +25,10 @@ public sealed interface Answer {
         private final StoreView view;
         private final HeldViews views;
         private final Budget sorts;
+        private final Meter.MeteredCall call;
 
-        Large(LargeResult result, StoreView view, HeldViews views, Budget sorts) {
+        Large(LargeResult result, StoreView view, HeldViews views, Budget sorts, Meter.MeteredCall call) {
+            this.call = call;
             this.result = result;
             this.view = view;
             this.views = views;
@@ -34,7 +36,7 @@ public sealed interface Answer {
         }
 
         public StreamedResponse.Body body(ResultWriter writer) {
-            return views.holding(view, out -> {
+            return views.holding(view, call.until(out -> {
                 long sortBytes = result.sortBytes();
                 Budget.Claim claim = sorts.claim(sortBytes);
                 try {
@@ -45,10 +47,11 @@ public sealed interface Answer {
                 } finally {
                     claim.release();
                 }
-            });
+            }));
         }
 
         WriteResult.Applied collect() {
+            call.end();
             try (view) {
                 return result.collect();
             }

@@ -36,7 +36,8 @@ public final class AuthGate {
     }
 
     /// Answers with a token.
-    public void authenticate(Caller caller, String name, Bytes password, Reply<String> reply) {
+    public void authenticate(Caller caller, String name, Bytes password, Reply<String> unmetered) {
+        Reply<String> reply = guard.meter().other(caller).until(unmetered, (call, _) -> call.end());
         read(caller, Action.Administration.READ_AUTH_STATUS, reply, state -> {
             if (!state.isEnabled()) {
                 reply.failed(refusal(AuthRefusal.Reason.NOT_ENABLED, ""));

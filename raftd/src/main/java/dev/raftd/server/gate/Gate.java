@@ -1,7 +1,11 @@
 package dev.raftd.server.gate;
 
+import dev.raftd.server.accounting.Accounts;
+import dev.raftd.server.accounting.RecentAuthors;
 import dev.raftd.server.audit.AuditLog;
 import dev.raftd.server.auth.AuthConfig;
+import dev.raftd.server.fair.ReadShare;
+import dev.raftd.server.fair.WriteTurns;
 import dev.raftd.server.kv.AuthCommand;
 import dev.raftd.server.kv.AuthState;
 import dev.raftd.server.memory.Budget;
@@ -22,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// The calls that clients can make, by topic, and the few facts about the member that need no caller. Thread-safe.
 public final class Gate implements AutoCloseable {
     private static final int EXPIRY_TICKS = 10;
+    private static final boolean IS_FAIR = !"false".equals(System.getProperty("raftd.fair"));
 
     private final Requests requests;
     private final Tokens tokens;
@@ -39,6 +44,9 @@ public final class Gate implements AutoCloseable {
     private final WatchGate watches;
     private final MaintenanceGate maintenance;
     private final InspectionGate inspection;
+    private final Accounts accounts;
+    private final WorkloadGate workload;
+    private final @Nullable WriteTurns turns;
     private final ForwardingClient forwardingClient;
     private final Forwarder forwarder;
     private long ticks;
@@ -55,7 +63,11 @@ public final class Gate implements AutoCloseable {
         this.limits = limits;
         this.budgets = budgets;
         Auditor auditor = new Auditor(security.audit);
-        Guard guard = new Guard(requests, auditor);
+        accounts = new Accounts(config.id(), System::nanoTime);
+        RecentAuthors authors = new RecentAuthors(config.id());
+        turns = IS_FAIR ? new WriteTurns(System::nanoTime) : null;
+        ReadShare share = IS_FAIR ? new ReadShare(Runtime.getRuntime().availableProcessors(), System::nanoTime) : null;
+        Guard guard = new Guard(requests, auditor, new Meter(accounts, authors, share), turns);
         tokens = Tokens.of(security.auth.tokens(), guard);
         passwords = new Passwords(security.auth.bcryptCost());
         admission = new Admission(guard, tokens, passwords, auditor);
@@ -66,9 +78,14 @@ public final class Gate implements AutoCloseable {
         keys = new KeyGate(guard, limits, pool, views, budgets.share(MemoryPlan.Share.SORTS));
         leases = new LeaseGate(guard, pool, views);
         members = new MemberGate(guard);
-        watches = new WatchGate(running, guard, new WatchMemory(budgets.share(MemoryPlan.Share.WATCHES)));
+        Budget watchBytes = budgets.share(MemoryPlan.Share.WATCHES);
+        watches = new WatchGate(running, guard, new WatchMemory(watchBytes));
+        workload = new WorkloadGate(guard, accounts, authors, watchBytes, pool);
         maintenance = new MaintenanceGate(guard, views);
-        inspection = new InspectionGate(guard);
+        inspection = new InspectionGate(guard, workload);
+        if (turns != null) {
+            budgets.add("held_writes", "count", new Budget(WriteTurns.HELD_MAX, turns::held));
+        }
         budgets.add(MemoryPlan.Share.SPARE_STORE.label(), "bytes", views.budget());
         budgets.add(MemoryPlan.Share.WATCH_HISTORY.label(), "bytes", running.historyBudget());
         forwardingClient = new ForwardingClient(dialer, requestBytes);
@@ -119,6 +136,10 @@ public final class Gate implements AutoCloseable {
         return inspection;
     }
 
+    public WorkloadGate workload() {
+        return workload;
+    }
+
     public Forwarder forwarder() {
         return forwarder;
     }
@@ -162,6 +183,10 @@ public final class Gate implements AutoCloseable {
     public void tick() {
         forwarder.tick();
         views.tick();
+        accounts.tick();
+        if (turns != null) {
+            turns.tick();
+        }
         if (++ticks % EXPIRY_TICKS == 0) {
             tokens.expire(System.nanoTime());
             passwords.expire(System.nanoTime());

@@ -2,12 +2,14 @@ package dev.raftd.server.gate;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.server.auth.Digests;
+import dev.raftd.server.fair.WriteTurns;
 import dev.raftd.server.kv.AuthRefusal;
 import dev.raftd.server.kv.AuthState;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.RequestId;
 import dev.raftd.server.kv.Requester;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.kv.Write;
 import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.replica.AuthFailures;
 import dev.raftd.server.replica.CommandResult;
@@ -27,14 +29,27 @@ final class Guard {
 
     private final Requests requests;
     private final Auditor auditor;
+    private final Meter meter;
+    private final @Nullable WriteTurns turns;
 
-    Guard(Requests requests, Auditor auditor) {
+    /// @param turns null if writes never wait for their turn
+    Guard(Requests requests, Auditor auditor, Meter meter, @Nullable WriteTurns turns) {
+        this.meter = meter;
+        this.turns = turns;
         this.requests = requests;
         this.auditor = auditor;
     }
 
+    Meter meter() {
+        return meter;
+    }
+
     AuthState auth() {
         return requests.auth();
+    }
+
+    long leaseCount() {
+        return requests.leaseCount();
     }
 
     long leaseSecondsMin() {
@@ -106,6 +121,19 @@ final class Guard {
         } else {
             afterCatchingUp(() -> checkAndPropose(new GuardedWrite(caller, action, requestId, reply), 1));
         }
+    }
+
+    /// Like [#write], but lets other connections go first if the caller's has a backlog.
+    void writeInTurn(Caller caller, Command command, @Nullable RequestId requestId, Reply<CommandResult> reply) {
+        if (turns == null) {
+            write(caller, command, requestId, reply);
+            return;
+        }
+        turns.submit(caller.connection(), command instanceof Write write ? RequestLimits.sizeBytes(write) : 0,
+                turn -> write(caller, command, requestId, result -> {
+                    turn.end(result instanceof Result.Ok<CommandResult>);
+                    reply.answer(result);
+                }));
     }
 
     /// Proposes a command on the member's own authority, whatever the caller may do by now. The audit log still names the caller.

@@ -9,8 +9,10 @@ import dev.raftd.server.reply.Reply;
 /// Read access to the member's own state. Thread-safe.
 public final class InspectionGate {
     private final Guard guard;
+    private final WorkloadGate workload;
 
-    InspectionGate(Guard guard) {
+    InspectionGate(Guard guard, WorkloadGate workload) {
+        this.workload = workload;
         this.guard = guard;
     }
 
@@ -20,11 +22,27 @@ public final class InspectionGate {
 
     /// See [Inspection#why].
     public void why(Caller caller, long index, Reply<Evidence> reply) {
-        guard.run(caller, Action.Administration.DIAGNOSE, reply, requests -> requests.inspection().why(index, reply));
+        why(caller, index, true, reply);
+    }
+
+    /// @param withKeys whether the counts of clients name the prefixes and keys that the caller may read
+    public void why(Caller caller, long index, boolean withKeys, Reply<Evidence> reply) {
+        guard.run(caller, Action.Administration.DIAGNOSE, reply, requests -> requests.inspection().why(index,
+                reply.after((Evidence evidence) -> reply.ok(evidence.withUsage(workload.shownTo(caller, withKeys))))));
     }
 
     public void incidents(Caller caller, long sinceMillis, Reply<IncidentsResponse> reply) {
-        guard.run(caller, Action.Administration.DIAGNOSE, reply, requests -> reply.ok(requests.inspection().incidents(sinceMillis)));
+        incidents(caller, sinceMillis, true, reply);
+    }
+
+    /// @param withKeys whether the incidents name prefixes and keys, provided that the caller may read all keys
+    public void incidents(Caller caller, long sinceMillis, boolean withKeys, Reply<IncidentsResponse> reply) {
+        boolean showsKeys = withKeys && Policy.check(caller, Action.Administration.INSPECT, guard.auth()) == null;
+        guard.run(caller, Action.Administration.DIAGNOSE, reply, requests -> {
+            IncidentsResponse all = requests.inspection().incidents(sinceMillis);
+            reply.ok(new IncidentsResponse(all.id(), all.incidents().stream().map(incident -> incident.shown(showsKeys)).toList(),
+                    all.samples()));
+        });
     }
 
     /// Everything, including the parts that can show any key. Answers on the calling thread.

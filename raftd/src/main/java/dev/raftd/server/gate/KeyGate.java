@@ -3,6 +3,7 @@ package dev.raftd.server.gate;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.WriteResponse;
+import dev.raftd.server.gate.Meter.MeteredCall;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.Compare;
 import dev.raftd.server.kv.KeyRange;
@@ -67,9 +68,11 @@ public final class KeyGate {
     /// not wait for the disk.
     ///
     /// @param wanted selects one of the keys
-    public void read(Caller caller, KeyRange keys, RangeQuery wanted, boolean serializable, Reply<KeyView> reply) {
+    public void read(Caller caller, KeyRange keys, RangeQuery wanted, boolean serializable, Reply<KeyView> unmetered) {
+        MeteredCall call = guard.meter().read(caller, keys.from());
+        Reply<KeyView> reply = call.untilFailure(unmetered);
         guard.read(caller, new Action.ReadKeys(keys), serializable, reply, view -> {
-            KeyView result = new KeyView(view, keys, views);
+            KeyView result = new KeyView(view, keys, views, call);
             if (!mayNeedDisk(view, wanted)) {
                 reply.ok(result);
                 return;
@@ -97,19 +100,23 @@ public final class KeyGate {
     }
 
     /// A view of a range: linearizable or, if `serializable`, as of this member's applied index.
-    public void read(Caller caller, KeyRange keys, boolean serializable, Reply<KeyView> reply) {
-        guard.read(caller, new Action.ReadKeys(keys), serializable, reply, view -> reply.ok(new KeyView(view, keys, views)));
+    public void read(Caller caller, KeyRange keys, boolean serializable, Reply<KeyView> unmetered) {
+        MeteredCall call = guard.meter().read(caller, keys.from());
+        Reply<KeyView> reply = call.untilFailure(unmetered);
+        guard.read(caller, new Action.ReadKeys(keys), serializable, reply, view -> reply.ok(new KeyView(view, keys, views, call)));
     }
 
     /// Runs a read-only transaction without the log.
     ///
     /// @param loop runs the read if it is small, and the reply; the raft loop, on which a read is confirmed, should do neither
-    public void read(Caller caller, Write transaction, boolean serializable, Executor loop, Reply<Answer> reply) {
+    public void read(Caller caller, Write transaction, boolean serializable, Executor loop, Reply<Answer> unmetered) {
+        MeteredCall call = guard.meter().read(caller, transaction);
+        Reply<Answer> reply = call.until(unmetered, KeyGate::endIfSmall);
         if (isRefused(limits.check(transaction), reply)) {
             return;
         }
         guard.read(caller, new Action.Run(transaction), serializable, reply,
-                view -> answer(view, transaction, loop, reply,
+                view -> answer(view, transaction, loop, call, reply,
                         () -> new CommandResult(view.appliedIndex(), 0, view.readIfSmall(transaction))));
     }
 
@@ -117,18 +124,27 @@ public final class KeyGate {
     ///
     /// @param requestId a write repeated with the same id takes effect once; null if the caller does not repeat it
     /// @param loop      opens a large result
-    public void write(Caller caller, Write write, @Nullable RequestId requestId, Executor loop, Reply<Answer> reply) {
+    public void write(Caller caller, Write write, @Nullable RequestId requestId, Executor loop, Reply<Answer> unmetered) {
+        MeteredCall call = guard.meter().write(caller, write);
+        Reply<Answer> reply = call.until(unmetered, KeyGate::endIfSmall);
         if (isRefused(limits.checkForLog(write), reply)) {
             return;
         }
-        guard.write(caller, write, requestId, reply.after((CommandResult done) -> {
+        guard.writeInTurn(caller, write, requestId, reply.after((CommandResult done) -> {
             if (done.result() instanceof WriteResult.DeferredRead) {
                 // taken before the next entries are applied, because one of them may compact the data
-                answer(guard.store(), write, loop, reply, () -> done);
+                answer(guard.store(), write, loop, call, reply, () -> done);
             } else {
                 reply.ok(new Answer.Small(done));
             }
         }));
+    }
+
+    /// A large answer is booked when it has been sent.
+    private static void endIfSmall(MeteredCall call, Answer answer) {
+        if (answer instanceof Answer.Small(CommandResult done)) {
+            call.end(done.result());
+        }
     }
 
     /// Like [#write(Caller, Write, RequestId, Executor, Reply)], for a transaction that returns only a few keys.
@@ -151,14 +167,15 @@ public final class KeyGate {
     }
 
     /// Answers with a result, and closes the view unless the result is large.
-    private void answer(StoreView view, Write write, Executor loop, Reply<Answer> reply, Supplier<CommandResult> result) {
+    private void answer(StoreView view, Write write, Executor loop, MeteredCall call, Reply<Answer> reply, Supplier<CommandResult> result) {
         Executor first = write.comparesRanges() ? pool : view.hasValuesOnDisk() && write.comparesValues() ? diskReads : loop;
         first.execute(() -> finish(view, reply.after((CommandResult done) -> {
             if (done.result() instanceof WriteResult.DeferredRead deferred && deferred.isSmall()) {
                 diskReads.execute(
-                        () -> finish(view, reply, () -> open(view, new CommandResult(done.index(), done.term(), view.read(deferred)))));
+                        () -> finish(view, reply,
+                                () -> open(view, call, new CommandResult(done.index(), done.term(), view.read(deferred)))));
             } else {
-                finish(view, reply, () -> open(view, done));
+                finish(view, reply, () -> open(view, call, done));
             }
         }), result));
     }
@@ -180,31 +197,42 @@ public final class KeyGate {
         reply.ok(value);
     }
 
-    private Answer open(StoreView view, CommandResult done) {
+    private Answer open(StoreView view, MeteredCall call, CommandResult done) {
         if (!(done.result() instanceof WriteResult.DeferredRead deferred)) {
             return new Answer.Small(done);
         }
         LargeResult large = view.open(deferred);
+        call.compared(large == null || large.succeeded());
+        if (deferred.revision() > deferred.before()) {
+            call.changed(deferred.revision());
+        }
         return large == null
                 ? new Answer.Small(new CommandResult(done.index(), done.term(), new WriteResult.AppliedBefore(deferred.revision())))
-                : new Answer.Large(large, view, views, sorts);
+                : new Answer.Large(large, view, views, sorts, call);
     }
 
     /// Writes a single key. Fails if the write's condition does not hold.
     public void write(Caller caller, KeyWrite write, @Nullable RequestId requestId, Reply<WriteResponse> reply) {
-        if (!isRefused(limits.checkForLog(write), reply)) {
-            KeyWriteReply converted = new KeyWriteReply(reply);
-            guard.write(caller, write.command(), requestId, reply.after((CommandResult done) -> converted.ok(done.complete(guard::store))));
+        Write command = write.command();
+        Reply<CommandResult> converted = guard.meter().write(caller, command).until(new KeyWriteReply(reply), KeyGate::end);
+        if (!isRefused(limits.checkForLog(write), converted)) {
+            guard.writeInTurn(caller, command, requestId,
+                    converted.after((CommandResult done) -> converted.ok(done.complete(guard::store))));
         }
+    }
+
+    static void end(MeteredCall call, CommandResult done) {
+        call.end(done.result());
     }
 
     /// Opens a client session, whose id is the index in the result.
     public void openSession(Caller caller, Reply<CommandResult> reply) {
-        guard.write(caller, new Command.OpenSession(), null, reply);
+        guard.write(caller, new Command.OpenSession(), null, guard.meter().write(caller).until(reply, KeyGate::end));
     }
 
     /// Drops the versions that were superseded before a revision. Revision 0 succeeds until the first compaction, as in etcd.
-    public void compact(Caller caller, long revision, Reply<CommandResult> reply) {
+    public void compact(Caller caller, long revision, Reply<CommandResult> unmetered) {
+        Reply<CommandResult> reply = guard.meter().write(caller).until(unmetered, KeyGate::end);
         guard.read(caller, Action.Administration.COMPACT, true, reply, view -> {
             WriteResult known;
             try (view) {

@@ -18,8 +18,10 @@ public final class KeyView implements AutoCloseable {
     private final StoreView view;
     private final KeyRange allowed;
     private final HeldViews views;
+    private final Meter.MeteredCall call;
 
-    KeyView(StoreView view, KeyRange allowed, HeldViews views) {
+    KeyView(StoreView view, KeyRange allowed, HeldViews views, Meter.MeteredCall call) {
+        this.call = call;
         this.view = view;
         this.allowed = allowed;
         this.views = views;
@@ -50,12 +52,16 @@ public final class KeyView implements AutoCloseable {
     }
 
     public @Nullable KeyValue get(Bytes key) {
-        return within(KeyRange.of(key)).get(key);
+        KeyValue found = within(KeyRange.of(key)).get(key);
+        call.add(found);
+        return found;
     }
 
     /// See [StoreView#range(RangeQuery)].
     public RangeResult range(RangeQuery query) {
-        return within(query.keys()).range(query);
+        RangeResult found = within(query.keys()).range(query);
+        found.kvs().forEach(call::add);
+        return found;
     }
 
     /// See [StoreView#scan].
@@ -80,11 +86,12 @@ public final class KeyView implements AutoCloseable {
 
     /// A body that reads this view, and closes it at its end.
     public StreamedResponse.Body holding(StreamedResponse.Body body) {
-        return views.holding(view, body);
+        return views.holding(view, call.until(body));
     }
 
     @Override
     public void close() {
+        call.end();
         view.close();
     }
 }

@@ -44,7 +44,8 @@ public final class LeaseGate {
 
     /// @param id         0 for a random one
     /// @param ttlSeconds raised to the minimum, so that the lease does not expire during an election
-    public void grant(Caller caller, long id, long ttlSeconds, Reply<Grant> reply) {
+    public void grant(Caller caller, long id, long ttlSeconds, Reply<Grant> unmetered) {
+        Reply<Grant> reply = guard.meter().write(caller).until(unmetered, (call, grant) -> call.endGrant(grant.done.result()));
         if (ttlSeconds > RequestLimits.LEASE_SECONDS_MAX) {
             reply.failed(Failure.invalid(Failure.Rule.LEASE_TTL_TOO_LARGE,
                     "ttlSeconds is " + ttlSeconds + "; it must be a number from 1 to " + RequestLimits.LEASE_SECONDS_MAX));
@@ -52,20 +53,22 @@ public final class LeaseGate {
         }
         Command.GrantLease grant = new Command.GrantLease(id == 0 ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : id,
                 Math.max(ttlSeconds, guard.leaseSecondsMin()));
-        guard.write(caller, grant, null, reply.after(done -> reply.ok(new Grant(grant.id(), grant.ttlSeconds(), done))));
+        guard.writeInTurn(caller, grant, null, reply.after(done -> reply.ok(new Grant(grant.id(), grant.ttlSeconds(), done))));
     }
 
     public void revoke(Caller caller, long id, Reply<CommandResult> reply) {
-        guard.write(caller, new Command.RevokeLease(id), null, reply);
+        guard.writeInTurn(caller, new Command.RevokeLease(id), null, guard.meter().write(caller).until(reply, KeyGate::end));
     }
 
     /// Answers with null if the lease does not exist.
-    public void renew(Caller caller, long id, Reply<@Nullable LeaseTime> reply) {
+    public void renew(Caller caller, long id, Reply<@Nullable LeaseTime> unmetered) {
+        Reply<@Nullable LeaseTime> reply = guard.meter().other(caller).until(unmetered, (call, _) -> call.end());
         guard.runOnLease(caller, new Action.RenewLease(id), reply, requests -> requests.lease(id, true, reply));
     }
 
     /// Answers with null if the lease does not exist.
-    public void timeToLive(Caller caller, long id, Reply<@Nullable LeaseTime> reply) {
+    public void timeToLive(Caller caller, long id, Reply<@Nullable LeaseTime> unmetered) {
+        Reply<@Nullable LeaseTime> reply = guard.meter().other(caller).until(unmetered, (call, _) -> call.end());
         guard.run(caller, Action.Administration.READ_LEASE_TIME, reply, requests -> requests.lease(id, false, reply));
     }
 

@@ -67,7 +67,7 @@ public record RequestLimits(int requestBytesMax, int operationsMax) {
                 : checkForLog(write.command());
     }
 
-    private static long sizeBytes(Write write) {
+    static long sizeBytes(Write write) {
         long bytes = sizeBytes(write.operations()) + sizeBytes(write.otherwise());
         for (Compare compare : write.compares()) {
             bytes += ITEM_BYTES + sizeBytes(compare.keys()) + (compare.operand() instanceof Compare.Value(Bytes value) ? value.size() : 0);

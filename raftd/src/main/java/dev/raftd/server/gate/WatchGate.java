@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -27,11 +28,13 @@ public final class WatchGate {
         private final KeyRange keys;
         private final WatchMemory.WatchReservation reservation;
         private volatile Consumer<Failure> onRevoked = _ -> {};
+        private final AtomicReference<Runnable> onRelease;
         private volatile AuthState checked;
         /// Confined to tasks run by [#execute].
         private boolean revoked;
 
-        private Permit(Caller caller, KeyRange keys, WatchMemory.WatchReservation reservation, AuthState checked) {
+        private Permit(Caller caller, KeyRange keys, WatchMemory.WatchReservation reservation, AuthState checked, Runnable onRelease) {
+            this.onRelease = new AtomicReference<>(onRelease);
             this.caller = caller;
             this.keys = keys;
             this.reservation = reservation;
@@ -85,6 +88,7 @@ public final class WatchGate {
         public void release() {
             permits.remove(this);
             reservation.release();
+            onRelease.getAndSet(() -> {}).run();
         }
     }
 
@@ -139,6 +143,15 @@ public final class WatchGate {
 
     /// @param heldBytes size of the keys and values that the call keeps in memory while it watches
     public Result<Permit> admit(Caller caller, KeyRange keys, long heldBytes) {
+        Meter.MeteredCall call = guard.meter().read(caller, keys.from());
+        Result<Permit> result = admit(caller, keys, heldBytes, call);
+        if (result instanceof Result.Failed<Permit>(Failure refusal)) {
+            call.book(refusal.code());
+        }
+        return result;
+    }
+
+    private Result<Permit> admit(Caller caller, KeyRange keys, long heldBytes, Meter.MeteredCall call) {
         Action action = new Action.ReadKeys(keys);
         AuthState state = guard.auth();
         Failure refusal = Policy.check(caller, action, state);
@@ -149,7 +162,7 @@ public final class WatchGate {
         WatchMemory.WatchReservation reservation = memory.reserve(heldBytes);
         return reservation == null
                 ? new Result.Failed<>(Failure.notApplied(ErrorCode.OVERLOADED, WatchMemory.REFUSAL))
-                : new Result.Ok<>(new Permit(caller, keys, reservation, state));
+                : new Result.Ok<>(new Permit(caller, keys, reservation, state, call.endWatch(keys.from())));
     }
 
     /// Revokes the permits that have lost their permission, also those of idle watches.

@@ -13,7 +13,8 @@
 ///    again after each change of users or roles. A refused call has no effect.
 /// 3. The limits on the size of a request, its operations and a lease's time to live are checked here, and so are equal in all protocols.
 /// 4. A [KeyView] reads only the range that its call named, and a [WatchGate.Permit] watches only that range.
-/// 5. A request is forwarded at most once, and only if its route is also served on the peer port.
+/// 5. Each request on keys, leases and watches is booked to its client once, by [Meter], when it ends.
+/// 6. A request is forwarded at most once, and only if its route is also served on the peer port.
 ///
 /// Threads: everything is thread-safe and never blocks. Replies arrive on any thread. Work that takes long runs on the read pool.
 @NullMarked

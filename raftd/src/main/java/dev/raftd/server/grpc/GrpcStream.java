@@ -3,6 +3,7 @@ package dev.raftd.server.grpc;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.server.gate.Caller;
 import dev.raftd.server.gate.Credential;
 import dev.raftd.server.gate.RequestMemory;
@@ -322,6 +323,7 @@ final class GrpcStream implements GrpcCall {
                 messageStartNanos = System.nanoTime();
             }
         } catch (GrpcException e) {
+            countRefusal(e.status());
             cancel();
             finish(e.status());
         } catch (InvalidProtocolBufferException e) {
@@ -332,6 +334,14 @@ final class GrpcStream implements GrpcCall {
         } finally {
             reading = false;
         }
+    }
+
+    /// Counts a request that the gate never sees.
+    private void countRefusal(GrpcStatus status) {
+        ErrorCode code = status.code() != GrpcStatus.GrpcCode.RESOURCE_EXHAUSTED
+                ? ErrorCode.INVALID_ARGUMENT
+                : status.equals(GrpcStatus.TOO_MANY_REQUESTS) ? ErrorCode.OVERLOADED : ErrorCode.BODY_TOO_LARGE;
+        server.gate().workload().refused(caller, code);
     }
 
     static GrpcStatus undecodable(InvalidProtocolBufferException e) {

@@ -315,6 +315,7 @@ public final class Exchange {
     ///
     /// @param last whether to close the connection, because the following data cannot be parsed reliably
     void refuse(BadRequestException e, boolean last) {
+        connection.gate().workload().refused(caller, e.code());
         FullHttpResponse response = problemResponse(e.code(), e.detail(), Outcome.NOT_APPLIED);
         if (!e.allow().isEmpty()) {
             response.headers().set(HttpHeaderNames.ALLOW, e.allow());

@@ -15,11 +15,14 @@ final class IncidentLog {
     private final TreeMap<String, Long> counts = new TreeMap<>();
 
     synchronized void add(Incident incident) {
-        String detail = incident.detail();
-        recent.add(detail.length() <= DETAIL_LENGTH_MAX
-                ? incident
-                : new Incident(incident.atMillis(), incident.code(), incident.member(), detail.substring(0, DETAIL_LENGTH_MAX)));
+        String withKeys = incident.detailWithKeys();
+        recent.add(new Incident(incident.atMillis(), incident.code(), incident.member(), shortened(incident.detail()),
+                withKeys == null ? null : shortened(withKeys)));
         counts.merge(incident.code(), 1L, Long::sum);
+    }
+
+    private static String shortened(String detail) {
+        return detail.length() <= DETAIL_LENGTH_MAX ? detail : detail.substring(0, DETAIL_LENGTH_MAX);
     }
 
     List<Incident> since(long millis) {

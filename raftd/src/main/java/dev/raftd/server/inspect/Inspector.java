@@ -14,6 +14,7 @@ import dev.raftd.api.LogResponse;
 import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.api.TlsEvidence;
+import dev.raftd.api.Workload;
 import dev.raftd.raft.RawNode;
 import dev.raftd.raft.Storage;
 import dev.raftd.recording.FlightRecorder;
@@ -32,6 +33,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Implements [Inspection]. Thread-safe: reads the core on the raft loop and the disk in the background.
@@ -60,6 +62,7 @@ public final class Inspector implements Inspection {
     private final IncidentLog incidents = new IncidentLog();
     private final IncidentWatch watch;
     private final LocalDiagnosis diagnosis = new LocalDiagnosis(incidents);
+    private final ClientIncidents clientIncidents = new ClientIncidents(incidents);
     private final LeaderChanges leaderChanges = new LeaderChanges();
     private final LogProgress progress = new LogProgress();
     private final WriteRates writeRates = new WriteRates();
@@ -92,7 +95,7 @@ public final class Inspector implements Inspection {
     public void exportTo(PrometheusRegistry registry) {
         new ReplicaMetrics(registry, member::observe, instruments, nanoTime);
         new ProgressMetrics(registry, () -> lastStatus, member::observe, progress);
-        new IncidentMetrics(registry, incidents, watch);
+        new IncidentMetrics(registry, incidents, watch, clientIncidents);
     }
 
     /// Records the start of this process as an incident.
@@ -130,6 +133,11 @@ public final class Inspector implements Inspection {
             lastStatus = status;
             lastEvidence = diagnostics.sampledEvidence(raft, now, status, member.waiting());
         });
+    }
+
+    /// Records the trouble that clients cause. Call it once a second, on the thread that calls [#sample].
+    public void sampleClients(Workload workload, UnaryOperator<Workload> withoutKeys) {
+        clientIncidents.sample(workload, withoutKeys, clock.millis());
     }
 
     /// Builds the status and the evidence and diagnoses them, for the simulation. Call it between two turns of the raft loop, instead of

@@ -177,6 +177,11 @@ final class ClientRequests implements Requests {
         }
     }
 
+    @Override
+    public long leaseCount() {
+        return processor.view().store().leaseCount();
+    }
+
     /// One and a half election timeouts, as in etcd.
     @Override
     public long leaseSecondsMin() {

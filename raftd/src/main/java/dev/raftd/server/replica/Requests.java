@@ -69,6 +69,13 @@ public interface Requests {
     /// @param renew whether to renew the lease
     void lease(long id, boolean renew, Reply<@Nullable LeaseTime> reply);
 
+    /// The number of leases in the last published state.
+    default long leaseCount() {
+        try (StoreView view = store()) {
+            return view.leases().size();
+        }
+    }
+
     /// Minimum time to live of a lease, so that it does not expire during an election.
     long leaseSecondsMin();
 

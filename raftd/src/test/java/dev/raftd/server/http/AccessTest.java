@@ -30,7 +30,8 @@ final class AccessTest extends UsersServerTest {
             "compact", "{\"revision\":1}", "lease_grant", "{\"ttlSeconds\":5}", "member_add",
             "{\"id\":2,\"learner\":true,\"peerUrl\":\"http://127.0.0.1:1\"}",
             "member_replace", "{\"id\":2,\"peerUrl\":\"http://127.0.0.1:1\"}", "transfer", "{\"to\":2}");
-    private static final Map<String, String> QUERIES = Map.of("kv_delete_prefix", "?prefix=a", "history", "?key=a", "watch", "?key=a",
+    private static final Map<String, String> QUERIES = Map.of("kv_delete_prefix", "?prefix=a", "history", "?key=a", "authors", "?key=a",
+            "watch", "?key=a",
             "journey", "?index=1", "journey_cluster", "?index=1", "backup_revision", "?time=1", "backup_keys", "?revision=1");
 
     /// Requests that pass validation, which comes before the check of permissions.
@@ -39,7 +40,8 @@ final class AccessTest extends UsersServerTest {
             "{'leader':{'key':'YQ=='}}", "UserGet", "{'name':'root'}", "RoleGet", "{'role':'app'}");
     /// Lease 1 has the key `a`.
     private static final String GATEWAY_BODY = "{'key':'YQ==','name':'YQ==','ID':1}";
-    private static final Set<String> OPEN_TO_ANY_USER = Set.of("status", "why", "incidents", "members", "session_open", "lease_grant",
+    private static final Set<String> OPEN_TO_ANY_USER = Set.of("status", "why", "incidents", "clients", "members", "session_open",
+            "lease_grant",
             "LeaseGrant", "LeaseTimeToLive", "MemberList", "Status", "Alarm");
 
     @BeforeEach
@@ -254,7 +256,7 @@ final class AccessTest extends UsersServerTest {
     void thePeerPortServesOnlyTheForwardedCalls() {
         assertThat(server.routes()).filteredOn(route -> route.listeners().contains(ListenerRole.PEERS)).extracting(Route::name)
                 .containsExactlyInAnyOrder("lease", "lease_keep_alive", "member_add", "member_remove", "member_promote", "member_replace",
-                        "transfer", "why", "journey");
+                        "transfer", "why", "clients", "authors", "journey");
         assertThat(requests.services.methods().keySet()).filteredOn(path -> requests.services.methods().get(path).isForwarded())
                 .extracting(path -> path.substring(path.lastIndexOf('/') + 1))
                 .containsExactlyInAnyOrder("LeaseKeepAlive", "LeaseTimeToLive", "MemberAdd", "MemberRemove", "MemberPromote",

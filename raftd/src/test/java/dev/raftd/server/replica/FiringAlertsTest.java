@@ -6,11 +6,20 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.raftd.api.Alarm;
 import dev.raftd.api.BackupStatus;
+import dev.raftd.api.Bytes;
+import dev.raftd.api.Capacity;
+import dev.raftd.api.ClientId;
+import dev.raftd.api.ClientsResponse;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence.PacketLoss;
 import dev.raftd.api.Evidence;
+import dev.raftd.api.Load;
+import dev.raftd.api.SpaceTrend;
 import dev.raftd.api.TransferResponse;
+import dev.raftd.api.Workload;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.raft.RawNode;
+import dev.raftd.server.accounting.Accounts;
 import dev.raftd.server.archive.ArchiveMetrics;
 import dev.raftd.server.inspect.Inspector;
 import dev.raftd.server.inspect.Observation;
@@ -41,7 +50,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +66,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// evaluates the rules.
 class FiringAlertsTest {
     private static final Path RULES = Path.of("alerts.yml").toAbsolutePath();
+    private static final ClientId CLIENT = new ClientId("app", "");
     private static final long QUOTA_BYTES = 20 << 20;
     private static final long INDEX_BYTES_MAX = 16 << 20;
     private static final int HEALTHY_MINUTES = 6;
@@ -188,7 +200,42 @@ class FiringAlertsTest {
                 // ArchiverTest shows that an outage of the target leads to this status
                 new AlertFault("RaftdBackupBehind", site -> report(site, new BackupStatus("/b", true, 7, 3, 2, 61_000, null))),
                 new AlertFault("RaftdBackupFails", site -> report(site, new BackupStatus("/b", true, 7, 3, 0, 0, "cannot delete"))),
+                new AlertFault("RaftdStoreFilling", site -> space(site, 120_000, List.of())),
+                new AlertFault("RaftdLeasesExpired",
+                        site -> space(site, -1, List.of(new SpaceTrend.MassExpiry(20_000, 20_000, null, 900, 0)))),
+                new AlertFault("RaftdWriteFlood", site -> load(site, new Load.Calls(9_000, 9_000, 900_000_000, 0, 0), 0, null)),
+                new AlertFault("RaftdHeavyReads", site -> load(site, new Load.Calls(5, 0, 900_000, 0, 0), 100 << 20, null)),
+                new AlertFault("RaftdHotKey", site -> load(site, new Load.Calls(400, 400, 900_000, 0, 300), 0, null)),
+                new AlertFault("RaftdRequestsRefused", site -> load(site, new Load.Calls(9, 9, 900, 9, 0), 0, ErrorCode.PERMISSION_DENIED)),
+                new AlertFault("RaftdWatchLeak", site -> clients(site,
+                        accounts -> Collections.nCopies(20_000, Bytes.utf8("k")).forEach(key -> accounts.watches().opened(CLIENT, key)), 0,
+                        null)),
+                new AlertFault("RaftdLeaseLeak", site -> clients(site,
+                        accounts -> accounts.add(CLIENT, null, new Load(new Load.Calls(20_000, 20_000, 0, 0, 0), 0, 0, 0, 20_000), null),
+                        20_000, null)),
                 new AlertFault("RaftdAlarm", site -> raise(site, "term_jump")));
+    }
+
+    /// One client has sent these requests in a second.
+    private static void load(Site site, Load.Calls calls, long readBytes, @Nullable ErrorCode error) {
+        clients(site, accounts -> accounts.add(CLIENT, Bytes.utf8("k"), new Load(calls, 0, readBytes, 0, calls.writes()), error), 0, null);
+    }
+
+    private static void clients(Site site, Consumer<Accounts> requests, long leasesWithoutKeys, @Nullable SpaceTrend space) {
+        AtomicLong nanos = new AtomicLong();
+        Accounts accounts = new Accounts(site.watched, nanos::get);
+        requests.accept(accounts);
+        nanos.set(1_000_000_000);
+        ClientsResponse counts = accounts.report(Accounts.Window.RECENT);
+        site.inspector.sampleClients(new Workload(counts, counts, 0, leasesWithoutKeys, space), UnaryOperator.identity());
+    }
+
+    private static void space(Site site, long fullInMillis, List<SpaceTrend.MassExpiry> expiries) {
+        Capacity.LimitUse half = new Capacity.LimitUse(QUOTA_BYTES / 2, QUOTA_BYTES);
+        clients(site, _ -> {}, 0,
+                new SpaceTrend(Capacity.of(half, half, half), null, 7, 0,
+                        new SpaceTrend.Forecast(Capacity.QUOTA, QUOTA_BYTES / 2, fullInMillis),
+                        List.of(), new SpaceTrend.Growth(60_000, QUOTA_BYTES / 4, List.of()), expiries));
     }
 
     private static void useCertificateFor29Days(Site site) {

@@ -1,0 +1,98 @@
+package dev.raftd.server.gate;
+
+import dev.raftd.api.Bytes;
+import dev.raftd.api.ChangeAuthors;
+import dev.raftd.api.ClientsResponse;
+import dev.raftd.api.ErrorCode;
+import dev.raftd.api.SpaceTrend;
+import dev.raftd.api.Workload;
+import dev.raftd.server.accounting.Accounts;
+import dev.raftd.server.accounting.RecentAuthors;
+import dev.raftd.server.kv.AuthState;
+import dev.raftd.server.kv.KeyRange;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.memory.Budget;
+import dev.raftd.server.reply.Reply;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+
+/// What clients do on this member. A caller sees all clients, but only the prefixes and keys that it may read. Thread-safe.
+public final class WorkloadGate {
+    private final Guard guard;
+    private final Accounts accounts;
+    private final RecentAuthors authors;
+    private final Budget watchMemory;
+    private final Executor pool;
+
+    WorkloadGate(Guard guard, Accounts accounts, RecentAuthors authors, Budget watchMemory, Executor pool) {
+        this.guard = guard;
+        this.accounts = accounts;
+        this.authors = authors;
+        this.watchMemory = watchMemory;
+        this.pool = pool;
+    }
+
+    /// Counts a request that a protocol refused before it could call the gate.
+    public void refused(Caller caller, ErrorCode code) {
+        guard.meter().other(caller).book(code);
+    }
+
+    public void clients(Caller caller, Accounts.Window window, Reply<ClientsResponse> reply) {
+        guard.run(caller, Action.Administration.DIAGNOSE, reply, _ -> reply.ok(restricted(accounts.report(window), readableBy(caller))));
+    }
+
+    /// Who changed a key through this member.
+    public void authors(Caller caller, Bytes key, Reply<ChangeAuthors> reply) {
+        KeyRange keys = KeyRange.of(key);
+        guard.read(caller, new Action.ReadKeys(keys), true, reply, view -> pool.execute(() -> {
+            Set<Long> known = new HashSet<>();
+            authors.of(_ -> true).forEach(author -> known.add(author.revision()));
+            Set<Long> changes = new HashSet<>();
+            try (view) {
+                view.versions(keys, version -> {
+                    if (known.contains(version.modRevision())) {
+                        changes.add(version.modRevision());
+                    }
+                    return true;
+                });
+            }
+            reply.ok(new ChangeAuthors(authors.of(changes::contains), List.of()));
+        }));
+    }
+
+    /// The evidence for the causes that concern clients, with all keys. Only for the member's own use.
+    public Workload own() {
+        long leasesWithoutKeys;
+        try (StoreView view = guard.store()) {
+            leasesWithoutKeys = Math.max(0, guard.leaseCount() - view.usage().keys());
+        }
+        return new Workload(accounts.report(Accounts.Window.RECENT), accounts.report(Accounts.Window.HOUR),
+                (int) (100 * watchMemory.used() / watchMemory.max()), leasesWithoutKeys);
+    }
+
+    public static Workload withoutKeys(Workload workload) {
+        return restricted(workload, _ -> false);
+    }
+
+    Workload shownTo(Caller caller, boolean withKeys) {
+        return withKeys ? restricted(own(), readableBy(caller)) : withoutKeys(own());
+    }
+
+    private Predicate<KeyRange> readableBy(Caller caller) {
+        AuthState state = guard.auth();
+        return keys -> Policy.check(caller, new Action.ReadKeys(keys), state) == null;
+    }
+
+    private static Workload restricted(Workload all, Predicate<KeyRange> mayRead) {
+        SpaceTrend space = all.space();
+        return new Workload(restricted(all.clients(), mayRead), restricted(all.hour(), mayRead), all.watchMemoryPercent(),
+                all.leasesWithoutKeys(), space == null ? null : space.restricted(prefix -> mayRead.test(KeyRange.prefix(prefix))));
+    }
+
+    private static ClientsResponse restricted(ClientsResponse all, Predicate<KeyRange> mayRead) {
+        return all.restricted(prefix -> mayRead.test(KeyRange.prefix(prefix)), key -> mayRead.test(KeyRange.of(key)));
+    }
+}
