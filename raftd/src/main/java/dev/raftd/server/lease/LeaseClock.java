@@ -54,6 +54,7 @@ public final class LeaseClock {
     /// Null unless this member leads.
     private @Nullable CheckpointSchedule checkpoints;
     private long tick;
+    private final ExpiryCounter expiries = new ExpiryCounter();
 
     public LeaseClock(Timing timing) {
         this.timing = timing;
@@ -87,6 +88,11 @@ public final class LeaseClock {
     /// The checkpoints of this member's term; null before [#lead] and after [#follow].
     public @Nullable CheckpointSchedule checkpoints() {
         return checkpoints;
+    }
+
+    /// Counts the expiries that the store applies, on followers too. Thread-safe.
+    public ExpiryCounter expiries() {
+        return expiries;
     }
 
     public void granted(Lease lease) {

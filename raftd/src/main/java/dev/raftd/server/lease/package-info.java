@@ -12,7 +12,7 @@
 ///
 /// This package neither changes the store nor reads a clock.
 ///
-/// Threads: confined to the raft loop.
+/// Threads: confined to the raft loop, except for [ExpiryCounter].
 @NullMarked
 package dev.raftd.server.lease;
 

@@ -66,7 +66,9 @@ final class KeyTree {
         if (!node.isLeaf) {
             int position = at >= 0 ? at : -2 - at;
             TreeNode child = writableChild(node, position);
+            node.exclude(position);
             put(child, key, slot, liveDelta, revision);
+            node.include(position);
             if (child.size() > ENTRIES_MAX) {
                 split(node, position);
             }
@@ -121,7 +123,10 @@ final class KeyTree {
             for (int i = 0; i < node.size(); i++) {
                 if (versionsLeft > 0 && node.dueRevision(i) <= revision) {
                     if (!node.isLeaf) {
-                        compact(writableChild(node, i));
+                        TreeNode child = writableChild(node, i);
+                        node.exclude(i);
+                        compact(child);
+                        node.include(i);
                     } else if (!compactSlot(node, i)) {
                         continue;
                     }
@@ -162,7 +167,9 @@ final class KeyTree {
             node.remove(position);
         } else {
             TreeNode child = writableChild(node, position);
+            node.exclude(position);
             remove(child, key);
+            node.include(position);
             if (child.isEmpty()) {
                 removeEmptyChild(node, position);
                 return;

@@ -60,7 +60,7 @@ final class MemoryView implements View {
                 state.position().compacted());
     }
 
-    private static byte @Nullable [] bound(Bytes key) {
+    static byte @Nullable [] bound(Bytes key) {
         return key.isEmpty() ? null : key.array();
     }
 
@@ -89,6 +89,11 @@ final class MemoryView implements View {
     public long count(Bytes from, Bytes to, long revision) {
         requireReadable(revision);
         return state.keys().count(bound(from), bound(to), revision);
+    }
+
+    @Override
+    public KeySizes sizes() {
+        return new KeySizes(state.keys(), state.position().compacted());
     }
 
     @Override

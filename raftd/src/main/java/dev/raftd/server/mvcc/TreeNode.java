@@ -1,5 +1,6 @@
 package dev.raftd.server.mvcc;
 
+import dev.raftd.server.mvcc.KeySizes.RangeSize;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -25,6 +26,11 @@ final class TreeNode {
     private Object[] entries;
     /// Number of live (not deleted) keys in this subtree.
     private int live;
+    /// Number and size of all versions in this subtree, including compacted ones that were not dropped yet.
+    private int versions;
+    private long bytes;
+    /// Size of the newest versions of the live keys.
+    private long liveBytes;
     /// No key in this subtree changed after this revision.
     private long maxModRevision;
     /// A compaction below this revision drops nothing from this subtree.
@@ -44,6 +50,7 @@ final class TreeNode {
             maxModRevision = Math.max(maxModRevision,
                     isLeaf ? KeyVersion.modRevision(VersionHistory.newest(entries[i])) : child(i).maxModRevision);
             dueRevision = Math.min(dueRevision, dueRevision(i));
+            include(i);
         }
     }
 
@@ -56,6 +63,9 @@ final class TreeNode {
         heads = from.heads;
         entries = from.entries.clone();
         live = from.live;
+        versions = from.versions;
+        bytes = from.bytes;
+        liveBytes = from.liveBytes;
         maxModRevision = from.maxModRevision;
         dueRevision = from.dueRevision;
     }
@@ -67,6 +77,14 @@ final class TreeNode {
 
     int size() {
         return entries.length;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    private long bytes(int at) {
+        return isLeaf ? VersionHistory.bytes(entries[at]) : child(at).bytes;
     }
 
     Object entry(int at) {
@@ -151,7 +169,24 @@ final class TreeNode {
     // Mutators. Only the batch that owns this node may call them.
 
     void replace(int at, Object entry) {
+        exclude(at);
         entries[at] = entry;
+        include(at);
+    }
+
+    /// Subtracts an entry from the sums. A child that changes in place must be excluded before, and included afterwards.
+    void exclude(int at) {
+        addToSums(at, -1);
+    }
+
+    void include(int at) {
+        addToSums(at, 1);
+    }
+
+    private void addToSums(int at, int sign) {
+        versions += sign * (isLeaf ? VersionHistory.size(entries[at]) : child(at).versions);
+        bytes += sign * bytes(at);
+        liveBytes += sign * (isLeaf ? VersionHistory.liveBytes(entries[at]) : child(at).liveBytes);
     }
 
     void insert(int at, byte[] key, Object entry) {
@@ -165,9 +200,11 @@ final class TreeNode {
         System.arraycopy(entries, at, newEntries, at + 1, entries.length - at);
         newEntries[at] = entry;
         entries = newEntries;
+        include(at);
     }
 
     void remove(int at) {
+        exclude(at);
         int[] newHeads = Arrays.copyOf(heads, heads.length - 1);
         System.arraycopy(heads, at + 1, newHeads, at, newHeads.length - at);
         heads = newHeads;
@@ -276,5 +313,31 @@ final class TreeNode {
                     : child(i).count(i == first ? from : null, i == end - 1 ? to : null, revision);
         }
         return count;
+    }
+
+    /// The size of a range without its compacted versions. Descends only into nodes that lie partly outside the range or have such versions.
+    RangeSize size(byte @Nullable [] from, byte @Nullable [] to, long compacted) {
+        if (from == null && to == null && !isDue(compacted + 1)) {
+            return new RangeSize(live, liveBytes, versions - live, bytes - liveBytes);
+        }
+        RangeSize size = RangeSize.NONE;
+        int first = from == null ? 0 : position(from);
+        int end = end(to);
+        for (int i = first; i < end; i++) {
+            size = size.plus(isLeaf
+                    ? VersionHistory.countedSize(entries[i], compacted)
+                    : child(i).size(i == first ? from : null, i == end - 1 ? to : null, compacted));
+        }
+        return size;
+    }
+
+    /// The key whose versions cover an offset, if all versions are laid out in key order. The offset must be below [#bytes()].
+    byte[] keyAt(long offset) {
+        int at = 0;
+        long rest = offset;
+        while (rest >= bytes(at)) {
+            rest -= bytes(at++);
+        }
+        return isLeaf ? key(at) : child(at).keyAt(rest);
     }
 }

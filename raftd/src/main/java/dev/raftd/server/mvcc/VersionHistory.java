@@ -1,6 +1,7 @@
 package dev.raftd.server.mvcc;
 
 import dev.raftd.Invariant;
+import dev.raftd.server.mvcc.KeySizes.RangeSize;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -17,17 +18,20 @@ final class VersionHistory {
     private final int size;
     /// Stored here, so that a compaction does not have to read the versions of keys that it leaves unchanged.
     private final long dueRevision;
+    /// The sum of the versions' [KeyVersion#size].
+    private final long bytes;
 
-    private VersionHistory(byte[][] versions, int size, long dueRevision) {
+    private VersionHistory(byte[][] versions, int size, long dueRevision, long bytes) {
         this.versions = versions;
         this.size = size;
         this.dueRevision = dueRevision;
+        this.bytes = bytes;
     }
 
-    private static VersionHistory of(byte[]... versions) {
+    private static VersionHistory of(long bytes, byte[]... versions) {
         long afterOldest = KeyVersion.modRevision(versions[0]) + 1;
         long dueRevision = KeyVersion.isTombstone(versions[0]) ? afterOldest : Math.max(afterOldest, KeyVersion.modRevision(versions[1]));
-        return new VersionHistory(versions, versions.length, dueRevision);
+        return new VersionHistory(versions, versions.length, dueRevision, bytes);
     }
 
     /// The slot after a version was added to it. Each slot may be extended only once.
@@ -38,14 +42,14 @@ final class VersionHistory {
         if (slot instanceof VersionHistory history) {
             return history.plus(version);
         }
-        return of((byte[]) slot, version);
+        return of(bytes(slot) + KeyVersion.size(version), (byte[]) slot, version);
     }
 
     private VersionHistory plus(byte[] version) {
         byte[][] array = size < versions.length ? versions : Arrays.copyOf(versions, 2 * size);
         Invariant.check(array[size] == null, "the version history was extended twice at position %d", size);
         array[size] = version;
-        return new VersionHistory(array, size + 1, dueRevision);
+        return new VersionHistory(array, size + 1, dueRevision, bytes + KeyVersion.size(version));
     }
 
     static byte[] newest(Object slot) {
@@ -96,6 +100,32 @@ final class VersionHistory {
         return slot instanceof VersionHistory history ? history.size : slot == null ? 0 : 1;
     }
 
+    /// The size of all versions in a slot.
+    static long bytes(Object slot) {
+        return slot instanceof VersionHistory history ? history.bytes : KeyVersion.size((byte[]) slot);
+    }
+
+    /// The size of the newest version, or 0 if the key is deleted.
+    static int liveBytes(Object slot) {
+        byte[] newest = newest(slot);
+        return KeyVersion.isTombstone(newest) ? 0 : KeyVersion.size(newest);
+    }
+
+    /// The size of the versions that count in [Usage]. A tombstone at the compacted revision is kept for watches, but does not count.
+    static RangeSize countedSize(Object slot, long compacted) {
+        int versions = size(slot);
+        long bytes = bytes(slot);
+        if (dueRevision(slot) <= compacted + 1) {
+            if (!(slot instanceof VersionHistory history)) {
+                return RangeSize.NONE; // a single version is due only if it is a tombstone
+            }
+            int first = history.countUpTo(compacted) - live(slot, compacted);
+            versions -= first;
+            bytes = history.bytesFrom(first);
+        }
+        return new RangeSize(live(slot), liveBytes(slot), versions - live(slot), bytes - liveBytes(slot));
+    }
+
     /// The memory of a slot's `count` oldest versions; `count` must be at least 1.
     static long oldestBytes(Object slot, int count) {
         if (!(slot instanceof VersionHistory history)) {
@@ -130,7 +160,16 @@ final class VersionHistory {
     }
 
     private VersionHistory from(int first) {
-        return of(Arrays.copyOfRange(versions, first, size));
+        return of(bytesFrom(first), Arrays.copyOfRange(versions, first, size));
+    }
+
+    /// Reads only the versions before `first`, so that a compaction does not read those that it keeps.
+    private long bytesFrom(int first) {
+        long rest = bytes;
+        for (int i = 0; i < first; i++) {
+            rest -= KeyVersion.size(versions[i]);
+        }
+        return rest;
     }
 
     /// The number of versions that a compaction drops. The newest version below `revision` is kept, unless it is a tombstone or was

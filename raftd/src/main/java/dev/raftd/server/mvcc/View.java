@@ -37,6 +37,9 @@ public interface View extends AutoCloseable {
     /// Counts the keys that [#range] visits, without visiting them where possible.
     long count(Bytes from, Bytes to, long revision);
 
+    /// The sizes of key ranges in the newest state.
+    KeySizes sizes();
+
     /// Visits puts and tombstones of all keys in the order of their revisions, including `fromRevision`, which must not be compacted.
     void events(long fromRevision, Visitor<KeyVersion> visitor);
 

@@ -30,6 +30,8 @@
 /// - *The engine writes no files.* Its contents are durable in the snapshots and the log, which also have its values.
 /// - *A place changes inside its version.* Copying the versions instead would double the index after each snapshot. All places of a value
 ///   have the same bytes, so it does not matter to a view which one it reads.
+/// - *Each node keeps the sums of its subtree.* The size of any key range then takes two paths through the tree, see [KeySizes]. A put
+///   updates only the nodes that it changes anyway.
 /// - *A compaction follows the tree, not the events.* Each node records the lowest revision at which a compaction has work in it. Following
 ///   the events would search for a key and copy its leaf once per old version; in key order, each leaf is copied once per compaction.
 @NullMarked

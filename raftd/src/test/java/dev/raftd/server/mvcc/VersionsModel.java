@@ -116,13 +116,27 @@ final class VersionsModel {
             return kept;
         }
 
-        Usage usage() {
+        KeySizes.RangeSize size(Bytes from, Bytes to) {
+            List<KeyVersion> counted = counted().stream()
+                    .filter(version -> version.key().compareTo(from) >= 0 && (to.isEmpty() || version.key().compareTo(to) < 0)).toList();
+            List<KeyVersion> live = range(from, to, View.NEWEST, Integer.MAX_VALUE);
+            long liveBytes = live.stream().mapToLong(KeyVersion::size).sum();
+            return new KeySizes.RangeSize(live.size(), liveBytes, counted.size() - live.size(),
+                    counted.stream().mapToLong(KeyVersion::size).sum() - liveBytes);
+        }
+
+        private List<KeyVersion> counted() {
             List<KeyVersion> counted = new ArrayList<>();
             for (List<KeyVersion> versions : keys.values()) {
                 KeyVersion current = at(versions, position.compacted());
                 counted.addAll(current == null ? List.of() : List.of(current));
                 counted.addAll(versions.subList(after(versions, position.compacted()), after(versions, position.revision())));
             }
+            return counted;
+        }
+
+        Usage usage() {
+            List<KeyVersion> counted = counted();
             List<KeyVersion> live = range(Bytes.EMPTY, Bytes.EMPTY, View.NEWEST, Integer.MAX_VALUE);
             long liveBytes = live.stream().mapToLong(KeyVersion::size).sum();
             long oldBytes = counted.stream().mapToLong(KeyVersion::size).sum() - liveBytes;

@@ -199,6 +199,14 @@ final class VersionsModelTest {
         view.versions(Bytes.EMPTY, Bytes.EMPTY, all::add);
         same("versions", all, expected.versions());
         same("usage", view.usage(), expected.usage());
+        same("size", view.sizes().of(Bytes.EMPTY, Bytes.EMPTY), expected.size(Bytes.EMPTY, Bytes.EMPTY));
+        for (int i = 0; i < 3; i++) {
+            Bytes from = key();
+            Bytes to = key();
+            KeySizes.RangeSize size = expected.size(from, to);
+            same("size", view.sizes().of(from, to), size);
+            same("live bytes", view.sizes().liveBytes(from, to), size.liveBytes());
+        }
         same("count", view.count(Bytes.EMPTY, Bytes.EMPTY, View.NEWEST), expected.usage().keys());
         List<KeyVersion> events = new ArrayList<>();
         view.events(expected.position().compacted(), events::add);
