@@ -376,7 +376,7 @@ public final class KvStore {
         return switch (command) {
             case Write write -> write(write);
             case Command.GrantLease grant -> grant(new Lease(grant.id(), grant.ttlSeconds(), e.index()));
-            case Command.RevokeLease revoke -> revoke(revoke.id());
+            case Command.RevokeLease revoke -> revoke(revoke.id(), false);
             case Command.ExpireLease expire -> expire(expire, e.term());
             case Command.CheckpointLeases checkpoint -> checkpoint(checkpoint, e.term());
             case Command.Compact compact -> compact(compact.revision());
@@ -517,7 +517,7 @@ public final class KvStore {
         return new WriteResult.Applied(revision);
     }
 
-    private WriteResult revoke(long lease) {
+    private WriteResult revoke(long lease, boolean hasExpired) {
         List<StoreChange> deletes = new ArrayList<>();
         try (View view = versions.writerView()) {
             if (!LeaseTable.exists(view, lease)) {
@@ -534,6 +534,9 @@ public final class KvStore {
         }
         LeaseTable.remove(contents, lease);
         leaseCount--;
+        if (hasExpired) {
+            observer.leaseExpired(appliedIndex + 1, deletes.size(), deletes.isEmpty() ? null : deletes.getFirst().after().key());
+        }
         observer.leaseEnded(lease);
         return new WriteResult.Applied(revision);
     }
@@ -545,7 +548,7 @@ public final class KvStore {
                 return new WriteResult.WriteRefused(revision, StoreRefusal.LEASE_NOT_FOUND);
             }
         }
-        return revoke(expire.id());
+        return revoke(expire.id(), true);
     }
 
     private WriteResult checkpoint(Command.CheckpointLeases checkpoint, long term) {

@@ -1,6 +1,8 @@
 package dev.raftd.server.kv;
 
+import dev.raftd.api.Bytes;
 import dev.raftd.raftpb.Entry;
+import org.jspecify.annotations.Nullable;
 
 /// Observes changes to the store while an entry is applied. Called on the raft loop.
 public interface StoreObserver {
@@ -28,6 +30,11 @@ public interface StoreObserver {
 
     /// The login in this entry succeeded.
     default void loggedIn(Entry entry, AuthCommand.Login login) {}
+
+    /// The entry at this index ends an expired lease, and deletes its keys.
+    ///
+    /// @param firstKey null if the lease has no keys
+    default void leaseExpired(long index, int keys, @Nullable Bytes firstKey) {}
 
     void leaseGranted(Lease lease);
 

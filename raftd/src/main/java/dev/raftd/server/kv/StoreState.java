@@ -61,7 +61,12 @@ public record StoreState(Position position, Usage usage, Membership membership, 
     }
 
     private static boolean isAtLimit(long bytes, long limit) {
-        return limit > 0 && bytes >= limit - Math.max(limit / FULL_DIVISOR, Math.min(REQUEST_BYTES, limit / REQUEST_DIVISOR));
+        return limit > 0 && bytes >= fullBytes(limit);
+    }
+
+    /// The size from which a store with this quota or index limit counts as full.
+    public static long fullBytes(long limit) {
+        return limit - Math.max(limit / FULL_DIVISOR, Math.min(REQUEST_BYTES, limit / REQUEST_DIVISOR));
     }
 
     /// The members with their URLs, by id.

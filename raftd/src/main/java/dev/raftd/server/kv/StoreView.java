@@ -2,6 +2,7 @@ package dev.raftd.server.kv;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
+import dev.raftd.server.mvcc.KeySizes;
 import dev.raftd.server.mvcc.KeyVersion;
 import dev.raftd.server.mvcc.Usage;
 import dev.raftd.server.mvcc.View;
@@ -44,6 +45,11 @@ public final class StoreView implements AutoCloseable {
 
     public Usage usage() {
         return view.usage();
+    }
+
+    /// See [View#sizes].
+    public KeySizes sizes() {
+        return view.sizes();
     }
 
     /// See [View#heldBytes].

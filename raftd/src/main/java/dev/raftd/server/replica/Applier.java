@@ -1,5 +1,6 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.api.Bytes;
 import dev.raftd.api.StatusResponse.WatchStatus;
 import dev.raftd.raft.Logger;
 import dev.raftd.raft.RawNode;
@@ -108,6 +109,14 @@ final class Applier implements StoreObserver {
     @Override
     public void leaseGranted(Lease lease) {
         leases.granted(lease);
+    }
+
+    @Override
+    public void leaseExpired(long index, int keys, @Nullable Bytes firstKey) {
+        // the replay after a start would look like a mass expiry
+        if (index > startIndex) {
+            leases.expiries().add(keys, firstKey);
+        }
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.raftd.server.kv.Lease;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.lease.CheckpointSchedule;
+import dev.raftd.server.lease.ExpiryCounter;
 import dev.raftd.server.lease.LeaseClock.LeaseTime;
 import dev.raftd.server.lease.LeaseClock;
 import dev.raftd.server.reply.Failure;
@@ -26,6 +27,11 @@ final class LeaseKeeper {
     LeaseKeeper(ReadyProcessor processor, LeaseClock leases) {
         this.processor = processor;
         this.leases = leases;
+    }
+
+    /// Thread-safe.
+    ExpiryCounter expiries() {
+        return leases.expiries();
     }
 
     /// Queues the expiries that are due. It also runs after each turn, so that a mass expiry is not limited to one batch per tick.

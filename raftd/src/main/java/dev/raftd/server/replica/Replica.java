@@ -27,6 +27,7 @@ import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.membership.PeerProbe;
+import dev.raftd.server.lease.ExpiryCounter;
 import dev.raftd.server.memory.Budgets;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairRequest;
@@ -441,6 +442,10 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
 
     public long leader() {
         return processor.view().leader();
+    }
+
+    public ExpiryCounter expiries() {
+        return processor.leases().expiries();
     }
 
     /// Counters, alarms and other measurements.
