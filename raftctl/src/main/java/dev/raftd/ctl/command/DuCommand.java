@@ -1,0 +1,46 @@
+package dev.raftd.ctl.command;
+
+import dev.raftd.api.Bytes;
+import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.view.SpaceView;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "du", description = {"Shows the keys, bytes, old versions and growth of each prefix as a tree.",
+        "Slashes and colons separate the levels. Only keys that you may read count."})
+final class DuCommand implements Callable<Integer> {
+    private static final int DEPTH_MAX = 8;
+    private static final int LIMIT_MAX = 100;
+
+    private final Invocation invocation;
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Count only keys that start with this text.")
+    private String prefix = "";
+
+    @Option(names = "--depth", paramLabel = "N", defaultValue = "2", description = "Levels below the prefix (default: ${DEFAULT-VALUE}).")
+    private int depth;
+
+    @Option(names = "--limit", paramLabel = "N", defaultValue = "10", //
+            description = "Maximum number of rows directly below each prefix (default: ${DEFAULT-VALUE}).")
+    private int limit;
+
+    DuCommand(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    @Override
+    public Integer call() throws CommandException, RequestException {
+        requireWithin("--depth", depth, 0, DEPTH_MAX);
+        requireWithin("--limit", limit, 1, LIMIT_MAX);
+        return invocation.show(invocation.cluster().space(Bytes.utf8(prefix), depth, limit), SpaceView::print);
+    }
+
+    private static void requireWithin(String option, int value, int min, int max) throws CommandException {
+        if (value < min || value > max) {
+            throw CommandException.usage("usage", option + " is " + value + "; it must be a number from " + min + " to " + max,
+                    "see 'raftctl du --help'");
+        }
+    }
+}
