@@ -181,7 +181,9 @@ final class SpaceTrouble {
         long granted = hour.clients().stream().filter(row -> row.client().equals(client)).mapToLong(row -> row.load().leases()).sum();
         String sentence = count(expiry.leases(), "lease") + " expired within " + duration(expiry.durationMillis()) + ", which deleted "
                 + count(expiry.keys(), "key") + (prefix == null ? "" : " under " + ClientFinding.name(prefix))
-                + (client == null ? "" : "; " + ClientFinding.name(client) + " was granted " + count(granted, "lease") + " in the last hour");
+                + (client == null
+                        ? ""
+                        : "; " + ClientFinding.name(client) + " was granted " + count(granted, "lease") + " in the last hour");
         return new ClientFinding(CauseCode.LEASES_EXPIRED, client, prefix, sentence,
                 "find out why " + (client == null ? "their clients" : "that client") + " stopped renewing them ('raftctl why --since 1h' "
                         + "shows earlier outages); if they were meant to expire, spread their times to live",

@@ -39,7 +39,9 @@ public final class SpaceView {
         view.add(space.root(), "");
         out.table(view.table);
         out.line(MemberIds.member(space.member()) + ", revision " + space.revision() + "; "
-                + (space.growthMillis() == 0 ? "growth is not known yet" : "growth in the last " + ViewText.duration(space.growthMillis())));
+                + (space.growthMillis() == 0
+                        ? "growth is not known yet"
+                        : "growth in the last " + ViewText.duration(space.growthMillis())));
     }
 
     private static boolean hasKubernetes(SpaceNode node) {
