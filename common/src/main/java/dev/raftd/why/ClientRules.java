@@ -29,9 +29,9 @@ final class ClientRules {
     private static final int FLOOD_PERCENT = 70;
     /// The mean number of pending requests of a flood, where a large request counts as several. The first applies if it has no neighbours.
     private static final int BACKLOG_ALONE = 200;
-    private static final int BACKLOG = 40;
+    private static final int BACKLOG = 32;
     /// A backlog that clears faster than this delays nobody.
-    private static final long BACKLOG_MICROS_MIN = 5_000;
+    private static final long BACKLOG_MICROS_MIN = 3_000;
     private static final int BYTES_PER_PLACE = 16 << 10;
     /// Larger than the pages of a well-behaved client.
     private static final long LARGE_RESPONSE_BYTES = 4 * MIB;

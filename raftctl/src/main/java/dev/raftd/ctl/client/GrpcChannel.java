@@ -42,7 +42,8 @@ final class GrpcChannel {
     private static final AsciiString STATUS = AsciiString.cached("grpc-status");
     private static final AsciiString MESSAGE = AsciiString.cached("grpc-message");
     private static final AsciiString[] GRPC_HEADERS = {AsciiString.cached("content-type"), AsciiString.cached("application/grpc"),
-            AsciiString.cached("te"), AsciiString.cached("trailers")};
+            AsciiString.cached("te"), AsciiString.cached("trailers"), AsciiString.cached("user-agent"),
+            AsciiString.cached("raftctl-bench")};
 
     /// @param headers  from [#headers]
     /// @param response receives as much of the response as fits; null to discard it

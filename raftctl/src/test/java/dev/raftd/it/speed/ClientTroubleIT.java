@@ -57,13 +57,13 @@ final class ClientTroubleIT {
         AtomicReference<JsonNode> found = new AtomicReference<>();
         AtomicReference<String> output = new AtomicReference<>("");
         RealCluster.await(code, () -> {
-            assertThat(asked.put("neighbour", "v", "put-" + System.nanoTime()).statusCode()).isEqualTo(200);
+            assertThat(troubled.put("neighbour", "v", "put-" + System.nanoTime()).statusCode()).isEqualTo(200);
             output.set(Dist.run("raftctl", "why", "-o", "json", "-e", asked.clientUrl).out());
             Member.JSON.readTree(output.get()).path("causes").valueStream()
                     .filter(cause -> cause.get("code").asText().equals(code) && cause.get("sentence").asText().contains(agent))
                     .forEach(found::set);
             return found.get() != null && troubled.metric("raftd_client_trouble{code=\"" + code + "\"}") == 1;
-        }, output::get);
+        }, () -> output.get() + asked.get(Paths.CLIENTS).body());
         assertThat(found.get().get("sentence").asText()).contains("client \"127.0.0.1\" (" + agent, '"' + prefix + '"', " % of ");
         assertThat(details(code, "")).anyMatch(detail -> detail.contains(agent) && detail.contains(prefix));
         assertThat(details(code, "?keys=false")).isNotEmpty().noneMatch(detail -> detail.contains(prefix));

@@ -17,7 +17,7 @@ final class Flood implements AutoCloseable {
 
     Flood(int inFlight, IntFunction<CompletableFuture<?>> call) {
         done = CompletableFuture.supplyAsync(
-                () -> Calls.until(() -> isClosed, inFlight, number -> call.apply(number).handleAsync((_, _) -> null)),
+                () -> Calls.until(() -> isClosed, inFlight, number -> call.apply(number).exceptionallyAsync(_ -> null)),
                 Thread::startVirtualThread);
     }
 
