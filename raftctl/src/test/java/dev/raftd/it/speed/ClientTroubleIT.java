@@ -126,7 +126,7 @@ final class ClientTroubleIT {
     @Test
     @Order(5)
     void clientFloodsAPrefixWithPuts() throws Exception {
-        try (Client client = connect("importer"); Flood _ = Flood.ofPuts(client)) {
+        try (Client client = connect("importer"); Flood _ = Flood.ofPuts(client, 4_096)) {
             assertThat(awaitCause("write_flood", "importer", Flood.WRITTEN).get("next").asText()).contains("--agent importer --rate");
         }
     }

@@ -26,8 +26,8 @@ final class Flood implements AutoCloseable {
                 .build();
     }
 
-    static Flood ofPuts(Client client) {
-        return new Flood(1_000, number -> client.start(Client.PUT, put(WRITTEN + number % 1_000, 256)));
+    static Flood ofPuts(Client client, int valueBytes) {
+        return new Flood(1_000, number -> client.start(Client.PUT, put(WRITTEN + number % 1_000, valueBytes)));
     }
 
     /// Stores the 20 MB that [#ofRanges] reads.

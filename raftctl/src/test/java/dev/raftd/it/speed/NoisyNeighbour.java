@@ -27,7 +27,7 @@ final class NoisyNeighbour {
                 for (int round = 0; round < Figure.ROUNDS; round++) {
                     double quietMillis = medianMillis(quiet, ROUND_SECONDS);
                     report.cost("median put without a flood, ms", program, quietMillis);
-                    measure("1,000 puts in flight", Flood::ofPuts, noisy, quiet, quietMillis, program, report);
+                    measure("1,000 puts in flight", client -> Flood.ofPuts(client, 256), noisy, quiet, quietMillis, program, report);
                     measure("4 ranges of 20 MB in flight", Flood::ofRanges, noisy, quiet, quietMillis, program, report);
                 }
             }

@@ -3,14 +3,15 @@ package dev.raftd.server.fair;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
-/// Limits large responses to an eighth of the processors while another connection sends small requests. All large responses share one
+/// Limits large responses to about an eighth of the processors while another connection sends small requests. All large responses share one
 /// allowance, which also lets a single one of moderate size run at full speed. Thread-safe.
 public final class ReadShare {
-    private static final int SHARE_DIVISOR = 8;
+    /// Only the encoding is measured. Sending the bytes takes about as long again.
+    private static final int SHARE_DIVISOR = 16;
     /// How long a connection with a small request is expected to send another.
     static final long PROTECTION_NANOS = 2_000_000_000L;
     /// The allowance of this much time can be saved up.
-    static final long SAVED_NANOS_MAX = 1_000_000_000L;
+    static final long SAVED_NANOS_MAX = 2_000_000_000L;
     /// A step that takes longer has mostly waited for the disk or for a processor.
     static final long STEP_NANOS_MAX = 2_000_000;
     private static final long RENEWAL_NANOS = 100_000_000;

@@ -7,7 +7,7 @@ final class WriteWindow {
     static final int PLACES_MAX = 4096;
     /// The change for each answered write. A whole window of answers changes the window by a quarter.
     private static final double STEP = 0.25;
-    private static final long SLACK_NANOS = 500_000;
+    private static final long SLACK_NANOS = 250_000;
     /// The fastest write is forgotten after one to two of these, in case the cluster has become slower.
     private static final long EPOCH_NANOS = 60_000_000_000L;
 
@@ -33,7 +33,7 @@ final class WriteWindow {
         }
         fastestNanos = Math.min(fastestNanos, tookNanos);
         if (wasFull) {
-            boolean isFast = tookNanos <= 2 * Math.min(fastestNanos, fastestBeforeNanos) + SLACK_NANOS;
+            boolean isFast = tookNanos <= 1.5 * (double) Math.min(fastestNanos, fastestBeforeNanos) + SLACK_NANOS;
             places = Math.clamp(places + (isFast ? STEP : -STEP) * writePlaces, PLACES_MIN, PLACES_MAX);
         }
     }

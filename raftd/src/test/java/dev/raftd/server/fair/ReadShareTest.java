@@ -36,13 +36,13 @@ final class ReadShareTest {
     }
 
     @Test
-    void endlessReadsGetAQuarterOfOneOfTwoProcessors() {
-        assertThat(pausedMillis(10_000, MILLI, NEIGHBOUR)).isBetween(28_000L, 30_000L);
+    void endlessReadsEncodeForAnEighthOfTheTimeOnTwoProcessors() {
+        assertThat(pausedMillis(10_000, MILLI, NEIGHBOUR)).isBetween(67_000L, 70_000L);
     }
 
     @Test
     void waitingForTheDiskIsNotWork() {
-        assertThat(pausedMillis(1_000, 10 * MILLI, NEIGHBOUR)).isZero();
+        assertThat(pausedMillis(1_000, 20 * MILLI, NEIGHBOUR)).isZero();
     }
 
     @Test
