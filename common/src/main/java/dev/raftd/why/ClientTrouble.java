@@ -3,8 +3,10 @@ package dev.raftd.why;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.Workload;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /// The causes that name a client or a prefix.
 public final class ClientTrouble {
@@ -14,7 +16,8 @@ public final class ClientTrouble {
     ///
     /// @param workloads of one or of several members
     public static List<ClientFinding> problems(List<Workload> workloads) {
-        return new ClientRules(workloads).problems();
+        return Stream.concat(SpaceTrouble.findings(workloads).stream(), new ClientRules(workloads).problems().stream())
+                .sorted(Comparator.comparing(finding -> finding.code() == CauseCode.LEASES_EXPIRED)).toList();
     }
 
     /// A failed machine comes first. A client comes before the signs of overload that it explains, such as long garbage collections.
@@ -22,7 +25,14 @@ public final class ClientTrouble {
         List<Workload> workloads = state.members().stream().map(Evidence::usage).filter(Objects::nonNull).toList();
         List<Cause> problems = new ArrayList<>();
         problems(workloads).forEach(finding -> problems.add(finding.cause()));
-        return diagnosis.withProblems(problems,
+        // the same cause, with its prefix and its client
+        List<Cause> known = new ArrayList<>(diagnosis.causes());
+        if (!problems.isEmpty() && problems.getFirst().code() == CauseCode.STORE_FULL
+                && known.stream().anyMatch(cause -> cause.code() == CauseCode.STORE_FULL)) {
+            Cause full = problems.removeFirst();
+            known.replaceAll(cause -> cause.code() == CauseCode.STORE_FULL ? full : cause);
+        }
+        return diagnosis.withCauses(diagnosis.healthy(), known.stream().distinct().toList()).withProblems(problems,
                 code -> code.compareTo(CauseCode.STORE_FILLING) < 0 || code == CauseCode.CPU_STARVED || code == CauseCode.SLOW_NETWORK);
     }
 }

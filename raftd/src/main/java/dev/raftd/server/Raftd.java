@@ -264,6 +264,9 @@ public final class Raftd {
                         1,
                         TimeUnit.SECONDS);
             }
+            SpaceSampler space = new SpaceSampler(replica, gate.space().tracker(), configs.replica().history().fullStore());
+            space.exportTo(registry);
+            checks.scheduleWithFixedDelay(new RepeatedTask("the check of the store's size", space), 0, 1, TimeUnit.SECONDS);
             scheduleIncidentTasks(replica.inspection(), gate.workload());
             timer.scheduleWithFixedDelay(
                     new RepeatedTask("the connection check",

@@ -39,6 +39,7 @@ public final class CommandTree implements CommandRunner {
         commands.put("get", GetCommand::new);
         commands.put("del", DelCommand::new);
         commands.put("ls", LsCommand::new);
+        commands.put("du", DuCommand::new);
         commands.put("watch", WatchCommand::new);
         commands.put("txn", TxnCommand::new);
         commands.put("lease", LeaseCommand::new);

@@ -36,6 +36,7 @@ public final class AdminRoutes {
                 Route.get(Paths.WHY, "why", Access.IDENTITY, inspect::why).alsoFor(ListenerRole.PEERS),
                 Route.get(Paths.INCIDENTS, "incidents", Access.IDENTITY, inspect::incidents),
                 Route.get(Paths.CLIENTS, "clients", Access.IDENTITY, clients::clients).alsoFor(ListenerRole.PEERS),
+                Route.get(Paths.SPACE, "space", Access.IDENTITY, new SpaceEndpoint(gate)::space),
                 Route.get(Paths.AUTHORS, "authors", Access.KEYS, clients::authors).alsoFor(ListenerRole.PEERS),
                 Route.get(Paths.PROCESS_LOG, "process_log", Access.ROOT, health::processLog),
                 Route.get(Paths.LOG, "log", Access.ROOT, inspect::log),

@@ -46,6 +46,7 @@ public final class Gate implements AutoCloseable {
     private final InspectionGate inspection;
     private final Accounts accounts;
     private final WorkloadGate workload;
+    private final SpaceGate space;
     private final @Nullable WriteTurns turns;
     private final ForwardingClient forwardingClient;
     private final Forwarder forwarder;
@@ -80,7 +81,8 @@ public final class Gate implements AutoCloseable {
         members = new MemberGate(guard);
         Budget watchBytes = budgets.share(MemoryPlan.Share.WATCHES);
         watches = new WatchGate(running, guard, new WatchMemory(watchBytes));
-        workload = new WorkloadGate(guard, accounts, authors, watchBytes, pool);
+        space = new SpaceGate(config.id(), guard);
+        workload = new WorkloadGate(guard, accounts, authors, watchBytes, pool, space.tracker());
         maintenance = new MaintenanceGate(guard, views);
         inspection = new InspectionGate(guard, workload);
         if (turns != null) {
@@ -134,6 +136,10 @@ public final class Gate implements AutoCloseable {
 
     public InspectionGate inspection() {
         return inspection;
+    }
+
+    public SpaceGate space() {
+        return space;
     }
 
     public WorkloadGate workload() {

@@ -13,6 +13,7 @@ import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.memory.Budget;
 import dev.raftd.server.reply.Reply;
+import dev.raftd.server.space.SpaceTracker;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -26,13 +27,15 @@ public final class WorkloadGate {
     private final RecentAuthors authors;
     private final Budget watchMemory;
     private final Executor pool;
+    private final SpaceTracker tracker;
 
-    WorkloadGate(Guard guard, Accounts accounts, RecentAuthors authors, Budget watchMemory, Executor pool) {
+    WorkloadGate(Guard guard, Accounts accounts, RecentAuthors authors, Budget watchMemory, Executor pool, SpaceTracker tracker) {
         this.guard = guard;
         this.accounts = accounts;
         this.authors = authors;
         this.watchMemory = watchMemory;
         this.pool = pool;
+        this.tracker = tracker;
     }
 
     /// Counts a request that a protocol refused before it could call the gate.
@@ -70,7 +73,7 @@ public final class WorkloadGate {
             leasesWithoutKeys = Math.max(0, guard.leaseCount() - view.usage().keys());
         }
         return new Workload(accounts.report(Accounts.Window.RECENT), accounts.report(Accounts.Window.HOUR),
-                (int) (100 * watchMemory.used() / watchMemory.max()), leasesWithoutKeys);
+                (int) (100 * watchMemory.used() / watchMemory.max()), leasesWithoutKeys, tracker.trend());
     }
 
     public static Workload withoutKeys(Workload workload) {

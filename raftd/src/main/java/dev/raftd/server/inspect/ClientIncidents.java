@@ -14,7 +14,8 @@ import java.util.function.UnaryOperator;
 
 /// Records the beginning and the end of each kind of trouble that this member's own clients cause. One thread calls [#sample].
 final class ClientIncidents {
-    static final Set<CauseCode> CODES = EnumSet.range(CauseCode.STORE_FILLING, CauseCode.REQUESTS_REFUSED);
+    static final Set<CauseCode> CODES = EnumSet.of(CauseCode.STORE_FULL, CauseCode.STORE_FILLING, CauseCode.WRITE_FLOOD, CauseCode.HEAVY_READS,
+            CauseCode.WATCH_LEAK, CauseCode.LEASE_LEAK, CauseCode.LEASES_EXPIRED, CauseCode.HOT_KEY, CauseCode.REQUESTS_REFUSED);
 
     private final IncidentLog log;
     private final Map<CauseCode, Incident> ongoing = new ConcurrentHashMap<>();

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record Observation(MemberView view, @Nullable ErrorCode notServingReason, long agreedIndex, ClientsView clients, Loop loop,
         Evidence.Cpu cpu, DiskView disk, PeersView peers) {
 
-    Capacity capacity() {
+    public Capacity capacity() {
         StoreState store = view.store();
         long freeBytes = disk.status.freeBytes();
         return Capacity.of(new Capacity.LimitUse(store.usage().bytes(), store.quotaBytes()),
