@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// One member's data for `raftctl why`. Durations are measured by the member's own clock; -1 means never.
@@ -176,8 +177,9 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param pressurePercent   share of the time in which processes on its machine waited for a CPU; 0 if unknown
     /// @param swappedBytes      memory of the process that is swapped out
     /// @param heapPercent       heap usage as a percentage of the maximum heap size
+    /// @param descriptors       its file descriptors at the last sample; null if unknown
     public record Cpu(int lateTicks, long lateMillis, long throttledMillis, long collectionMillis, long longestLateMillis,
-            int pressurePercent, long swappedBytes, int heapPercent) {
+            int pressurePercent, long swappedBytes, int heapPercent, @Nullable Descriptors descriptors) {
         public static final Cpu IDLE = new Cpu(0, 0, 0, 0, 0, 0, 0, 0);
         /// A healthy member on a busy machine loses less than this in ten seconds.
         private static final long LOST_MILLIS_MIN = 2_000;
@@ -185,6 +187,13 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
         private static final int LATE_TICKS_MIN = 4;
         /// Below this heap usage, slow collections are caused by a lack of processor time.
         private static final int HEAP_PERCENT_MIN = 50;
+
+        /// For a member that does not count its file descriptors.
+        public Cpu(int lateTicks, long lateMillis, long throttledMillis, long collectionMillis, long longestLateMillis,
+                int pressurePercent, long swappedBytes, int heapPercent) {
+            this(lateTicks, lateMillis, throttledMillis, collectionMillis, longestLateMillis, pressurePercent, swappedBytes, heapPercent,
+                    null);
+        }
 
         /// Whether the heap is too small. Long garbage collections do not count if the process was throttled for even longer.
         public boolean lacksMemory() {
@@ -197,12 +206,43 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
         }
     }
 
+    /// The file descriptors of a process.
+    ///
+    /// @param open exceeds `max` if the limit was lowered later
+    /// @param max  the open-file limit
+    public record Descriptors(long open, long max) {
+        /// Short-lived connections and files need a few descriptors at any time.
+        private static final long FREE_MIN = 8;
+
+        /// Whether the process can open almost no further file or connection.
+        public boolean areShort() {
+            return max - open < FREE_MIN;
+        }
+
+        /// For example, `1022 file descriptors are open, and the limit is 1024`.
+        public String sentence() {
+            return open + " file descriptors are open, and the limit is " + max;
+        }
+    }
+
+    /// How fast a member's durable log grows. A follower whose log grows faster than the leader's is catching up.
+    ///
+    /// @param entriesPerSecond   in the last two or three seconds; -1 if the member has just started
+    /// @param peakBytesPerSecond in the busiest of the last ten seconds
+    public record LogGrowth(long entriesPerSecond, long peakBytesPerSecond) {}
+
     /// State of the log writer and the disk.
     ///
     /// @param full          whether entries are waiting for disk space
     /// @param queued        pending storage operations
     /// @param stalledMillis duration of the current write, measured in ticks of the raft loop
-    public record Writer(boolean full, long freeBytes, int queued, long stalledMillis, RecentSyncs syncs) {
+    /// @param growth        null if the member's release does not measure it, or its raft loop does not answer
+    public record Writer(boolean full, long freeBytes, int queued, long stalledMillis, RecentSyncs syncs, @Nullable LogGrowth growth) {
+        /// For a member that does not measure the growth of its log.
+        public Writer(boolean full, long freeBytes, int queued, long stalledMillis, RecentSyncs syncs) {
+            this(full, freeBytes, queued, stalledMillis, syncs, null);
+        }
+
         /// @deprecated Pass [RecentSyncs].
         @Deprecated
         public Writer(boolean full, long freeBytes, int queued, long stalledMillis, long syncMillis) {
@@ -249,15 +289,34 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
     /// @param exit             why the peer's process ended; null if the peer reported no exit or has reconnected since
     /// @param shortage         the peer's lack of CPU or memory; null if the peer reported none, or has been running without one since
     /// @param exits            how many exits the peer reported in the last minute; 0 if it has reported none for 20 seconds
+    /// @param path             measurements over established connections; [PathEvidence#UNKNOWN] if the member's release takes none
     public record Link(long peer, String url, boolean connected, long sinceMillis, int breaks, String cause, String detail, int queued,
             int queuedMax, long droppedAgoMillis, long connectMillis, PacketLoss loss,
-            @Nullable SnapshotProgress snapshot, @Nullable Exit exit, @Nullable Shortage shortage, int exits) {
+            @Nullable SnapshotProgress snapshot, @Nullable Exit exit, @Nullable Shortage shortage, int exits, PathEvidence path) {
         /// Timeout of a connection attempt.
         public static final long CONNECT_MILLIS_MAX = 2_000;
         /// Twice the default heartbeat interval.
         public static final long GAP_MILLIS_MIN = 200;
         /// A longer silence is an outage.
         public static final long GAP_MILLIS_MAX = 3_000;
+
+        public Link {
+            // missing in the JSON of earlier releases
+            path = Objects.requireNonNullElse(path, PathEvidence.UNKNOWN);
+        }
+
+        /// A link without measurements over established connections.
+        public Link(long peer, String url, boolean connected, long sinceMillis, int breaks, String cause, String detail, int queued,
+                int queuedMax, long droppedAgoMillis, long connectMillis, PacketLoss loss, @Nullable SnapshotProgress snapshot,
+                @Nullable Exit exit, @Nullable Shortage shortage, int exits) {
+            this(peer, url, connected, sinceMillis, breaks, cause, detail, queued, queuedMax, droppedAgoMillis, connectMillis, loss,
+                    snapshot, exit, shortage, exits, PathEvidence.UNKNOWN);
+        }
+
+        /// The round-trip time to the peer, including the delay in a proxy; -1 if unknown.
+        public long roundTripMillis() {
+            return Math.max(connectMillis, path.echoMillis());
+        }
 
         /// @deprecated Pass all components.
         @Deprecated
@@ -267,6 +326,39 @@ public record Evidence(long id, String clusterId, long tickMillis, int electionT
                     null, null, 0);
         }
     }
+
+    /// What a member measures over its established connections with a peer. Unlike a connection attempt, this data passes through
+    /// proxies and can fill a packet.
+    ///
+    /// @param echoMillis  round-trip time of a small request: the shortest of the last four; -1 if unknown
+    /// @param largeLost   how many requests with full-size packets got no response in a row, while small requests got one at once
+    /// @param slowMessage the peer's slowest message of the last three seconds, or ten if it is unfinished; null if all arrived quickly
+    /// @param descriptors the peer's last report of its file descriptors; null for none
+    public record PathEvidence(long echoMillis, int largeLost, @Nullable SlowMessage slowMessage,
+            @Nullable DescriptorsReport descriptors) {
+        public static final PathEvidence UNKNOWN = new PathEvidence(-1, 0, null, null);
+        /// A short outage can hit one large request and miss the small ones around it.
+        private static final int LARGE_LOST_MIN = 2;
+
+        /// Whether only small packets pass.
+        public boolean losesLargePackets() {
+            return largeLost >= LARGE_LOST_MIN;
+        }
+    }
+
+    /// A message that arrives in many parts. The messages behind it, including heartbeats, wait until it is complete.
+    ///
+    /// @param millis           time from its first to its latest byte
+    /// @param longestGapMillis the longest time between two of its parts
+    public record SlowMessage(long receivedBytes, long totalBytes, long millis, long longestGapMillis) {
+        /// How long its bytes kept arriving. A single pause or outage does not count.
+        public long flowingMillis() {
+            return millis - longestGapMillis;
+        }
+    }
+
+    /// The file descriptors that a peer reported. It repeats the report every second.
+    public record DescriptorsReport(Descriptors descriptors, long agoMillis) {}
 
     /// Signs that a connection loses packets.
     ///

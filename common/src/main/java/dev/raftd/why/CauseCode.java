@@ -34,6 +34,9 @@ public enum CauseCode {
     STATE_DIFFERS("replace the member: 'raftctl members replace'"),
     EXITED("fix what made the member exit before you start it again"),
     DISK_FULL("free space on the file system of its data directory"),
+    DESCRIPTORS_SHORT(
+            "raise that member's open-file limit: at once with 'prlimit --pid PID --nofile=65536', and for its next start with "
+                    + "LimitNOFILE or 'ulimit -n'; 'ls -l /proc/PID/fd' shows what is open"),
     PAUSED(
             "resume the process (kill -CONT PID) if it was stopped; "
                     + "otherwise check for a frozen container, a debugger, CPU limits and swapping"),
@@ -41,6 +44,9 @@ public enum CauseCode {
     DISK_STALLED("check that member's disk and its file system"),
     MAILBOX_FULL("reduce the load, and find out what keeps that member's raft loop busy"),
     TERM_TOO_OLD("wait for it to follow the new leader, and send requests there"),
+    LARGE_PACKETS_LOST(
+            "correct the MTU of the network between them, or lower it on their interfaces ('tracepath HOST' shows the path's MTU); "
+                    + "let firewalls pass ICMP 'fragmentation needed'; waiting or restarting does not help"),
     PEER_PORT_SILENT(
             "compare that URL with the member's --listen-peer, and check the firewalls, NAT rules and proxies for this port; "
                     + "the member is running, so do not restart it"),

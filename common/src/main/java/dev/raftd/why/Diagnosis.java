@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// @param voters  the state of each voter
 /// @param causes  all causes, most urgent first; at least one
 /// @param silent  the members that did not answer
+/// @param headline the state of the cluster in one line, such as `member 3 is down: one more failure stops writes`
 public record Diagnosis(long index, String answer, boolean healthy, List<String> quorum, List<VoterReason> voters, List<Cause> causes,
-        List<SilentMember> silent) {
+        List<SilentMember> silent, String headline) {
     public Diagnosis {
         if (causes.isEmpty()) {
             throw new IllegalArgumentException("a diagnosis needs at least one cause");
@@ -26,6 +27,17 @@ public record Diagnosis(long index, String answer, boolean healthy, List<String>
         voters = List.copyOf(voters);
         causes = List.copyOf(causes);
         silent = List.copyOf(silent);
+    }
+
+    /// A diagnosis whose headline is its first cause.
+    public Diagnosis(long index, String answer, boolean healthy, List<String> quorum, List<VoterReason> voters, List<Cause> causes,
+            List<SilentMember> silent) {
+        this(index, answer, healthy, quorum, voters, causes, silent,
+                healthy || causes.isEmpty() ? Headline.WELL : causes.getFirst().sentence());
+    }
+
+    Diagnosis withHeadline(String text) {
+        return new Diagnosis(index, answer, healthy, quorum, voters, causes, silent, text);
     }
 
     public Cause first() {

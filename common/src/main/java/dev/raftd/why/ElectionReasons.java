@@ -24,7 +24,7 @@ final class ElectionReasons {
             CauseCode.LOST_DATA);
     /// A silent member with one of these causes does not need to be started.
     private static final Set<CauseCode> SIGNS_OF_LIFE = Set.of(CauseCode.PEER_PORT_SILENT, CauseCode.SLOW_NETWORK, CauseCode.CPU_STARVED,
-            CauseCode.MEMORY_SHORT, CauseCode.BEHIND);
+            CauseCode.MEMORY_SHORT, CauseCode.BEHIND, CauseCode.DESCRIPTORS_SHORT, CauseCode.LARGE_PACKETS_LOST);
 
     private final ClusterState state;
     private final MemberTrouble trouble;
@@ -65,7 +65,7 @@ final class ElectionReasons {
             // problems in a minority of the voters do not prevent an election
             causes.addAll(0, elections);
         }
-        return causes;
+        return causes.stream().distinct().toList();
     }
 
     private Optional<Cause> lostQuorum() {
@@ -91,9 +91,15 @@ final class ElectionReasons {
     }
 
     private List<Cause> electionCauses() {
-        List<Cause> causes = new ArrayList<>();
-        partitioned().ifPresent(causes::add);
+        List<Cause> measured = trouble.links().paths().amongVoters();
+        List<Cause> causes = new ArrayList<>(measured);
+        // a path that blocks or holds up large messages looks like a firewall
+        partitioned().filter(cause -> measured.isEmpty() || cause.code() != CauseCode.ONE_WAY).ifPresent(causes::add);
         causes.addAll(delays());
+        // the candidate with the newest log cannot win, however long the operator waits
+        if (measured.stream().anyMatch(cause -> cause.code() == CauseCode.LARGE_PACKETS_LOST)) {
+            return causes;
+        }
         splitVote().ifPresent(causes::add);
         rejectedVotes().ifPresent(causes::add);
         changeUnapplied().ifPresent(causes::add);

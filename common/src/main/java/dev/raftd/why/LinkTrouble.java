@@ -23,13 +23,24 @@ final class LinkTrouble {
     private static final int BREAKS_MIN = 3;
 
     private final ClusterState state;
+    private final PathTrouble paths;
 
     LinkTrouble(ClusterState state) {
         this.state = state;
+        paths = new PathTrouble(state);
+    }
+
+    PathTrouble paths() {
+        return paths;
     }
 
     /// Like [#between], but if one of the two was paused recently, reports the pause as the cause.
     Optional<Cause> betweenOrPaused(Evidence one, Evidence other) {
+        return paths.between(one.id(), other.id()).or(() -> inferred(one, other)).or(() -> paths.delayed(one.id(), other.id()));
+    }
+
+    /// What the silence between two members and their connection attempts suggest.
+    private Optional<Cause> inferred(Evidence one, Evidence other) {
         Optional<Cause> between = between(one, other);
         // heavy packet loss looks like a partition or a closed port from time to time
         boolean isLossy = ClusterState.link(one, other.id()).filter(link -> losesPackets(one, link)).isPresent();
@@ -227,7 +238,7 @@ final class LinkTrouble {
         Link in = ClusterState.link(other, one.id()).orElse(null);
         List<String> lines = List.of(line(one, other.id()), line(other, one.id()));
         boolean bothFail = isFailing(out) && hasFailures(in) || isFailing(in) && hasFailures(out);
-        return portSilent(one, other, out, in, lines).or(() -> bothFail
+        return paths.largePacketsLost(one.id(), other.id()).or(() -> portSilent(one, other, out, in, lines)).or(() -> bothFail
                 ? Optional.of(Cause.of(CauseCode.PARTITION, other.id(), partitionSentence(one, other), lines))
                 : Optional.empty()).map(cause -> unlessStarting(cause, one, other));
     }

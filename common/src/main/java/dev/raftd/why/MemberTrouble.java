@@ -152,6 +152,11 @@ final class MemberTrouble {
         if (shortage.isPresent()) {
             return shortage;
         }
+        // the answer to raftctl needs large packets, too
+        Optional<Cause> path = observer == null ? Optional.empty() : links.paths().largePacketsLost(observer.id(), id);
+        if (path.isPresent()) {
+            return path;
+        }
         // a slow network also delays the answer to raftctl
         boolean isHeard = observer != null && link != null && link.connected()
                 && state.heardAgoMillis(observer, id).filter(ago -> ago <= state.recentMillis(observer)).isPresent();
@@ -166,7 +171,8 @@ final class MemberTrouble {
         }
         List<String> lines = List.of(requestLine(id).orElse("no request was sent: " + silent.detail()),
                 observer == null ? "no member that answered has heard from " + MemberIds.member(id) : links.line(observer, id));
-        return state.exit(id).map(exit -> exitCause(id, exit, lines)).or(() -> links.heavyLoss(silent))
+        return new DescriptorTrouble(state).beforeExit(silent, link, lines).or(() -> state.exit(id).map(exit -> exitCause(id, exit, lines)))
+                .or(() -> links.heavyLoss(silent))
                 .or(() -> observer == null ? Optional.empty() : links.sendsOnly(observer, id, lines))
                 .or(() -> Optional.of(noResponse(silent, observer, link, lines)));
     }
@@ -237,9 +243,13 @@ final class MemberTrouble {
                 check + "start the member if it is not running, or remove it: 'raftctl members remove'", lines, 0);
     }
 
-    /// The CPU or memory shortage that a silent member reported to the others, or that its messages reveal. Such a member may answer
-    /// raftctl too late.
+    /// The shortage of file descriptors, CPU or memory that a silent member reported to the others, or that its messages reveal. Such a
+    /// member may answer raftctl too late.
     Optional<Cause> shortage(long id) {
+        return new DescriptorTrouble(state).reported(id, requestLine(id).stream().toList()).or(() -> cpuOrMemoryShortage(id));
+    }
+
+    private Optional<Cause> cpuOrMemoryShortage(long id) {
         SilentMember silent = state.silent(id);
         if (silent == null || silent.how() != SilentMember.FailureKind.NO_ANSWER) {
             return Optional.empty();

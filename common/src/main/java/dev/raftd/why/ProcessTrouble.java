@@ -32,7 +32,8 @@ final class ProcessTrouble {
     /// A member's most fundamental problem. Lack of memory or processor time is checked first, because it also makes the raft loop and the
     /// disk look slow.
     static Optional<Cause> of(Evidence e) {
-        return notServing(e).or(() -> fullDisk(e)).or(() -> repeatedPauses(e)).or(() -> starved(e)).or(() -> loop(e))
+        return notServing(e).or(() -> fullDisk(e)).or(() -> DescriptorTrouble.own(e)).or(() -> repeatedPauses(e)).or(() -> starved(e))
+                .or(() -> loop(e))
                 .or(() -> stalledDisk(e));
     }
 

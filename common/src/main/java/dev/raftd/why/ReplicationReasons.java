@@ -128,6 +128,10 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
     }
 
     private Optional<Evidence.RecentWrites> heavyWrites() {
+        return heavyWrites(leading);
+    }
+
+    static Optional<Evidence.RecentWrites> heavyWrites(LeaderEvidence leading) {
         return Optional.ofNullable(leading.writes())
                 .filter(w -> w.entriesPerSecond() >= HEAVY_ENTRIES_PER_SECOND || w.bytesPerSecond() >= HEAVY_BYTES_PER_SECOND);
     }
@@ -262,7 +266,7 @@ record ReplicationReasons(ClusterState state, MemberTrouble trouble, Evidence le
                 : Cause.of(CauseCode.IN_FLIGHT, p.id(), activity, progressLine(p));
     }
 
-    private static String amount(Lag lag) {
+    static String amount(Lag lag) {
         return lag.entries() + " entries, " + (lag.atLeast() ? "more than " : "") + lag.bytes() + " bytes";
     }
 

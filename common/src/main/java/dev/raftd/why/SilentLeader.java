@@ -36,7 +36,8 @@ record SilentLeader(ClusterState state, MemberTrouble trouble, ReportedLeader le
 
     /// A slow network also delays the leader's answer to raftctl.
     private Optional<Cause> slowNetwork() {
-        return state.members().stream().map(follower -> trouble.links().slow(follower, leader.id())).flatMap(Optional::stream)
+        return state.members().stream().map(follower -> trouble.links().paths().between(follower.id(), leader.id())
+                .or(() -> trouble.links().slow(follower, leader.id()))).flatMap(Optional::stream)
                 .min(CauseOrder.BY_URGENCY);
     }
 

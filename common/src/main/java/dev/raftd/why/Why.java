@@ -38,7 +38,11 @@ public final class Why {
             return WaitingMembers.alone(survey.silent());
         }
         ClusterState state = new ClusterState(survey);
-        Diagnosis current = ClientHandshakes.addTo(diagnose(state, survey, question), survey.silent());
+        return new Headline(state).addTo(withAllCauses(state, survey, question));
+    }
+
+    private static Diagnosis withAllCauses(ClusterState state, ClusterEvidence survey, WhyQuestion question) {
+        Diagnosis current = ClientHandshakes.addTo(new CatchUp(state).applyTo(diagnose(state, survey, question)), survey.silent());
         boolean isDone = question instanceof WhyQuestion.AboutEntry && current.first().code().isHealthy();
         if (isDone) {
             return SeparateClusters.addTo(current, survey);

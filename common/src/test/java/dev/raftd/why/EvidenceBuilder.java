@@ -91,6 +91,8 @@ final class EvidenceBuilder {
     int exits;
     Exit exit;
     Shortage shortage;
+    Evidence.LogGrowth growth;
+    List<Evidence.RefusedVote> refusals = List.of();
     List<Alarm> alarms = List.of();
     Writer writer = new Writer(false, 1 << 30, 0, 0, new Evidence.RecentSyncs(3, 3, 0));
     List<LastHeard> heard = new ArrayList<>();
@@ -118,6 +120,13 @@ final class EvidenceBuilder {
         return this;
     }
 
+    /// Adds measurements to the current link.
+    EvidenceBuilder path(long to, Evidence.PathEvidence path) {
+        Link l = links.get(to);
+        return link(new Link(to, l.url(), l.connected(), l.sinceMillis(), l.breaks(), l.cause(), l.detail(), l.queued(), l.queuedMax(),
+                l.droppedAgoMillis(), l.connectMillis(), l.loss(), l.snapshot(), l.exit(), l.shortage(), l.exits(), path));
+    }
+
     /// Sets the match index of a member as the leader knows it.
     EvidenceBuilder match(long member, long index) {
         matches.put(member, index);
@@ -142,7 +151,7 @@ final class EvidenceBuilder {
                 learners.stream().filter(m -> m > 3).map(m -> new Member(m, peerUrl + m, null, true, false))).toList();
         return new Evidence(id, clusterId, tickMillis, 10, notServingReason, role, term, lead, leaderChanges, starts, members,
                 loopAnswers ? status(role) : null,
-                loopAnswers ? new Election(0, 1_500, lead != 0, true, false, lastTerm, List.of(), List.of()) : null,
+                loopAnswers ? new Election(0, 1_500, lead != 0, true, false, lastTerm, List.of(), refusals) : null,
                 loopAnswers && leads()
                         ? new LeaderEvidence(new UncommittedData(0, 1 << 20, limitHitAgoMillis), 256, 0, firstIndexOfTerm, 0, 0, -1,
                                 List.of(), lags, writes)
@@ -174,6 +183,6 @@ final class EvidenceBuilder {
 
     private Writer diskWriter() {
         return new Writer(writer.full(), writer.freeBytes(), writer.queued(), writer.stalledMillis(),
-                new Evidence.RecentSyncs(writer.syncs().lastMillis(), slowSyncMillis, steadySyncMillis));
+                new Evidence.RecentSyncs(writer.syncs().lastMillis(), slowSyncMillis, steadySyncMillis), growth);
     }
 }

@@ -90,8 +90,12 @@ final class WhyIT {
             awaitHealthy(cluster);
             Member leader = cluster.awaitLeader();
             Member follower = cluster.members.stream().filter(m -> m != leader).findFirst().orElseThrow();
+            cluster.await("the leader to report its descriptors",
+                    () -> follower.get(Paths.WHY, Evidence.class).links().stream().allMatch(link -> link.path().descriptors() != null));
             limitOpenFiles(leader, "3");
-            cluster.await("the unresponsive leader to be reported", () -> first(why(follower)).equals("client_port_silent"));
+            cluster.await("the leader's lack of descriptors to be reported", () -> first(why(follower)).equals("descriptors_short"));
+            assertThat(why(follower).get("headline").asText()).startsWith("member " + leader.id + " is out of file descriptors")
+                    .endsWith("the limit is 3");
             assertThat(Dist.run("raftctl", "put", "-e", follower.clientUrl, "k", "v").status()).isZero();
             assertThat(why(follower).get("answer").asText()).startsWith("member " + leader.id + " leads, as members ")
                     .contains(" but does not answer at " + leader.clientUrl);

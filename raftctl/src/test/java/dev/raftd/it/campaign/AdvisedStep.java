@@ -28,6 +28,8 @@ enum AdvisedStep {
     REPAIR_NETWORK("(repair|check) the network|check the bandwidth|MTU of the network"),
     OPEN_FIREWALL("firewalls?"),
     CORRECT_MTU("MTU"),
+    ADD_BANDWIDTH("check the bandwidth"),
+    CHECK_PROXY("check the proxy"),
     END_REDIRECTION("NAT rules and proxies"),
     REPAIR_DISK("check (that member's|its) disk"),
     REPAIR_FILE_SYSTEM("its file system"),

@@ -116,9 +116,8 @@ final class FieldFaults {
     private static List<OperatorFault> networks() {
         return List.of(
                 slow("packets of more than 1400 bytes do not arrive at the leader", Victim.LEADER,
-                        Set.of(CauseCode.SLOW_NETWORK, CauseCode.ONE_WAY),
-                        scene -> firewall(scene, List.of(scene.victim()), "meta length > 1400 drop")).repairedBy(AdvisedStep.CORRECT_MTU)
-                        .ifDiagnosedAs(CauseCode.SLOW_NETWORK, AdvisedStep.REPAIR_NETWORK),
+                        Set.of(CauseCode.LARGE_PACKETS_LOST),
+                        scene -> firewall(scene, List.of(scene.victim()), "meta length > 1400 drop")).repairedBy(AdvisedStep.CORRECT_MTU),
                 slow("a congested link delays a follower's packets by 400 ms", Victim.FOLLOWER, Set.of(CauseCode.SLOW_NETWORK),
                         scene -> degrade(scene, List.of(scene.victim()), 400, 0)).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 quick("a default firewall policy rejects all TCP packets to a follower with ICMP", Victim.FOLLOWER,

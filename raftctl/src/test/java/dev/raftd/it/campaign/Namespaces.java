@@ -238,6 +238,17 @@ final class Namespaces implements Network {
         }
     }
 
+    /// Limits the rate of packets of 1,024 bytes or more to a member, in kilobits per second. Smaller packets overtake them.
+    Fault.ActiveFault shapeLargePackets(long id, int kilobits) throws IOException {
+        String device = outside(id);
+        Machine.runWithInput(String.join("\n", "qdisc replace dev " + device + " root handle 1: htb default 1",
+                "class add dev " + device + " parent 1: classid 1:1 htb rate " + kilobits + "kbit",
+                "class add dev " + device + " parent 1: classid 1:2 htb rate 1gbit",
+                "filter add dev " + device + " parent 1: protocol ip u32 match u16 0 0xfc00 at 2 flowid 1:2", ""),
+                List.of("tc", "-batch", "-"));
+        return () -> limitInboundRate(id, 0);
+    }
+
     /// Delays and drops packets of a member until the returned process is destroyed.
     Process degrade(long id, int delayMillis, int lossPercent) throws IOException {
         assumeTrue(Files.exists(Path.of("/dev/net/tun")), "the kernel has no tunnel devices");

@@ -88,7 +88,8 @@ final class OperatorFaults {
 
     static Stream<OperatorFault> all() {
         return Stream.of(processes(), networks(), disks(), machines(), StartFaults.all(), SiteFaults.all(), MemberChangeFaults.all(),
-                ProductionFaults.all(), FieldFaults.all(), IncidentFaults.all(), OnCallFaults.all(), OutageFaults.all())
+                ProductionFaults.all(), FieldFaults.all(), IncidentFaults.all(), OnCallFaults.all(), OutageFaults.all(),
+                PathFaults.all())
                 .flatMap(List::stream);
     }
 
@@ -316,8 +317,8 @@ final class OperatorFaults {
                         .repairedBy(AdvisedStep.GIVE_CPU),
                 slow("the leader gets 4 % of a processor", Victim.LEADER, Set.of(CauseCode.CPU_STARVED), scene -> limited(scene, 4))
                         .repairedBy(AdvisedStep.GIVE_CPU),
-                // it exits when it needs a new segment, and cannot open a connection to report why
-                slow("the leader cannot open more files", Victim.LEADER, Set.of(CauseCode.CLIENT_PORT_SILENT, CauseCode.UNREACHABLE),
+                // it exits when it needs a new segment, and cannot open a connection for its exit notice
+                slow("the leader cannot open more files", Victim.LEADER, Set.of(CauseCode.DESCRIPTORS_SHORT, CauseCode.EXITED),
                         scene -> {
                             openFiles(scene.victim, "3");
                             return () -> {
@@ -325,7 +326,7 @@ final class OperatorFaults {
                                 assertThat(scene.victim.member.output()).doesNotContain("raftd: bug");
                                 scene.victim.start();
                             };
-                        }).repairedBy(AdvisedStep.RAISE_FILE_LIMIT).ifDiagnosedAs(CauseCode.UNREACHABLE, AdvisedStep.START_AGAIN));
+                        }).repairedBy(AdvisedStep.RAISE_FILE_LIMIT));
     }
 
     static ActiveFault limited(Scene scene, int percent) throws IOException {

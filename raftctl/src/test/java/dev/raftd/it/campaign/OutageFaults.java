@@ -68,9 +68,9 @@ final class OutageFaults {
     private static List<OperatorFault> networks() {
         return List.of(
                 slow("a new overlay network drops full-size packets between all members", Victim.CLUSTER,
-                        Set.of(CauseCode.SLOW_NETWORK, CauseCode.ONE_WAY), scene -> firewall(scene, scene.cluster().hosts(),
+                        Set.of(CauseCode.LARGE_PACKETS_LOST), scene -> firewall(scene, scene.cluster().hosts(),
                                 "ip saddr != " + scene.network().ownAddress() + " meta length > 1450 drop"))
-                        .repairedBy(AdvisedStep.CORRECT_MTU).ifDiagnosedAs(CauseCode.SLOW_NETWORK, AdvisedStep.REPAIR_NETWORK),
+                        .repairedBy(AdvisedStep.CORRECT_MTU),
                 slow("fail2ban on a follower bans the leader's address", Victim.FOLLOWER, Set.of(CauseCode.PARTITION, CauseCode.ONE_WAY),
                         scene -> firewall(scene, List.of(scene.victim()),
                                 "ip saddr " + scene.network().address(scene.cluster().awaitLeader().id) + " reject"))

@@ -86,9 +86,8 @@ final class SiteFaults {
                                 + " tcp dport " + Namespaces.PEER_PORT + " drop"))
                         .repairedBy(AdvisedStep.OPEN_FIREWALL),
                 slow("packets of more than 1000 bytes do not arrive at a follower", Victim.FOLLOWER,
-                        Set.of(CauseCode.SLOW_NETWORK, CauseCode.ONE_WAY),
-                        scene -> firewall(scene, List.of(scene.victim()), "meta length > 1000 drop")).repairedBy(AdvisedStep.CORRECT_MTU)
-                        .ifDiagnosedAs(CauseCode.SLOW_NETWORK, AdvisedStep.REPAIR_NETWORK),
+                        Set.of(CauseCode.LARGE_PACKETS_LOST),
+                        scene -> firewall(scene, List.of(scene.victim()), "meta length > 1000 drop")).repairedBy(AdvisedStep.CORRECT_MTU),
                 slow("a fifth of a follower's packets is lost", Victim.FOLLOWER, Set.of(CauseCode.SLOW_NETWORK),
                         scene -> degrade(scene, List.of(scene.victim()), 0, 20)).repairedBy(AdvisedStep.REPAIR_NETWORK),
                 slow("packets of all members are delayed by 150 ms", Victim.CLUSTER, Set.of(CauseCode.SLOW_NETWORK),

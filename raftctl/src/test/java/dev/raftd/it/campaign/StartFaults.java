@@ -84,7 +84,7 @@ final class StartFaults {
                 lengthy("the store reaches the quota of a follower", Victim.CLUSTER, Set.of(CauseCode.STORE_FULL), StartFaults::storeFull)
                         .repairedBy(AdvisedStep.RAISE_QUOTA),
                 slow("a follower can open only 40 files", Victim.FOLLOWER,
-                        Set.of(CauseCode.EXITED, CauseCode.UNREACHABLE, CauseCode.CLIENT_PORT_SILENT),
+                        Set.of(CauseCode.EXITED, CauseCode.UNREACHABLE, CauseCode.CLIENT_PORT_SILENT, CauseCode.DESCRIPTORS_SHORT),
                         scene -> started(scene, command -> runBy(command, "prlimit", "--nofile=40:40")))
                         .repairedBy(AdvisedStep.RAISE_FILE_LIMIT).ifDiagnosedAs(CauseCode.UNREACHABLE, AdvisedStep.READ_LOG),
                 slow("a member of a new cluster uses a follower's addresses", Victim.FOLLOWER,

@@ -49,6 +49,7 @@ final class DiagnosticsReporter {
     private final LeaderChanges leaderChanges;
     private final LogProgress progress;
     private final WriteRates writeRates;
+    private final GrowthSamples growth = new GrowthSamples();
     private final LongSupplier nanoTime;
     private final IntSupplier recentStarts;
 
@@ -88,9 +89,10 @@ final class DiagnosticsReporter {
     }
 
     /// The evidence for [LocalDiagnosis], or null if this member follows a leader. Omits the sizes of missing entries, which would require
-    /// a disk read. Called on the raft loop.
+    /// a disk read. Called once a second on the raft loop.
     @Nullable
     Evidence sampledEvidence(RawNode raft, Observation observed, StatusResponse status, WaitingRequests waiting) {
+        growth.add(logEnd(observed, status));
         Diagnostics diagnostics = raft.diagnostics();
         if (diagnostics.leading() == null && observed.view().leader() != 0) {
             return null;
@@ -111,7 +113,8 @@ final class DiagnosticsReporter {
                 observed.notServingReason() == null ? null : observed.notServingReason().toString(), observed.view().state().toString(),
                 observed.view().term(), observed.view().leader(), leaderChanges.count(), recentStarts.getAsInt(),
                 observed.view().members(), loopPart.status, loopPart.election, loopPart.leading, loopPart.waiting, loopPart.entry,
-                observed.loop(), observed.cpu(), writer(observed.disk()), observed.peers().heard(), observed.peers().links(), tls.get(),
+                observed.loop(), observed.cpu(), writer(observed, loopPart.status), observed.peers().heard(), observed.peers().links(),
+                tls.get(),
                 counters.valueReads.evidence(nanoTime.getAsLong()));
     }
 
@@ -119,12 +122,18 @@ final class DiagnosticsReporter {
         tls = source;
     }
 
-    private Writer writer(Observation.DiskView disk) {
+    private GrowthSamples.LogEnd logEnd(Observation observed, StatusResponse status) {
+        return new GrowthSamples.LogEnd(nanoTime.getAsLong(), status.log().stable().stableIndex(), observed.disk().log().syncedBytes());
+    }
+
+    private Writer writer(Observation observed, @Nullable StatusResponse status) {
+        Observation.DiskView disk = observed.disk();
         SyncTimes syncs = counters.syncs;
         long nowNanos = nanoTime.getAsLong();
         return new Writer(disk.status().full(), disk.status().freeBytes(), disk.queued(), disk.writeMillis(),
                 new Evidence.RecentSyncs(syncs.lastNanos() / 1_000_000, syncs.repeatedNanos(nowNanos) / 1_000_000,
-                        syncs.recentMinNanos(nowNanos) / 1_000_000));
+                        syncs.recentMinNanos(nowNanos) / 1_000_000),
+                status == null ? null : growth.until(logEnd(observed, status)));
     }
 
     private static EntryPlace place(RawNode raft, LogState logMarks, long index) {

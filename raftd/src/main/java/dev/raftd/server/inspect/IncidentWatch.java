@@ -2,6 +2,7 @@ package dev.raftd.server.inspect;
 
 import dev.raftd.MemberIds;
 import dev.raftd.api.Alarm;
+import dev.raftd.api.Evidence.Descriptors;
 import dev.raftd.api.Evidence.Exit;
 import dev.raftd.api.Evidence.Link;
 import dev.raftd.api.IncidentsResponse.Incident;
@@ -12,6 +13,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Compares a member's state with its state a second earlier, and records incidents that began or ended. Confined to one thread.
 final class IncidentWatch {
@@ -20,6 +23,8 @@ final class IncidentWatch {
     private static final String NO_LEADER = "no_leader";
     private static final String MEMORY_SHORT = "memory_short";
     private static final String CPU_STARVED = "cpu_starved";
+    private static final String DESCRIPTORS_SHORT = "descriptors_short";
+    private static final Logger LOG = LoggerFactory.getLogger(IncidentWatch.class);
 
     private final long self;
     private final long tickMillis;
@@ -97,6 +102,10 @@ final class IncidentWatch {
     private void updateIncidents(Observation now, List<Alarm> alarms, long syncMillis, long nowMillis) {
         Set<Incident> current = new HashSet<>();
         for (Link link : now.peers().links()) {
+            if (link.path().losesLargePackets()) {
+                current.add(new Incident(nowMillis, "large_packets_lost", link.peer(),
+                        "only small packets pass between this member and " + MemberIds.member(link.peer())));
+            }
             if (link.exit() != null) {
                 current.add(new Incident(nowMillis, "exited", link.peer(), describeExit(link.peer(), link.exit())));
             } else if (!link.connected() && !link.cause().equals("connecting")) {
@@ -108,7 +117,18 @@ final class IncidentWatch {
             } else if (link.connectMillis() >= tickMillis) {
                 current.add(new Incident(nowMillis, "slow_network", link.peer(),
                         "connections to " + MemberIds.member(link.peer()) + " take " + link.connectMillis() + " ms"));
+            } else if (link.path().echoMillis() >= tickMillis && link.shortage() == null && !now.cpu().lacksCpu()
+                    && !now.cpu().lacksMemory()) {
+                current.add(new Incident(nowMillis, "slow_network", link.peer(),
+                        "round trips to " + MemberIds.member(link.peer()) + " take " + link.path().echoMillis() + " ms"));
             }
+        }
+        Descriptors descriptors = now.cpu().descriptors();
+        if (descriptors != null && descriptors.areShort()) {
+            if (!ongoing.containsKey(key(DESCRIPTORS_SHORT, self))) {
+                LOG.warn("this member is out of file descriptors: {}; raise its open-file limit", descriptors.sentence());
+            }
+            current.add(new Incident(nowMillis, DESCRIPTORS_SHORT, self, descriptors.sentence()));
         }
         if (now.cpu().lacksMemory()) {
             current.add(new Incident(nowMillis, MEMORY_SHORT, self,

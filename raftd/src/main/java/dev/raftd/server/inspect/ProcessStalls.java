@@ -17,8 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Measures how long the whole process was stalled by garbage collection or by its control group's CPU limit. Also tracks CPU pressure and
-/// swap usage. One thread samples, any thread reads.
+/// Measures how long the whole process was stalled by garbage collection or by its control group's CPU limit. Also tracks CPU pressure, swap
+/// usage and file descriptors. One thread samples, any thread reads.
 public final class ProcessStalls {
     private static final String CGROUPS = "/sys/fs/cgroup";
     private static final Pattern THROTTLED = Pattern.compile("throttled_(usec|time) (\\d+)");
@@ -37,6 +37,7 @@ public final class ProcessStalls {
     private long throttledNanosBefore;
     private volatile int pressurePercent;
     private volatile long swappedBytes;
+    private volatile Evidence.@Nullable Descriptors descriptors;
 
     public ProcessStalls() {
         cpuStat = cpuStat();
@@ -59,6 +60,7 @@ public final class ProcessStalls {
         throttledNanosBefore = throttled;
         pressurePercent = pressurePercent(lines(PRESSURE));
         swappedBytes = swappedBytes(lines(PROCESS));
+        descriptors = OpenFiles.count();
     }
 
     /// @param pressure lines such as `some avg10=12.34 avg60=5.00 avg300=1.00 total=123`
@@ -79,7 +81,8 @@ public final class ProcessStalls {
 
     public Evidence.Cpu evidence(LoopMonitor loop, long nowNanos) {
         return new Evidence.Cpu(loop.lateTicks(nowNanos), loop.lateMillis(nowNanos), throttledMillis.at(nowNanos),
-                collectionMillis.at(nowNanos), loop.longestLateMillis(nowNanos), pressurePercent, swappedBytes, heapPercent());
+                collectionMillis.at(nowNanos), loop.longestLateMillis(nowNanos), pressurePercent, swappedBytes, heapPercent(),
+                descriptors);
     }
 
     private static int heapPercent() {

@@ -1,6 +1,8 @@
 package dev.raftd.server.process;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.raftd.api.Evidence.Descriptors;
+import dev.raftd.server.inspect.OpenFiles;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -25,7 +27,7 @@ public final class ProcessMetrics {
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os) {
             CounterWithCallback.builder().name("process_cpu_seconds").help("CPU time of this process, in user and system mode")
                     .callback(out -> out.call(os.getProcessCpuTime() / NANOS_PER_SECOND)).register(registry);
-            gauge("process_open_fds", "Open file descriptors of this process", () -> openFiles(os), registry);
+            gauge("process_open_fds", "Open file descriptors of this process", ProcessMetrics::openFiles, registry);
             gauge("process_max_fds", "Limit on open file descriptors", () -> (double) os.getMaxFileDescriptorCount(), registry);
         }
     }
@@ -34,13 +36,9 @@ public final class ProcessMetrics {
         GaugeWithCallback.builder().name(name).help(help).callback(out -> out.call(value.getAsDouble())).register(registry);
     }
 
-    private static double openFiles(UnixOperatingSystemMXBean os) {
-        try {
-            return (double) os.getOpenFileDescriptorCount();
-        } catch (InternalError e) {
-            // counting needs a descriptor, too
-            return (double) os.getMaxFileDescriptorCount();
-        }
+    private static double openFiles() {
+        Descriptors descriptors = OpenFiles.count();
+        return descriptors == null ? 0 : (double) descriptors.open();
     }
 
     /// Parses a line such as `VmRSS:  81234 kB` from Linux's `/proc`. Returns 0 on other systems.

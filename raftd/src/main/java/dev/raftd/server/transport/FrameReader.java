@@ -27,6 +27,7 @@ final class FrameReader {
     private byte[] buffer = new byte[BUFFER_BYTES];
     private int start;
     private int end;
+    private long frameCount;
 
     FrameReader(int payloadBytesMax) {
         this.payloadBytesMax = payloadBytesMax;
@@ -35,6 +36,12 @@ final class FrameReader {
     /// Whether the stream currently ends in the middle of a frame.
     boolean isMidFrame() {
         return end > start;
+    }
+
+    /// What has arrived of the next frame.
+    ArrivalTimer.PartialFrame partial() {
+        int totalBytes = end - start < Integer.BYTES ? 0 : HEADER_BYTES + (intAt(start) & PAYLOAD_BYTES_MAX);
+        return new ArrivalTimer.PartialFrame(frameCount, end - start, totalBytes);
     }
 
     void feed(ByteBuf in, Consumer consumer) throws BadFrameException {
@@ -73,6 +80,7 @@ final class FrameReader {
             int payload = start + HEADER_BYTES;
             verifyChecksum(intAt(start + 4), payload, length);
             start = payload + length;
+            frameCount++;
             consumer.frame(buffer, payload, length);
         }
         if (start == end) {

@@ -61,7 +61,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
         server = new PeerServer(
                 new PeerServerContext(config, () -> peers, new LocalReplica(receiver, snapshots, view), metrics,
                         new PeerStreams(streams, snapshotStreams, partials),
-                        new SenderChecks(knownPeers, notices, this::accepted, this::heard,
+                        new SenderChecks(knownPeers, notices, this::accepted, this::heard, peer -> links.get(peer),
                                 new UnknownPeerLookup(config, dialer, this::addReported))));
     }
 

@@ -46,6 +46,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -54,10 +55,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One connection of the peer port, which serves a single request. Confined to its event loop.
+/// One connection of the peer port, which serves a single request, or a series of echo requests. Confined to its event loop.
 ///
 ///     HEAD ── stream, accepted ───> (PREPARING) ─> STREAM ── bad frame, newer stream, end ──> DONE
 ///      ├───── snapshot, accepted ─> (PREPARING) ─> SNAPSHOT ── answered ────────────────────> DONE
+///      ├───── echo request ─> ECHO ── any other request, 30 s without one ──────────────────> DONE
 ///      └───── anything else ── answered ──────────────────────────────────────────────────> DONE
 ///
 /// In state PREPARING, another thread stores the sender's incarnation or opens a partially received snapshot.
@@ -68,12 +70,14 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private static final ObjectWriter HASHES = ApiJson.strict().writerFor(HashResponse.class);
 
     private static final long LINGER_MILLIS = 1_000;
+    private static final long ECHO_IDLE_SECONDS = 30;
 
     private enum PeerConnectionState {
         HEAD,
         PREPARING,
         STREAM,
         SNAPSHOT,
+        ECHO,
         DONE
     }
 
@@ -83,6 +87,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private @Nullable FrameReader frames;
     private @Nullable PeerStream stream;
     private @Nullable SnapshotReceiver snapshot;
+    private int echoBytes;
+    private @Nullable Future<?> echoTimeout;
 
     PeerConnection(PeerServerContext server, PeerAdmission admission) {
         this.server = server;
@@ -114,6 +120,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         if (snapshot != null) {
             snapshot.abort();
         }
+        cancelEchoTimeout();
         admission.closed(ctx.channel());
     }
 
@@ -140,6 +147,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private void read(ChannelHandlerContext ctx, Object message) {
         if (message instanceof HttpRequest request && state == PeerConnectionState.HEAD) {
             request(ctx, request);
+        } else if (message instanceof HttpRequest request && state == PeerConnectionState.ECHO) {
+            echoRequest(ctx, request);
+        }
+        if (message instanceof LastHttpContent && state == PeerConnectionState.ECHO) {
+            echo(ctx);
         }
         if (message instanceof HttpContent content) {
             content(ctx, content);
@@ -147,7 +159,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void handleInvalidHttp(ChannelHandlerContext ctx) {
-        if (state == PeerConnectionState.HEAD) {
+        if (state == PeerConnectionState.HEAD || state == PeerConnectionState.ECHO) {
             refuse(ctx, PeerRejection.MALFORMED, "invalid HTTP request");
         } else if (state != PeerConnectionState.DONE) {
             closeOnBadFrame(ctx, new BadFrameException(FrameFault.TRUNCATED, "the request has invalid chunks"));
@@ -172,6 +184,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             hashes(ctx, HashClient.parse(request.uri()));
         } else if (isPost && request.uri().equals(PeerPaths.NOTICE)) {
             notice(ctx, request);
+        } else if (isPost && request.uri().equals(PeerPaths.ECHO)) {
+            echoRequest(ctx, request);
         } else if (HttpMethod.GET.equals(request.method()) && RepairClient.memberOf(request.uri()) != 0) {
             ownState(ctx, RepairClient.memberOf(request.uri()));
         } else if (isPost && request.uri().equals(PeerPaths.REPAIR)) {
@@ -204,6 +218,45 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         }
         server.senders().notices().received(from, notice);
         respond(ctx, HttpResponseStatus.OK, "application/json", Unpooled.EMPTY_BUFFER);
+    }
+
+    private void echoRequest(ChannelHandlerContext ctx, HttpRequest request) {
+        EchoRequest echo = request.uri().equals(PeerPaths.ECHO) ? EchoRequest.of(request.headers()) : null;
+        if (echo == null) {
+            refuse(ctx, PeerRejection.MALFORMED,
+                    "expected an echo request with a Content-Length of at most " + EchoRequest.BODY_BYTES_MAX);
+            return;
+        }
+        if (!server.peers().get().isMember(echo.from())) {
+            refuse(ctx, PeerRejection.UNKNOWN_MEMBER, "the echo request is not from a member");
+            return;
+        }
+        PeerLink link = server.senders().links().apply(echo.from());
+        if (link != null && echo.descriptors() != null) {
+            link.reported(echo.descriptors());
+        }
+        state = PeerConnectionState.ECHO;
+        echoBytes = echo.bodyBytes();
+        cancelEchoTimeout();
+        echoTimeout = ctx.executor().schedule(() -> close(ctx), ECHO_IDLE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void cancelEchoTimeout() {
+        if (echoTimeout != null) {
+            echoTimeout.cancel(false);
+        }
+    }
+
+    private void echo(ChannelHandlerContext ctx) {
+        // the responses to a sender that does not read them would fill the memory
+        if (!ctx.channel().isWritable()) {
+            close(ctx);
+            return;
+        }
+        FullHttpResponse response = response(HttpResponseStatus.OK, "application/octet-stream",
+                Unpooled.wrappedBuffer(new byte[echoBytes]));
+        response.headers().remove(HttpHeaderNames.CONNECTION);
+        ctx.writeAndFlush(response);
     }
 
     private void open(ChannelHandlerContext ctx, HttpRequest request, ActiveStreams activeStreams, PeerConnectionState next) {
@@ -323,7 +376,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private void startReceiving(ChannelHandlerContext ctx, PeerConnectionState next) {
         frames = new FrameReader(server.config().limits().frameBytesMax());
         state = next;
-        ctx.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER));
+        FullHttpResponse accepted = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER);
+        if (next == PeerConnectionState.STREAM) {
+            accepted.headers().set(PeerPaths.SERVES_ECHO, 1);
+        }
+        ctx.writeAndFlush(accepted);
     }
 
     /// Which snapshot a request sends, and from which offset.
@@ -364,6 +421,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
                 server.senders().heard().accept(from.peer());
             }
             reader.feed(bytes, (array, offset, length) -> frame(from, array, offset, length));
+            PeerLink link = state == PeerConnectionState.STREAM ? server.senders().links().apply(from.peer()) : null;
+            if (link != null) {
+                link.arrived(reader.partial());
+            }
             if (content instanceof LastHttpContent) {
                 end(ctx, reader);
             }

@@ -30,11 +30,19 @@ final class PeerLink {
     private static final String CONNECTING = "connecting";
     /// The period over which broken connections are counted.
     private static final int BREAKS_WINDOW_SECONDS = 60;
+    /// Several heartbeat intervals, with the default options.
+    private static final long UNANSWERED_MILLIS_MIN = 300;
 
     private final PeerLinkContext context;
     private final SendQueue queue;
     private final SnapshotSender snapshots;
     private final ConnectTimer timer;
+    private final EchoProbe echoes;
+    private final ArrivalTimer arrivals = new ArrivalTimer();
+    /// Whether a message was sent since the last round of the probe.
+    private volatile boolean hasSent;
+    /// The peer's last report; null if it has sent none since it connected.
+    private volatile @Nullable ReceivedDescriptors descriptors;
     private final CountDownLatch closed = new CountDownLatch(1);
     /// A permit ends the pause between two attempts early.
     private final Semaphore wakeUps = new Semaphore(0);
@@ -54,20 +62,30 @@ final class PeerLink {
     /// @param cause why the link is down; empty if it is up
     private record LinkStatus(long sinceNanos, String cause, String detail) {}
 
+    private record ReceivedDescriptors(Evidence.Descriptors descriptors, long atNanos) {}
+
     PeerLink(PeerLinkContext context) {
         this.context = context;
         queue = new SendQueue(context.limits().queue().messagesMax(), context.limits().queue().bytesMax());
         snapshots = new SnapshotSender(context);
         timer = new ConnectTimer(context.dialer(), context.url(), context.metrics().roundTrips(context.name()));
+        echoes = new EchoProbe(new EchoConnection(context), new EchoConnection(context), context.url().isSecure(), this::isUnanswered);
     }
 
     void start() {
         Thread.ofPlatform().daemon().name("peer-" + context.name()).start(this::run);
     }
 
-    /// Starts measuring how long it takes to connect to the peer.
+    /// Starts measuring how long it takes to connect to the peer, and to get a response from it.
     void startTimer() {
+        echoes.start(context.name());
         timer.start(context.name());
+    }
+
+    private boolean isUnanswered() {
+        boolean isUnanswered = hasSent && millisSince(heardNanos) >= UNANSWERED_MILLIS_MIN;
+        hasSent = false;
+        return isUnanswered;
     }
 
     String url() {
@@ -75,6 +93,9 @@ final class PeerLink {
     }
 
     void send(Message m) {
+        if (!hasSent) {
+            hasSent = true;
+        }
         if (!isClosed() && queue.offer(m)) {
             WakeUpBatch.atEnd(this::flush);
             return;
@@ -105,7 +126,13 @@ final class PeerLink {
                 now.detail, queue.size(),
                 context.limits().queue().messagesMax(), hasDropped ? millisSince(droppedNanos) : -1, timer.millis(),
                 new Evidence.PacketLoss(timer.lossPercent(), timer.timeouts(), timer.gaps()), snapshots.progress(),
-                exit, shortage, exits);
+                exit, shortage, exits, pathEvidence());
+    }
+
+    private Evidence.PathEvidence pathEvidence() {
+        ReceivedDescriptors last = descriptors;
+        return new Evidence.PathEvidence(echoes.millis(), echoes.largeLost(), arrivals.slowest(System.nanoTime()),
+                last == null ? null : new Evidence.DescriptorsReport(last.descriptors, millisSince(last.atNanos)));
     }
 
     static long millisSince(long nanos) {
@@ -121,8 +148,19 @@ final class PeerLink {
         timer.heard(nowNanos);
     }
 
+    void reported(Evidence.Descriptors report) {
+        descriptors = new ReceivedDescriptors(report, System.nanoTime());
+    }
+
+    /// Called after data on the peer's stream of messages was processed.
+    void arrived(ArrivalTimer.PartialFrame frame) {
+        arrivals.arrived(frame, System.nanoTime());
+    }
+
     /// The peer has connected to this member, so it is running and the next attempt need not wait for the backoff.
     void peerConnected() {
+        arrivals.restart();
+        descriptors = null;
         if (wakeUps.availablePermits() == 0) {
             wakeUps.release();
         }
@@ -132,6 +170,7 @@ final class PeerLink {
         closed.countDown();
         wakeUps.release();
         timer.close();
+        echoes.close();
         snapshots.close();
         PeerExchange current = exchange;
         if (current != null) {
@@ -218,6 +257,7 @@ final class PeerLink {
             if (!response.isContinue()) {
                 return new DisconnectReason(PeerLinkContext.cause(response), context.refusal(response));
             }
+            echoes.peerServesEchoes(!response.header(PeerPaths.SERVES_ECHO).isEmpty());
             try (StreamWriter opened = new StreamWriter(current.socket(), queue, context, () -> heardNanos)) {
                 markConnected();
                 writer = opened;

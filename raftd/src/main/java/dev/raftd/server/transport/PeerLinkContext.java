@@ -21,6 +21,11 @@ record PeerLinkContext(long peer, PeerUrl url, PeerDialer dialer, TransportLimit
         return new PeerExchange(dialer, url, limits.admission().connectTimeoutMillis());
     }
 
+    /// This member's id.
+    long self() {
+        return handshakes.apply(peer).from();
+    }
+
     /// The headers of a new handshake, which the peer answers before the first frame is sent.
     HttpHeaders handshake() {
         HttpHeaders headers = new DefaultHttpHeaders();

@@ -18,6 +18,11 @@ final class PeerPaths {
     /// Receives a [ProcessNotice].
     static final String NOTICE = "/raft/v1/notice";
 
+    /// Receives the requests of an [EchoProbe].
+    static final String ECHO = "/raft/v1/echo";
+    /// In the response that accepts a stream: this member serves [#ECHO]. Earlier releases do not, and would log each request.
+    static final String SERVES_ECHO = "Raftd-Echo";
+
     /// `GET ?member=ID` returns the state of the responding member, and `POST` asks the leader for an id; see [RepairClient].
     static final String REPAIR = "/raft/v1/repair";
 

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,8 +43,10 @@ final class PeerServer {
     /// @param notices  what members reported about their processes
     /// @param accepted called when a peer has opened its stream of messages
     /// @param heard    called when data arrives from a peer
+    /// @param links    returns the link that keeps the evidence about a peer; null if there is none
     /// @param lookup   looks up unknown senders
-    record SenderChecks(KnownPeers known, PeerNotices notices, LongConsumer accepted, LongConsumer heard, UnknownPeerLookup lookup) {}
+    record SenderChecks(KnownPeers known, PeerNotices notices, LongConsumer accepted, LongConsumer heard,
+            LongFunction<@Nullable PeerLink> links, UnknownPeerLookup lookup) {}
 
     /// The reason for refusing clear text at an address that needs TLS.
     static final String NEEDS_TLS = "needs_tls";

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record ProcessNotice(@Nullable Integer status, String code, String message) {
     private static final int CONNECT_MILLIS = 200;
     private static final int MESSAGE_LENGTH_MAX = 1_000;
-    private static final String FROM = "Raftd-From";
+    static final String FROM = "Raftd-From";
     private static final String STATUS = "Raftd-Notice-Status";
     private static final String RUNNING = "running";
     private static final String CODE = "Raftd-Notice-Code";

@@ -2,7 +2,7 @@
 ///
 ///     HttpTransport ── send ──> PeerLink: bounded queue ─> StreamWriter ─> POST /raft/v1/stream   ──> the peer's PeerServer
 ///                                  └── MsgSnap ─> virtual thread, checksummed chunks ─> POST /raft/v1/snapshot
-///     PeerDialer ─> PeerSocket ─> PeerExchange (streams, snapshots, notices, hashes, probes) or ForwardingClient (calls of clients)
+///     PeerDialer ─> PeerSocket ─> PeerExchange (streams, snapshots, notices, hashes, echoes) or ForwardingClient (calls of clients)
 ///     PeerServer ─> ProtocolSelector ── calls that a member forwards ──> ForwardedConnections: the client port's handlers for them
 ///                     v
 ///                   PeerConnection ─> Handshake ─> FrameReader ─> PeerMessageCheck ─> MessageReceiver.received
@@ -41,6 +41,9 @@
 ///
 /// - *HTTP/1.1 chunked streams.* One long POST per direction carries length-prefixed frames. It handles over a million small frames per
 ///   second, and `curl` can talk to it.
+/// - *Echo requests have connections of their own.* They measure the round trip through proxies, find paths that drop large packets, and
+///   carry the number of open files, which a member without free descriptors could not send on a new connection. A member sends them only
+///   to a peer that announced them when it accepted the stream, so earlier releases never receive one.
 /// - *New connections replace old unidentified ones.* A limit that rejected new connections would let idle ones keep a restarting member
 ///   out. So the port closes the oldest unidentified connection from the address that has the most of them.
 /// - *A partial snapshot is identified by its index, term, size and checksum.* Snapshot files are the same on all members, so a new leader

@@ -2,6 +2,7 @@ package dev.raftd.server.inspect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.Evidence;
 import dev.raftd.api.Evidence.Cpu;
 import dev.raftd.api.Evidence.Exit;
 import dev.raftd.api.Evidence.Link;
@@ -63,6 +64,16 @@ class IncidentWatchTest {
         assertThat(sample()).containsExactly("unreachable 2: the connection to member 2 at http://peer2 broke briefly");
         link = link("", 1, null);
         assertThat(sample()).containsExactly("unreachable 2: ended after 1 s");
+    }
+
+    @Test
+    void aLackOfDescriptorsAndFaultsOfThePathAreRecorded() {
+        cpu = new Cpu(0, 0, 0, 0, 0, 0, 0, 0, new Evidence.Descriptors(64, 64));
+        link = new Link(2, "http://peer2", true, 9_000, 0, "", "", 0, 100, -1, 1, PacketLoss.NONE, null, null, null, 0,
+                new Evidence.PathEvidence(250, 2, null, null));
+        assertThat(sample()).containsExactlyInAnyOrder("descriptors_short 1: 64 file descriptors are open, and the limit is 64",
+                "large_packets_lost 2: only small packets pass between this member and member 2",
+                "slow_network 2: round trips to member 2 take 250 ms");
     }
 
     @Test

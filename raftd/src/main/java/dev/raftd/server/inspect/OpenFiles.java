@@ -1,0 +1,34 @@
+package dev.raftd.server.inspect;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import dev.raftd.api.Evidence.Descriptors;
+import java.io.File;
+import java.lang.management.ManagementFactory;
+import org.jspecify.annotations.Nullable;
+
+/// Counts the file descriptors of this process, even if it cannot open another one. Thread-safe.
+public final class OpenFiles {
+    private static final File DIRECTORY = new File("/proc/self/fd");
+
+    private OpenFiles() {}
+
+    /// Returns null if the operating system has no open-file limit.
+    public static @Nullable Descriptors count() {
+        if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os)) {
+            return null;
+        }
+        long max = os.getMaxFileDescriptorCount();
+        // since Linux 6.2, the size of the directory is the number of its entries
+        long open = DIRECTORY.length();
+        return max < 0 ? null : new Descriptors(open > 0 ? open : listed(os, max), max);
+    }
+
+    private static long listed(UnixOperatingSystemMXBean os, long max) {
+        try {
+            return os.getOpenFileDescriptorCount();
+        } catch (InternalError e) {
+            // listing the directory needs a descriptor, too
+            return max;
+        }
+    }
+}
