@@ -11,6 +11,7 @@ import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {createInterface} from 'node:readline';
 import {chromium} from 'playwright-core';
+import {shows} from './views.mjs';
 
 const [, , executablePath, bin, data, folder] = process.argv;
 const TIMEOUT_MILLIS = 60_000;
@@ -46,22 +47,43 @@ function reason(page, text) {
 
 async function showsTheCluster(page) {
     await page.locator('#summary').filter({hasText: '2 of 2 members connected'}).waitFor();
+    await page.locator('#raft-tab').click();
+    await page.locator('#members .card:is(.leader, .follower)').nth(1).waitFor();
     await page.locator('#index').fill('3');
     await page.locator('#journey-form button').click();
     await page.locator('#journey-summary').filter({hasNotText: /Click an entry|not available/}).waitFor();
     assert.equal(await page.locator('#login').isVisible(), false);
 }
 
+/** The user may read the prefix app/, and write nothing. */
+async function checkLimitedUser(page) {
+    await shows(page, '#summary', '2 of 2 members connected');
+    await shows(page, '#space-rows', 'colour');
+    await shows(page, '#client-rows', 'root');
+    assert.doesNotMatch(await page.locator('body').textContent(), /secret/);
+    await page.locator('#keys-tab').click();
+    await page.locator('#tree').getByText('app/').click();
+    await page.locator('#tree').getByText('colour').click();
+    await shows(page, '#value-text', 'red');
+    assert.doesNotMatch(await page.locator('body').textContent(), /secret/);
+    await page.locator('#delete').click();
+    await page.locator('#editor-submit').click();
+    await shows(page, '#editor-error', /lacks WRITE.* Nothing was written/);
+    await page.locator('#editor-cancel').click();
+    await page.locator('#raft-tab').click();
+    await reason(page, 'user "<b>eve</b>" lacks role root');
+}
+
 async function checkPassword(page) {
     const requested = [];
     page.on('request', request => requested.push(request.url()));
-    await reason(page, 'requires a user with the role root');
+    await reason(page, 'requires a login');
     assert.equal(await page.locator('main').isVisible(), false);
 
     await logIn(page, 'root', 'wrong');
     await reason(page, 'The login failed');
     await logIn(page, '<b>eve</b>', 'eve');
-    await reason(page, 'user "<b>eve</b>" lacks role root');
+    await checkLimitedUser(page);
     await page.screenshot({path: join(folder, 'login.png')});
 
     await logIn(page, 'root', 'first');
@@ -78,14 +100,15 @@ async function checkPassword(page) {
     await showsTheCluster(page);
 
     await page.getByRole('button', {name: 'Log out root'}).click();
-    await reason(page, 'requires a user with the role root');
+    await reason(page, 'requires a login');
     assert.equal(await page.evaluate(() => sessionStorage.length), 0);
 }
 
 const browser = await chromium.launch({executablePath, args: ['--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
     '--disable-background-networking', '--disable-component-update', '--disable-sync']});
 try {
-    for (const command of ['user add root:first', 'user add \'<b>eve</b>:eve\'', 'auth enable']) {
+    for (const command of ['user add root:first', 'user add \'<b>eve</b>:eve\'', 'role add app', 'role grant-permission app read app/ --prefix',
+        'user grant-role \'<b>eve</b>\' app', 'auth enable', 'put app/colour red', 'put secret/plan x']) {
         await raftctl(command);
     }
     execFileSync(join(bin, 'raftd'), ['certs', '--dir', certs, '--anonymous-client', 'browser']);

@@ -10,18 +10,18 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {createInterface} from 'node:readline';
 import {chromium} from 'playwright-core';
+import {shows, tunnel, viewChecks} from './views.mjs';
 
 const [, , executablePath, members, folder] = process.argv;
 const urls = new Map(members.split(',').map(pair => pair.split('=')).map(([id, url]) => [Number(id), url]));
 const replies = createInterface({input: process.stdin})[Symbol.asyncIterator]();
 const WIDE = {width: 1400, height: 900};
-const NARROW = {width: 375, height: 800};
+const NARROW = {width: 500, height: 800};
+const PHONE = {width: 375, height: 800};
 const TIMEOUT_MILLIS = 20_000;
 const TOTAL_MILLIS_MAX = 600_000;
 // Browsers cancel their requests when the machine's network interfaces change.
 const NETWORK_CHANGED = /net::ERR_NETWORK_CHANGED/;
-// The browser logs an error when the stream of a killed member breaks, and for each failed retry.
-const NETWORK = /net::ERR_(CONNECTION_REFUSED|CONNECTION_RESET|INCOMPLETE_CHUNKED_ENCODING|EMPTY_RESPONSE)/;
 
 setTimeout(() => {
     console.log('the script took too long');
@@ -37,8 +37,9 @@ let killed = null;
 /** The page that was opened last. */
 let current = null;
 
+/** The browser also logs the request for a key or a lease that was deleted. */
 function isExpected(error, url) {
-    return NETWORK_CHANGED.test(error) || killed && url.startsWith(urls.get(killed)) && NETWORK.test(error);
+    return NETWORK_CHANGED.test(error) || /status of 404/.test(error) && /\/v1\/(kv|leases)\//.test(url);
 }
 
 async function open(url, options = {}) {
@@ -55,6 +56,17 @@ async function open(url, options = {}) {
     current = page;
     await load(page, url);
     return page;
+}
+
+/** Opens the Raft tab, and waits for the frames of all members. */
+async function openRaft(url, options = {}) {
+    const page = await open(`${url}/#raft`, options);
+    await allLive(page);
+    return page;
+}
+
+function allLive(page) {
+    return page.locator('#members .card:is(.leader, .follower)').nth(urls.size - 1).waitFor();
 }
 
 /** Retries, because a change of the network can cancel the requests for parts of the page. */
@@ -126,14 +138,28 @@ async function saveScreenshot(page, name) {
     await page.screenshot({path: join(folder, `${name}.png`), fullPage: true});
 }
 
+/** Checks the page in both themes and at all widths. */
+async function checkAppearance(page, name) {
+    for (const colorScheme of ['light', 'dark']) {
+        await page.emulateMedia({colorScheme});
+        for (const size of [PHONE, NARROW, WIDE]) {
+            const variant = `${name}-${size.width}-${colorScheme}`;
+            await page.setViewportSize(size);
+            await saveScreenshot(page, variant);
+            assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${variant} scrolls sideways`);
+            assert.deepEqual(await page.evaluate(overflowingCards), [], `cards with numbers of eight digits, ${variant}`);
+            assert.deepEqual(await page.evaluate(poorContrasts), [], `contrast, ${variant}`);
+        }
+    }
+}
+
 const checks = {
     'shows the members and their leader': async () => {
         const lead = await leader();
-        const page = await open(urls.get(follower(lead)));
+        const page = await openRaft(urls.get(follower(lead)));
         await summary(page, new RegExp(`Member ${lead} is the leader in term \\d+ · 3 of 3 members connected`));
         await page.locator('.node.leads .id').filter({hasText: String(lead)}).waitFor();
         assert.equal(await page.locator('#members .card').count(), 3);
-        assert.equal(await page.locator('.notice').count(), 0);
     },
 
     'shows the numbers of watches and leases': async () => {
@@ -145,7 +171,7 @@ const checks = {
         const watch = new AbortController();
         await fetch(`${url}/v1/watch?prefix=`, {signal: watch.signal});
         for (const name of ['leases', 'watches']) {
-            await current.locator(`#members [data-key="${member}"] [data-key="${name}"] dd`).getByText('1', {exact: true}).waitFor();
+            await current.locator(`#members [data-key="${member}"] [data-key="${name}"] dd`).getByText('1', {exact: true}).waitFor({state: 'attached'});
         }
         watch.abort();
         // The checkpoints of a lease would add log entries during the later checks.
@@ -185,20 +211,20 @@ const checks = {
     },
 
     'works with the keyboard, with visible focus': async () => {
-        const page = await open([...urls.values()][0]);
-        await summary(page, /3 of 3/);
+        const page = await openRaft([...urls.values()][0]);
         const focused = [];
-        for (let i = 0; i < 10; i++) {
+        for (let i = 0; i < 15; i++) {
             await page.keyboard.press('Tab');
             focused.push(await page.evaluate(() => {
                 const element = document.activeElement;
                 const style = getComputedStyle(element);
-                return {name: element.id || element.getAttribute('role') || element.className || element.type,
+                return {name: element.id || element.getAttribute('role') || element.type || element.localName,
                     outlined: style.outlineStyle !== 'none' && parseFloat(style.outlineWidth) >= 2};
             }));
         }
         assert.deepEqual(focused.map(s => s.name),
-            ['skip', 'pause', 'animation', 'theme', 'gridcell', 'index', 'submit', 'incident-list', 'event-list', 'message-list']);
+            ['skip', 'overview-tab', 'keys-tab', 'raft-tab', 'theme', 'pause', 'animation', 'summary', 'summary', 'summary', 'gridcell', 'index',
+                'submit', 'event-list', 'message-list']);
         assert.ok(focused.every(s => s.outlined), JSON.stringify(focused));
         await page.locator('#grid [tabindex="0"]').focus();
         const label = () => page.evaluate(() => document.activeElement.getAttribute('aria-label'));
@@ -226,20 +252,14 @@ const checks = {
         await page.context().close();
     },
 
-    'shows the leader at an address that reaches only one member': async () => {
-        const lead = await leader();
-        const page = await open(urls.get(follower(lead)).replace('127.0.0.1', 'localhost'));
-        await summary(page, new RegExp(`Member ${lead} is the leader in term \\d+ · 1 of 3 members connected`));
-        await page.context().close();
-    },
+    ...viewChecks([...urls.values()][0], open),
 
-    'shows the election after the leader was killed': async () => {
+    'shows the election after the leader was killed, through a tunnel': async () => {
         const lead = await leader();
-        const page = await open(urls.get(follower(lead)));
-        await summary(page, /3 of 3/);
+        const page = await openRaft(await tunnel(urls.get(follower(lead))));
         killed = lead;
         await request(`@kill ${lead}`);
-        await event(page, new RegExp(`Member ${lead} is not reachable from this browser`));
+        await event(page, new RegExp(`Member ${lead} is not reachable`));
         await event(page, /There is no leader/);
         await event(page, /Member \d requested pre-votes for term/);
         await event(page, /Member \d requested votes for term/);
@@ -248,13 +268,20 @@ const checks = {
         assert.notEqual(next, lead);
         await event(page, new RegExp(`Member ${next} is the leader in term`));
         await page.locator(`#picture .node.away[data-key="${lead}"]`).waitFor({state: 'attached'});
-        await page.locator(`#members .card.away[data-key="${lead}"] .state`).getByText('not reachable from this browser').waitFor();
+        await page.locator(`#members .card.away[data-key="${lead}"] .state`).getByText('not reachable').waitFor();
         const last = await put(urls.get(next), 2);
         await cell(page, next, last).and(page.locator('.applied')).waitFor();
         await cell(page, lead, last).and(page.locator('.missing')).waitFor();
         await saveScreenshot(page, 'killed');
         await page.setViewportSize(NARROW);
         await saveScreenshot(page, 'killed-narrow');
+    },
+
+    'says in the first line that a member is down': async () => {
+        await current.locator('#overview-tab').click();
+        await shows(current, '.bad #headline', `Member ${killed} is down: one more failure stops writes`);
+        await shows(current, '.tile.down', `Member ${killed}`);
+        await checkAppearance(current, 'down');
     },
 
     'lists the incidents of all members': async () => {
@@ -266,7 +293,9 @@ const checks = {
     },
 
     'reconnects to a restarted member': async () => {
+        await current.locator('#raft-tab').click();
         await request(`@start ${killed}`);
+        await allLive(current);
         await summary(current, /3 of 3 members connected/);
         await event(current, new RegExp(`Member ${killed} is connected again`));
     },
@@ -278,17 +307,15 @@ const checks = {
             body: JSON.stringify({id: 4, peerUrl: 'http://127.0.0.1:9', learner: true})});
         assert.equal(added.status, 200, await added.text());
         await event(page, /New configuration: voters \{1, 2, 3}, learners \{4}/);
-        await page.locator('.notice').filter({hasText: 'Not connected to member 4'}).waitFor();
+        await shows(page, '#members .card.away[data-key="4"]', 'not reachable');
         assert.equal(await page.locator('#grid [role=row][data-key="4"]').count(), 1);
         const removed = await fetch(`${url}/4`, {method: 'DELETE'});
         assert.equal(removed.status, 200, await removed.text());
         await page.locator('#members .card[data-key="4"]').waitFor({state: 'detached'});
-        await page.locator('.notice').waitFor({state: 'detached'});
     },
 
     'does not animate messages if the user prefers reduced motion': async () => {
-        const page = await open([...urls.values()][0], {reducedMotion: 'reduce'});
-        await summary(page, /3 of 3/);
+        const page = await openRaft([...urls.values()][0], {reducedMotion: 'reduce'});
         assert.equal(await page.locator('#animation').getAttribute('aria-pressed'), 'false');
         await put([...urls.values()][0], 3);
         await page.locator('#message-list li').first().waitFor();
@@ -309,37 +336,31 @@ const checks = {
         const url = [...urls.values()][0];
         const frame = await firstFrame(url);
         const context = await browser.newContext({viewport: WIDE});
-        await context.route(`${url}/v1/live`, route => route.fulfill({contentType: 'text/event-stream',
+        await context.route(`${url}/v1/live?cluster=true`, route => route.fulfill({contentType: 'text/event-stream',
             body: `${frame}\n\nevent: dropped\ndata: {"frames":7}\n\n${frame}\n\n`}));
         const page = await context.newPage();
-        await page.goto(url);
+        await page.goto(`${url}/#raft`);
         await event(page, /This browser is too slow: 7 updates of member 1 skipped/);
-        await page.locator('#members .card[data-key="1"] [data-key="skipped updates"] dd').filter({hasText: /^[1-9]/}).waitFor();
+        await page.locator('#members .card[data-key="1"] [data-key="skipped updates"] dd').filter({hasText: /^[1-9]/}).waitFor({state: 'attached'});
         await context.close();
     },
 
-    'links to the client URL if opened at another address': async () => {
-        const url = new URL([...urls.values()][0]);
-        const page = await open(`http://localhost:${url.port}/`);
-        assert.equal(await page.locator('.notice a').getAttribute('href'), `${url.origin}/`);
-    },
-
-    'is readable in both themes and at both widths': async () => {
-        for (const colorScheme of ['light', 'dark']) {
-            const page = await open([...urls.values()][1], {colorScheme});
-            await summary(page, /3 of 3/);
-            const index = await put([...urls.values()][1], 3);
-            await page.locator('#index').fill(String(index));
-            await page.locator('#journey-form button').click();
-            await journeyShown(page, index);
-            for (const [name, size] of [['wide', WIDE], ['narrow', NARROW]]) {
-                await page.setViewportSize(size);
-                assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${name} scrolls sideways`);
-                assert.deepEqual(await page.evaluate(overflowingCards), [], `cards with numbers of eight digits, ${name}`);
-                assert.deepEqual(await page.evaluate(poorContrasts), [], `contrast, ${colorScheme}, ${name}`);
-                await saveScreenshot(page, `${name}-${colorScheme}`);
-            }
-        }
+    'is readable in both themes and at all widths': async () => {
+        await Promise.all(browser.contexts().map(context => context.close()));
+        const page = await openRaft([...urls.values()][1]);
+        const index = await put([...urls.values()][1], 3);
+        await page.locator('#index').fill(String(index));
+        await page.locator('#journey-form button').click();
+        await journeyShown(page, index);
+        await checkAppearance(page, 'raft');
+        await page.locator('#overview-tab').click();
+        await shows(page, '#client-rows tr', '%');
+        await shows(page, '#treemap .group', '/registry/');
+        await checkAppearance(page, 'overview');
+        await page.locator('#keys-tab').click();
+        await page.locator('#tree').getByText('bytes').click();
+        await shows(page, '#revision-rows tr', 'current');
+        await checkAppearance(page, 'keys');
     },
 
     'causes no errors in the browser': async () => {
@@ -376,7 +397,7 @@ async function firstFrame(url) {
 
 /** Runs in the page. Texts whose contrast with their background is below 4.5:1 (WCAG 2.2, 1.4.3). */
 function poorContrasts() {
-    const parse = colour => colour.match(/[\d.]+/g).map(Number);
+    const parse = colour => colour.match(/[\d.]+/g).map(value => colour.startsWith('color(srgb') ? 255 * value : Number(value));
     const light = ([r, g, b]) => [r, g, b].map(v => v / 255).map(v => v <= 0.04045 ? v / 12.92 : ((v + 0.055) / 1.055) ** 2.4)
         .reduce((sum, v, i) => sum + v * [0.2126, 0.7152, 0.0722][i], 0);
     const background = element => {

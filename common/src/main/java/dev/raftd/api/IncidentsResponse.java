@@ -52,11 +52,23 @@ public record IncidentsResponse(long id, List<Incident> incidents, List<LoadSamp
     /// Peak values over a ten-second interval.
     ///
     /// @param syncMillis the longest log sync
-    public record LoadSample(long atMillis, long syncMillis, List<LinkSample> links) {
+    /// @param activity   null in the first sample of a process, and in samples of earlier releases
+    public record LoadSample(long atMillis, long syncMillis, List<LinkSample> links, @Nullable ActivitySample activity) {
         public LoadSample {
             links = List.copyOf(links);
         }
+
+        /// A sample without the activity.
+        public LoadSample(long atMillis, long syncMillis, List<LinkSample> links) {
+            this(atMillis, syncMillis, links, null);
+        }
     }
+
+    /// The requests that clients sent to this member since the previous sample, and the size of its store.
+    ///
+    /// @param writeMillis mean duration of a write; 0 without writes
+    /// @param quotaBytes  0 for no limit
+    public record ActivitySample(double writesPerSecond, double readsPerSecond, double writeMillis, long storeBytes, long quotaBytes) {}
 
     /// Measurements of the link to another member.
     ///

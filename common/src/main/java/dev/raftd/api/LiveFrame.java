@@ -10,6 +10,11 @@ import java.util.Objects;
 ///     event: frame      data: LiveFrame
 ///     event: dropped    data: {"frames":N}     N frames were skipped because the client reads too slowly
 ///
+/// With `?cluster=true`, it also has these:
+///
+///     event: relayed    data: LiveFrame        a frame of another member
+///     event: lost       data: {"member":N,"answered":B}     that member sent no frames; repeated about once a second
+///
 /// @param seq             frame counter; a gap without a `dropped` event means that the member or the stream restarted
 /// @param time            ISO-8601 with offset Z
 /// @param members         the members as of this member's applied index
@@ -26,6 +31,13 @@ public record LiveFrame(long seq, String time, StatusResponse status, List<Membe
         terms = List.copyOf(terms);
         sent = List.copyOf(sent);
         received = List.copyOf(received);
+    }
+
+    /// A member's newest frames, oldest first.
+    public record RecentFrames(long member, List<LiveFrame> frames) {
+        public RecentFrames {
+            frames = List.copyOf(frames);
+        }
     }
 
     /// Messages between members that differ only in their index, combined into one.

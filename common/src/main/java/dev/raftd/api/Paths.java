@@ -28,6 +28,10 @@ package dev.raftd.api;
 ///     POST   /v1/transfer               TransferRequest       -> TransferResponse
 ///     GET    /v1/why                                          -> Evidence          ?index=I, ?leader=true: forward to the leader
 ///     GET    /v1/incidents                                    -> IncidentsResponse ?since=MILLIS, since 1970
+///     GET    /v1/incidents/cluster      the incidents of all members               ?since=MILLIS
+///     GET    /v1/overview               the diagnosis of all members' evidence, and the status of each
+///     GET    /v1/tree                                         -> TreeResponse      ?prefix=P&from=K&limit=N&serializable
+///     GET    /v1/live/frames                                  -> RecentFrames      ?after=SEQ
 ///     GET    /v1/clients                                      -> ClientsResponse   ?window=minute|hour, &local=true: only this member
 ///     GET    /v1/space                                        -> SpaceResponse     ?prefix=P&depth=N&limit=N
 ///     GET    /v1/authors                                      -> ChangeAuthors     ?key=K, &local=true: only this member
@@ -74,6 +78,10 @@ public final class Paths {
     /// Query parameter of [#WHY]: forward the request to the leader.
     public static final String LEADER = "leader";
     public static final String INCIDENTS = "/v1/incidents";
+    public static final String INCIDENTS_CLUSTER = "/v1/incidents/cluster";
+    public static final String OVERVIEW = "/v1/overview";
+    public static final String TREE = "/v1/tree";
+    public static final String LIVE_FRAMES = "/v1/live/frames";
     public static final String CLIENTS = "/v1/clients";
     public static final String SPACE = "/v1/space";
     public static final String AUTHORS = "/v1/authors";

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the page of three members in a real browser.
 ///
-/// The checks are in `src/test/node/page.mjs`. The script can only send requests to the members. It asks this test to kill or start them by
+/// The checks are in `src/test/node/page.mjs` and `views.mjs`. The script can only send requests to the members. It asks this test to kill or start them by
 /// printing `@kill 2` or `@start 2`, and continues when it reads `done`.
 @Tag("full")
 final class PageIT {
@@ -45,7 +45,7 @@ final class PageIT {
         Path npm = program("npm").orElse(null);
         assumeTrue(node != null && npm != null, "Node.js or npm is not installed");
         Files.createDirectories(WORK);
-        for (String file : List.of("package.json", "package-lock.json", "page.mjs", "login.mjs")) {
+        for (String file : List.of("package.json", "package-lock.json", "page.mjs", "views.mjs", "login.mjs")) {
             Files.copy(SCRIPTS.resolve(file), WORK.resolve(file), StandardCopyOption.REPLACE_EXISTING);
         }
         Dist.Result installed = Dist.run("", List.of(npm.toString(), "ci", "--prefix", WORK.toString(), "--ignore-scripts", "--no-audit",

@@ -26,15 +26,13 @@ public final class AdminRoutes {
         HttpConfig.RequestCounts counts = config.limits().counts();
         InspectEndpoint inspect = new InspectEndpoint(gate, config.limits(), context.metrics());
         JourneyEndpoint journeys = new JourneyEndpoint(config.id(), gate, new JourneyClient(config, gate.forwarder()));
-        LiveEndpoint live = new LiveEndpoint(gate, new LiveFeed(loop), counts.streams().max(), context.metrics());
         SnapshotEndpoint snapshots = new SnapshotEndpoint(gate, counts.snapshotsMax(), Thread::startVirtualThread);
         HealthEndpoint health = new HealthEndpoint(config.id(), gate, registry);
         ClientsEndpoint clients = new ClientsEndpoint(config, gate);
-        PageEndpoint page = new PageEndpoint(origins);
         List<Route> routes = new ArrayList<>(List.of(
                 Route.get(Paths.STATUS, "status", Access.IDENTITY, inspect::status),
                 Route.get(Paths.WHY, "why", Access.IDENTITY, inspect::why).alsoFor(ListenerRole.PEERS),
-                Route.get(Paths.INCIDENTS, "incidents", Access.IDENTITY, inspect::incidents),
+                Route.get(Paths.INCIDENTS, "incidents", Access.IDENTITY, inspect::incidents).alsoFor(ListenerRole.PEERS),
                 Route.get(Paths.CLIENTS, "clients", Access.IDENTITY, clients::clients).alsoFor(ListenerRole.PEERS),
                 Route.get(Paths.SPACE, "space", Access.IDENTITY, new SpaceEndpoint(gate)::space),
                 Route.get(Paths.AUTHORS, "authors", Access.KEYS, clients::authors).alsoFor(ListenerRole.PEERS),
@@ -44,19 +42,14 @@ public final class AdminRoutes {
                 Route.get(Paths.JOURNEY_CLUSTER, "journey_cluster", Access.ROOT, journeys::whole),
                 Route.get(Paths.READY, "ready", Access.ROOT, inspect::readys),
                 Route.get(Paths.READY_STREAM, "ready_stream", Access.ROOT, inspect::stream),
-                Route.get(Paths.LIVE, "live", Access.ROOT, live::stream),
                 Route.get(Paths.SNAPSHOT, "snapshot", Access.ROOT, snapshots::save),
                 Route.get(Paths.RECORD, "record", Access.ROOT, snapshots::record),
-                Route.get(Paths.PAGE, "page", Access.NONE, page::page),
                 Route.probe(Paths.VERSION, "version", health::version),
                 Route.probe("/debug/vars", "debug_vars", health::debugVars),
                 Route.probe(Paths.METRICS, "metrics", health::metrics).alsoFor(ListenerRole.METRICS),
                 Route.probe(Paths.HEALTH, "health", health::health).alsoFor(ListenerRole.METRICS)));
         health.probes().forEach((path, probe) -> routes.add(Route.probe(path, "health", probe).alsoFor(ListenerRole.METRICS)));
-        for (PageEndpoint.PageAsset part : PageEndpoint.PageAsset.values()) {
-            routes.add(Route.get(AllowedOrigins.ASSETS + part.file, "page_part", Access.NONE,
-                    (request, exchange) -> page.asset(part, request, exchange)));
-        }
+        routes.addAll(PageRoutes.of(context, origins, loop));
         return routes;
     }
 }

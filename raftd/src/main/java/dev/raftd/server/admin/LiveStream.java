@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// One client of the live view.
 ///
@@ -36,8 +37,9 @@ final class LiveStream implements Streaming {
         this.onEnded = onEnded;
     }
 
-    void start(Inspection inspection) {
-        feed.join(this, inspection);
+    /// @param relay null to send only this member's frames
+    void start(Inspection inspection, @Nullable LiveRelay relay) {
+        feed.join(this, relay, inspection);
         // if the client has already disconnected, this calls closed(), which leaves the feed
         out.begin(Paths.EVENT_STREAM, this);
     }

@@ -10,8 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 
-/// Serves the live page and its assets. The page displays the data from [LiveEndpoint]. The files are resources in this package and need no
-/// build step.
+/// Serves the live page and its assets. The files are resources in this package and need no build step.
 public final class PageEndpoint {
     private static final String CSS = "text/css; charset=utf-8";
     private static final String JAVASCRIPT = "text/javascript; charset=utf-8";
@@ -25,6 +24,8 @@ public final class PageEndpoint {
         CLUSTER_STYLE("cluster.css", CSS),
         LOGS_STYLE("logs.css", CSS),
         JOURNEY_STYLE("journey.css", CSS),
+        OVERVIEW_STYLE("overview.css", CSS),
+        KEYS_STYLE("keys.css", CSS),
         ICON("icon.svg", "image/svg+xml"),
         MAIN("main.js", JAVASCRIPT),
         DOM("dom.js", JAVASCRIPT),
@@ -37,7 +38,19 @@ public final class PageEndpoint {
         JOURNEY("journey.js", JAVASCRIPT),
         EVENTS("events.js", JAVASCRIPT),
         INCIDENTS("incidents.js", JAVASCRIPT),
-        SETTINGS("settings.js", JAVASCRIPT);
+        SETTINGS("settings.js", JAVASCRIPT),
+        API("api.js", JAVASCRIPT),
+        BYTES("bytes.js", JAVASCRIPT),
+        FORMAT("format.js", JAVASCRIPT),
+        TABS("tabs.js", JAVASCRIPT),
+        HEALTH("health.js", JAVASCRIPT),
+        CHARTS("charts.js", JAVASCRIPT),
+        SPACE("space.js", JAVASCRIPT),
+        CLIENTS("clients.js", JAVASCRIPT),
+        TREE("tree.js", JAVASCRIPT),
+        KEY("key.js", JAVASCRIPT),
+        EDITOR("editor.js", JAVASCRIPT),
+        KUBERNETES("kubernetes.js", JAVASCRIPT);
 
         public final String file;
         private final String mediaType;

@@ -45,7 +45,8 @@ final class PeerSurvey<T> {
         }));
     }
 
-    private CompletableFuture<PeerAnswer<T>> ask(Caller caller, Member member, String target) {
+    /// Asks one member. Never completes exceptionally.
+    CompletableFuture<PeerAnswer<T>> ask(Caller caller, Member member, String target) {
         CompletableFuture<ForwardingClient.PeerResponse> sent = ForwardingClient.isValid(member.peerUrl())
                 ? gate.forwarder().toMember(caller, member.peerUrl(), ForwardingClient.PeerRequest.get(target), timeoutMillis)
                 : null;

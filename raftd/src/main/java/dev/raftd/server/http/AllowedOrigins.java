@@ -36,6 +36,13 @@ public final class AllowedOrigins {
         this.clientUrls = clientUrls;
     }
 
+    /// Whether a page that this member served may send the request, at whatever address the browser reaches the member.
+    static boolean isForOwnPage(HttpMethod method, String path) {
+        return method.equals(HttpMethod.GET)
+                ? path.startsWith(ASSETS)
+                : method.equals(HttpMethod.POST) && (isLogin(path) || path.equals(Paths.TXN));
+    }
+
     /// @param host the Host header, already verified to name this member
     boolean mayRead(String origin, String host, HttpMethod method, String path) {
         if (isEtcdPath(path)) {

@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.NetUtil;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Locale;
@@ -58,7 +59,7 @@ final class HeadCheck {
                 && (headers.contains(HttpHeaderNames.HOST) || !isHttp10(request))) {
             checkHost(headers.get(HttpHeaderNames.HOST), channel.localAddress());
         }
-        String origin = checkOrigin(request);
+        String origin = checkOrigin(request, channel);
         String expect = headers.get(HttpHeaderNames.EXPECT);
         if (expect != null && !HttpHeaderValues.CONTINUE.contentEqualsIgnoreCase(expect)) {
             throw BadRequestException.invalid("Expect is " + BadRequestException.quoted(expect) + "; only 100-continue is supported");
@@ -70,12 +71,13 @@ final class HeadCheck {
         return HttpVersion.HTTP_1_0.equals(request.protocolVersion());
     }
 
-    private @Nullable String checkOrigin(HttpRequest request) throws BadRequestException {
+    private @Nullable String checkOrigin(HttpRequest request, Channel channel) throws BadRequestException {
         HttpHeaders headers = request.headers();
         String origin = headers.get(HttpHeaderNames.ORIGIN);
         String path = ClientRequest.path(request.uri());
         if (origin != null) {
-            if (!origins.mayRead(origin, headers.get(HttpHeaderNames.HOST, ""), request.method(), path)) {
+            boolean isOwn = AllowedOrigins.isForOwnPage(request.method(), path) && isFromOwnPage(origin, headers, channel);
+            if (!isOwn && !origins.mayRead(origin, headers.get(HttpHeaderNames.HOST, ""), request.method(), path)) {
                 throw new BadRequestException(ErrorCode.ORIGIN_REFUSED, "web pages from " + BadRequestException.quoted(origin)
                         + " may not send this request; --cors allows origins to use etcd's API");
             }
@@ -83,6 +85,25 @@ final class HeadCheck {
             throw new BadRequestException(ErrorCode.ORIGIN_REFUSED, "a web page from another site sent this request");
         }
         return origin;
+    }
+
+    /// Whether a page that this member served sent the request. An origin that equals the Host header proves that only if the name cannot
+    /// belong to another site (DNS rebinding), so `--host-whitelist '*'` does not count.
+    private boolean isFromOwnPage(String origin, HttpHeaders headers, Channel channel) {
+        if (BrowserCheck.isSameOrigin(headers)) {
+            return true;
+        }
+        String header = headers.get(HttpHeaderNames.HOST, "");
+        if (TlsHandshake.isSecure(channel)) {
+            return origin.equals("https://" + header);
+        }
+        String host = BrowserCheck.host(header);
+        return host != null && origin.equals("http://" + header) && BrowserCheck.isKnownHost(host, channel.localAddress(),
+                name -> isListed(name) || NetUtil.isValidIpV4Address(name) || NetUtil.isValidIpV6Address(name));
+    }
+
+    private boolean isListed(String host) {
+        return host.equals(listenHost) || config.hosts().contains(host);
     }
 
     /// Converts a decoder failure to an error that clients can understand.
@@ -117,8 +138,7 @@ final class HeadCheck {
             throw BadRequestException
                     .invalid("Host is " + BadRequestException.quoted(header) + "; it must be a name or an address, with or without a port");
         }
-        if (!BrowserCheck.isKnownHost(host, local,
-                name -> name.equals(listenHost) || config.hosts().contains(name) || config.hosts().contains(HttpConfig.ANY))) {
+        if (!BrowserCheck.isKnownHost(host, local, name -> isListed(name) || config.hosts().contains(HttpConfig.ANY))) {
             throw new BadRequestException(ErrorCode.HOST_NOT_ALLOWED, "this member is not known as " + BadRequestException.quoted(host)
                     + "; to allow that name, add it to --host-whitelist");
         }

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 final class Router {
     private static final Set<HttpMethod> METHODS = Set.of(HttpMethod.GET, HttpMethod.PUT, HttpMethod.POST, HttpMethod.DELETE);
     /// The routes that stay available after a connection limit is exceeded.
-    private static final Set<String> DIAGNOSTIC_ROUTES = Set.of("health", "metrics", "status", "why", "incidents", "members",
+    private static final Set<String> DIAGNOSTIC_ROUTES = Set.of("health", "metrics", "status", "why", "overview", "incidents", "members",
             "process_log", "record");
     /// As in etcd, the answer does not depend on the path. Browsers send such requests before a call, and HAProxy as its default check.
     private static final Route OPTIONS = new Route(HttpMethod.OPTIONS, "/", "options", Access.NONE, Route.BodyKind.IGNORED,

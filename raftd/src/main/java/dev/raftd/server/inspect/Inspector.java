@@ -66,7 +66,7 @@ public final class Inspector implements Inspection {
     private final LeaderChanges leaderChanges = new LeaderChanges();
     private final LogProgress progress = new LogProgress();
     private final WriteRates writeRates = new WriteRates();
-    private final SampleLog samples = new SampleLog(progress);
+    private final SampleLog samples;
     /// The status at the last sample, for metrics.
     private volatile @Nullable StatusResponse lastStatus;
     /// The evidence at the last sample; null if this member followed a leader.
@@ -88,6 +88,7 @@ public final class Inspector implements Inspection {
         statusReporter = new StatusReporter(self, instruments, this.log, nanoTime);
         diagnostics = new DiagnosticsReporter(settings, instruments.counters(), this.log, leaderChanges, progress, writeRates, nanoTime,
                 this::recentStarts);
+        samples = new SampleLog(progress, instruments.counters());
         live = new LiveView(instruments.traffic(), clock);
     }
 

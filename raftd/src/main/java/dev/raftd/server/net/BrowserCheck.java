@@ -25,6 +25,12 @@ public final class BrowserCheck {
         return headers.contains(HttpHeaderNames.ORIGIN) || OTHER_SITES.contains(headers.get(FETCH_SITE, ""));
     }
 
+    /// Whether the browser states that the page and the request have the same origin. This also holds behind a proxy that changes the Host
+    /// header. Browsers state it only for HTTPS and loopback addresses, where DNS rebinding is not possible, and pages cannot set it.
+    public static boolean isSameOrigin(HttpHeaders headers) {
+        return "same-origin".equals(headers.get(FETCH_SITE));
+    }
+
     /// Whether a browser sent the request, even for a URL that its user typed.
     public static boolean isFromBrowser(HttpHeaders headers) {
         return isFromPage(headers) || headers.contains(FETCH_SITE);

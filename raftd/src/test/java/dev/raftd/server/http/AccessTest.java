@@ -40,7 +40,8 @@ final class AccessTest extends UsersServerTest {
             "{'leader':{'key':'YQ=='}}", "UserGet", "{'name':'root'}", "RoleGet", "{'role':'app'}");
     /// Lease 1 has the key `a`.
     private static final String GATEWAY_BODY = "{'key':'YQ==','name':'YQ==','ID':1}";
-    private static final Set<String> OPEN_TO_ANY_USER = Set.of("status", "why", "incidents", "clients", "members", "session_open",
+    private static final Set<String> OPEN_TO_ANY_USER = Set.of("status", "why", "overview", "incidents_cluster", "incidents", "clients",
+            "members", "session_open",
             "lease_grant",
             "LeaseGrant", "LeaseTimeToLive", "MemberList", "Status", "Alarm");
 
@@ -256,7 +257,7 @@ final class AccessTest extends UsersServerTest {
     void thePeerPortServesOnlyTheForwardedCalls() {
         assertThat(server.routes()).filteredOn(route -> route.listeners().contains(ListenerRole.PEERS)).extracting(Route::name)
                 .containsExactlyInAnyOrder("lease", "lease_keep_alive", "member_add", "member_remove", "member_promote", "member_replace",
-                        "transfer", "why", "clients", "authors", "journey");
+                        "transfer", "why", "clients", "authors", "journey", "incidents", "live_frames");
         assertThat(requests.services.methods().keySet()).filteredOn(path -> requests.services.methods().get(path).isForwarded())
                 .extracting(path -> path.substring(path.lastIndexOf('/') + 1))
                 .containsExactlyInAnyOrder("LeaseKeepAlive", "LeaseTimeToLive", "MemberAdd", "MemberRemove", "MemberPromote",

@@ -1,6 +1,7 @@
 // The members on a circle, and a card with the figures of each member.
 
 import {attribute, byId, el, reconcile, svg, text} from './dom.js';
+import {rate, size} from './format.js';
 
 const RADIUS = 26;
 const HEIGHT = 310;
@@ -10,12 +11,12 @@ const LINKS = {
     connecting: 'connecting …',
     live: '',
     silent: 'connected, but sends no data',
-    lost: 'not reachable from this browser',
-    blocked: 'not connected: reload the page',
-    elsewhere: 'not shown at this address',
+    lost: 'not reachable',
+    unrelayed: 'sends no live view; it may run an earlier release',
 };
-const SHORT_LINKS = {connecting: 'connecting', silent: 'silent', lost: 'unreachable', blocked: 'not connected',
-    elsewhere: 'not shown'};
+const SHORT_LINKS = {connecting: 'connecting', silent: 'silent', lost: 'unreachable', unrelayed: 'no live view'};
+/** A card shows these figures at once, and the others on request. */
+const MAIN_FIGURES = ['term', 'committed', 'applied'];
 
 export class Picture {
     #picture = byId('picture');
@@ -81,7 +82,7 @@ export class Picture {
         const place = this.places.get(member.id);
         const leads = model.leader?.id === member.id;
         attribute(node, 'transform', `translate(${place.x} ${place.y})`);
-        attribute(node, 'class', `node ${member.isLive ? member.role : 'away'}${leads ? ' leads' : ''}`);
+        attribute(node, 'class', `node ${stateClass(member)}${leads ? ' leads' : ''}`);
         text(node.querySelector('.id'), member.id);
         text(node.querySelector('.role'), member.isLive ? (member.learner ? 'learner' : member.role) : SHORT_LINKS[member.link]);
         attribute(node.querySelector('.role'), 'y', place.above ? -RADIUS - 26 : RADIUS + 22);
@@ -89,6 +90,10 @@ export class Picture {
         text(node.querySelector('.term'), member.status ? `term ${member.status.term}` : '');
         text(node.querySelector('.crown'), leads ? '★' : '');
     }
+}
+
+function stateClass(member) {
+    return member.isAway ? 'away' : member.isLive ? member.role : '';
 }
 
 function newNode() {
@@ -124,7 +129,8 @@ export class Cards {
     #list = byId('members');
 
     draw(model) {
-        reconcile(this.#list, model.members.keys(), id => el('li', {}, el('h3', {}), el('p', {class: 'state'}), el('dl', {})));
+        reconcile(this.#list, model.members.keys(), () => el('li', {}, el('h3', {}), el('p', {class: 'state'}), el('dl', {class: 'main'}),
+            el('details', {}, el('summary', {}, 'More figures'), el('dl', {}))));
         for (const card of this.#list.children) {
             drawCard(card, model.members.get(Number(card.dataset.key)), model);
         }
@@ -132,13 +138,18 @@ export class Cards {
 }
 
 function drawCard(card, member, model) {
-    attribute(card, 'class', `card ${member.isLive ? member.role : 'away'}`);
-    const [title, state, facts] = card.children;
+    attribute(card, 'class', `card ${stateClass(member)}`);
+    const [title, state, main, details] = card.children;
     const stateText = member.isLive ? `${member.role}${member.learner ? ', learner' : ''}` : LINKS[member.link];
     text(title, `Member ${member.id}${member.id === model.selfId ? ' (this page)' : ''}`);
     text(state, stateText);
     const values = figures(member, model);
-    reconcile(facts, values.keys(), name => el('div', {}, el('dt', {}, name), el('dd', {})));
+    drawFigures(main, MAIN_FIGURES.filter(name => values.has(name)), values);
+    drawFigures(details.lastElementChild, [...values.keys()].filter(name => !MAIN_FIGURES.includes(name)), values);
+}
+
+function drawFigures(facts, names, values) {
+    reconcile(facts, names, name => el('div', {}, el('dt', {}, name), el('dd', {})));
     for (const fact of facts.children) {
         text(fact.lastElementChild, values.get(fact.dataset.key));
     }
@@ -166,13 +177,13 @@ function ownFigures(member) {
         ['applied', log.applied],
         ['snapshot', log.snapshotIndex === 0 ? '–' : log.snapshotIndex],
         ['keys', store.keys],
-        ['size', store.size.quotaBytes ? `${bytes(store.size.bytes)} of ${bytes(store.size.quotaBytes)}` : bytes(store.size.bytes)],
+        ['size', store.size.quotaBytes ? `${size(store.size.bytes)} of ${size(store.size.quotaBytes)}` : size(store.size.bytes)],
         ...capacityRows(member.status.capacity),
         ['old versions', store.size.oldVersions],
         ['leases', store.leases],
         ['watches', store.watches.behind ? `${store.watches.count}, ${store.watches.behind} behind` : store.watches.count],
-        ['entries/s', rates ? rounded(rates.entries) : '–'],
-        ['messages/s', rates ? rounded(rates.messages) : '–'],
+        ['entries/s', rates ? rate(rates.entries) : '–'],
+        ['messages/s', rates ? rate(rates.messages) : '–'],
         ['disk sync', rates?.syncMillis ? `${rates.syncMillis.toFixed(1)} ms` : '–'],
         ...member.droppedFrames > 0 ? [['skipped updates', member.droppedFrames]] : [],
     ];
@@ -186,19 +197,10 @@ function capacityRows(capacity) {
     const {index, disk, closest} = capacity;
     const {usedBytes, limitBytes} = capacity[closest];
     return [
-        ['index', index.limitBytes ? `${bytes(index.usedBytes)} of ${bytes(index.limitBytes)}` : bytes(index.usedBytes)],
-        ['files', bytes(disk.usedBytes)],
+        ['index', index.limitBytes ? `${size(index.usedBytes)} of ${size(index.limitBytes)}` : size(index.usedBytes)],
+        ['files', size(disk.usedBytes)],
         ['closest limit', limitBytes ? `${closest}, ${Math.floor(100 * usedBytes / limitBytes)} %` : '–'],
     ];
-}
-
-function bytes(count) {
-    return count < 2 ** 20 ? `${Math.ceil(count / 2 ** 10)} KiB` : count < 2 ** 30 ? `${Math.round(count / 2 ** 20)} MiB`
-        : `${(count / 2 ** 30).toFixed(1)} GiB`;
-}
-
-function rounded(rate) {
-    return rate < 10 ? rate.toFixed(1) : Math.round(rate);
 }
 
 /** The leader's Progress of a follower. */

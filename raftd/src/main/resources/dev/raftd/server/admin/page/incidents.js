@@ -1,12 +1,12 @@
 // The incidents of the last hour, which each member records. Incidents that several members report become one row.
 
+import {call, Poller} from './api.js';
+import {visible} from './bytes.js';
 import {byId, clock, el, text} from './dom.js';
-import {request} from './login.js';
+import {capitalized} from './format.js';
 
 const PERIOD_MILLIS = 3_600_000;
 const REFRESH_MILLIS = 10_000;
-/** Members record a change of leader up to a second later. */
-const DELAY_MILLIS = 2000;
 /** Reports of the same incident by several members are at most this far apart. */
 const SAME_INCIDENT_MILLIS = 10_000;
 const ROWS_MAX = 100;
@@ -16,47 +16,27 @@ const MOMENTARY = new Set(['started', 'paused', ...LEADERSHIP]);
 const END = /^ended after (\d+) s$/;
 
 export class Incidents {
-    #model;
+    #charts;
     #list = byId('incident-list');
+    /** By member. The last report of a member that no longer answers stays valid. */
     #reports = new Map();
     #samples = new Map();
-    #timer = 0;
 
-    constructor(model) {
-        this.#model = model;
-        setInterval(() => this.#refresh(), REFRESH_MILLIS);
-    }
-
-    /** The members often record an incident when the page detects an event. */
-    refreshAfter({kind}) {
-        if (kind === 'leader' || kind === 'link') {
-            this.#timer ||= setTimeout(() => this.#refresh(), DELAY_MILLIS);
-        }
+    /** @param charts draws the samples, which arrive with the incidents */
+    constructor(charts) {
+        this.#charts = charts;
+        new Poller(byId('incidents'), REFRESH_MILLIS, () => this.#refresh());
     }
 
     async #refresh() {
-        clearTimeout(this.#timer);
-        this.#timer = 0;
-        if (this.#model.isPaused || document.hidden) {
-            return;
-        }
         const since = Date.now() - PERIOD_MILLIS;
-        const members = [...this.#model.members.values()].filter(m => m.isLive);
-        await Promise.all(members.map(m => this.#fetch(m.id === this.#model.selfId ? '' : m.url, since)));
-        this.#draw(since);
-    }
-
-    async #fetch(url, since) {
-        try {
-            const response = await request(`${url}/v1/incidents?since=${since}`);
-            if (response.ok) {
-                const {id, incidents, samples} = await response.json();
-                this.#samples.set(id, samples);
-                this.#reports.set(id, incidents);
-            }
-        } catch {
-            // The member has just become unreachable. Its last report is still valid.
+        const {body} = await call(`/v1/incidents/cluster?since=${since}`);
+        for (const {id, incidents, samples} of body?.members ?? []) {
+            this.#samples.set(id, samples);
+            this.#reports.set(id, incidents);
         }
+        this.#draw(since);
+        this.#charts.draw([...this.#samples.values()]);
     }
 
     #draw(since) {
@@ -140,5 +120,5 @@ function row({code, at, detail, reporters, duration}) {
     const kind = LEADERSHIP.has(code) ? 'leader' : duration === 'ongoing' ? 'alarm' : '';
     const source = `reported by ${reporters.length === 1 ? 'member' : 'members'} ${reporters.sort((a, b) => a - b).join(', ')}`;
     return el('li', {class: kind}, el('time', {datetime: date.toISOString()}, clock(date).slice(0, 8)),
-        ` ${detail.charAt(0).toUpperCase()}${detail.slice(1)} `, el('small', {}, duration ? `${duration}, ${source}` : source));
+        ` ${capitalized(visible(detail))} `, el('small', {}, duration ? `${duration}, ${source}` : source));
 }

@@ -1,7 +1,7 @@
 // The journey of an entry through the cluster, as the members recorded it: a timeline per member, and a table of all stages.
 
+import {call} from './api.js';
 import {byId, el, text} from './dom.js';
-import {request as send} from './login.js';
 import {settings} from './settings.js';
 
 const STAGES = {
@@ -43,29 +43,19 @@ export class Journey {
     async show(index) {
         const request = ++this.#requests;
         byId('index').value = index;
-        const {body, problem} = await load(`/v1/journey/cluster?index=${index}`);
+        const {body, problem} = await call(`/v1/journey/cluster?index=${index}`);
         const parts = body ? details(body) : await entryOnly(index);
         if (request === this.#requests) {
-            text(byId('journey-summary'), body ? summary(body) : `The journey of entry ${index} is not available: ${problem}.`);
+            text(byId('journey-summary'), body ? summary(body) : `The journey of entry ${index} is not available: ${problem.detail}.`);
             this.#details.replaceChildren(...parts);
             byId('journey').scrollIntoView({block: 'nearest', behavior: settings.isAnimated ? 'smooth' : 'instant'});
         }
     }
 }
 
-async function load(path) {
-    try {
-        const response = await send(path);
-        const body = await response.json();
-        return response.ok ? {body} : {problem: body.detail ?? body.title ?? `status ${response.status}`};
-    } catch {
-        return {problem: 'the member that serves this page does not respond'};
-    }
-}
-
 /** Shows the log entry if no member recorded its journey. */
 async function entryOnly(index) {
-    const {body} = await load(`/v1/log?from=${index}&to=${index}&limit=1`);
+    const {body} = await call(`/v1/log?from=${index}&to=${index}&limit=1`);
     const entry = body?.entries.find(e => e.index === index);
     return entry ? head(entry) : [el('h3', {}, `Entry ${index}`), el('p', {class: 'hint'}, 'This entry is not in the log of the member that serves this page.')];
 }

@@ -36,13 +36,12 @@ function drawUser() {
     text(byId('logout'), login ? `Log out ${login.user}` : '');
 }
 
-/** Fetches from a member with the token. Over TLS, the browser also presents its client certificate to the other members. */
-export function request(url, signal = null) {
-    const isSecure = new URL(url, location.href).protocol === 'https:';
-    const maySendToken = login && (isSecure || location.protocol !== 'https:');
-    return fetch(url, {
-        headers: maySendToken ? {Authorization: `Bearer ${login.token}`} : {},
-        credentials: isSecure ? 'include' : 'same-origin',
+/** Fetches from the member that serves the page, with the token. With a body, the request is a POST. */
+export function request(path, signal = null, body = null, accept = '*/*') {
+    return fetch(path, {
+        method: body ? 'POST' : 'GET',
+        headers: {Accept: accept, ...login ? {Authorization: `Bearer ${login.token}`} : {}, ...body ? {'Content-Type': 'application/json'} : {}},
+        body: body && JSON.stringify(body),
         cache: 'no-store',
         signal,
     });
@@ -58,11 +57,7 @@ export async function refusalIn(response) {
 }
 
 export class LoginForm {
-    #onLogin;
-
-    /** @param onLogin called when there is a new token */
-    constructor(onLogin) {
-        this.#onLogin = onLogin;
+    constructor() {
         drawUser();
         byId('login-form').addEventListener('submit', event => {
             event.preventDefault();
@@ -74,25 +69,25 @@ export class LoginForm {
         });
     }
 
-    /** The member that serves the page has refused the user, so the page shows only the form. */
-    require(problem) {
-        if (problem.status === FORBIDDEN) {
-            this.#show(`Refused: ${problem.detail}. This page shows keys and values, so it needs a user with the role root. `
-                + '\'raftctl status\' and \'raftctl why\' work for every user.');
-        } else {
-            this.#show(login ? 'The login has expired. Log in again.' : 'This cluster requires a user with the role root.');
+    /** The member does not know the user, so the page shows only the form. */
+    require() {
+        if (!document.body.classList.contains('locked')) {
+            this.#show(login ? 'The login has expired. Log in again.' : 'This cluster requires a login. The page shows what the user may read.');
             save(null);
+            document.body.classList.add('locked');
+            byId('editor').close();
+            byId('user').focus();
         }
-        text(byId('summary'), 'Not connected');
-        document.body.classList.add('locked');
-        byId('user').focus();
     }
 
-    /** Another member has refused the user, for example because it has lost its tokens in a restart. */
-    suggest(id, problem) {
-        if (byId('login').hidden) {
-            this.#show(`Member ${id} refuses this page: ${problem.detail}. Log in to see that member.`);
-        }
+    /** Offers to log in as a user with more permissions. */
+    suggest(reason) {
+        this.#show(reason);
+    }
+
+    /** Hides the form, unless a login is required. */
+    withdraw() {
+        byId('login').hidden = !document.body.classList.contains('locked');
     }
 
     #show(reason) {
@@ -100,9 +95,14 @@ export class LoginForm {
         byId('login').hidden = false;
     }
 
-    hide() {
-        byId('login').hidden = true;
-        document.body.classList.remove('locked');
+    /** Loads the page again, so that nothing remains of the previous user. That would lose a login that is not stored. */
+    #restart() {
+        if (load()) {
+            location.reload();
+        } else {
+            document.body.classList.remove('locked');
+            document.dispatchEvent(new Event('viewchange'));
+        }
     }
 
     async #submit() {
@@ -115,8 +115,7 @@ export class LoginForm {
             const answer = await response.json();
             if (response.ok || answer.code === 'auth_not_enabled') {
                 save(response.ok ? {user, token: answer.token} : null);
-                this.hide();
-                this.#onLogin();
+                this.#restart();
             } else {
                 const hint = response.status >= 500 ? ' A login needs a leader; \'raftctl --user NAME why\' works without one.' : '';
                 this.#show(`The login failed: ${answer.detail}.${hint}`);

@@ -77,7 +77,7 @@ export class Logs {
     }
 
     #drawRow(row, member, first) {
-        attribute(row, 'class', `row ${member.isLive ? '' : 'away'}`);
+        attribute(row, 'class', `row ${member.isAway ? 'away' : ''}`);
         const [head, cells, marks] = row.children;
         text(head, `${member.id} ${member.isLive ? (member.learner ? 'learner' : short(member.role)) : 'offline'}`);
         const log = member.status?.log;

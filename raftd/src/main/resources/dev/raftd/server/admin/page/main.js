@@ -1,29 +1,34 @@
-// Connects the parts: streams update the model, the model notifies the views, and the views redraw at most once per animation frame.
+// Connects the parts. In the Raft tab, the stream updates the model, and the views redraw at most once per animation frame. The other
+// tabs poll while they are displayed.
 
+import {viewChanged} from './api.js';
+import {Charts} from './charts.js';
+import {Clients} from './clients.js';
 import {Cards, Picture} from './cluster.js';
-import {drawNotices, drawSummary, Events} from './events.js';
+import {Editor} from './editor.js';
+import {Events} from './events.js';
+import {Health} from './health.js';
 import {Incidents} from './incidents.js';
 import {Journey} from './journey.js';
+import {KeyPanel} from './key.js';
 import {LoginForm} from './login.js';
 import {Logs} from './logs.js';
 import {Messages} from './messages.js';
 import {Model} from './model.js';
 import {connectSettings} from './settings.js';
-import {Streams} from './streams.js';
+import {Space} from './space.js';
+import {RaftStream} from './streams.js';
+import {connectTabs, keyLink} from './tabs.js';
+import {Tree} from './tree.js';
 
 const model = new Model();
 let drawRequest = 0;
 
 function draw() {
     drawRequest = 0;
-    if (document.body.classList.contains('locked')) {
-        return;
-    }
     picture.draw(model);
     cards.draw(model);
     logs.draw(model);
-    drawSummary(model);
-    drawNotices(model);
 }
 
 function requestDraw() {
@@ -34,7 +39,6 @@ const picture = new Picture(requestDraw);
 const cards = new Cards();
 const events = new Events();
 const messages = new Messages(model, picture);
-const incidents = new Incidents(model);
 const logs = new Logs(draw, index => journey.show(index));
 const journey = new Journey(index => logs.select(index));
 
@@ -42,7 +46,23 @@ connectSettings(paused => model.pause(paused));
 model.addEventListener('change', requestDraw);
 model.addEventListener('frame', ({detail}) => messages.add(detail));
 model.addEventListener('event', ({detail}) => events.add(detail));
-model.addEventListener('event', ({detail}) => incidents.refreshAfter(detail));
 
-const streams = new Streams(model, new LoginForm(() => streams.start()));
-streams.start();
+const login = new LoginForm();
+new RaftStream(model, login);
+new Health(login);
+new Incidents(new Charts());
+new Space();
+new Clients();
+
+const tree = new Tree();
+const panel = new KeyPanel(new Editor(key => {
+    location.hash = keyLink(key);
+    viewChanged();
+}));
+
+connectTabs((tab, path, isPrefix) => {
+    if (tab === 'keys') {
+        tree.reveal(path, isPrefix);
+        panel.select(isPrefix ? '' : path);
+    }
+});

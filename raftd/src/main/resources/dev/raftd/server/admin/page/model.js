@@ -12,10 +12,7 @@ export const ROLES = {
     StateLeader: 'leader',
 };
 
-/**
- * One member. Its link is the state of the connection from this page: 'connecting', 'live', 'silent', 'lost', 'blocked' by the browser, or
- * 'elsewhere' if the page is not at a member's client URL.
- */
+/** One member. Its link is the state of its frames: 'connecting', 'live', 'silent', 'lost', or 'unrelayed' if it answers without frames. */
 export class Member {
     link = 'connecting';
     status = null;
@@ -29,6 +26,10 @@ export class Member {
 
     get isLive() {
         return this.link === 'live';
+    }
+
+    get isAway() {
+        return this.link === 'lost' || this.link === 'silent';
     }
 
     get role() {
@@ -84,10 +85,7 @@ export class Member {
     }
 }
 
-/**
- * Dispatches 'members' when the membership or a client URL changes, 'frame' for each frame, 'event' for the list of events, and 'change' when
- * the page has to be redrawn.
- */
+/** Dispatches 'frame' for each frame, 'event' for the list of events, and 'change' when the page has to be redrawn. */
 export class Model extends EventTarget {
     members = new Map();
     selfId = null;
@@ -136,11 +134,6 @@ export class Model extends EventTarget {
         this.#emit('change');
     }
 
-    /** Whether this page was opened at the client URL of the member that serves it. */
-    get isAtClientUrl() {
-        return this.members.get(this.selfId)?.url === location.origin;
-    }
-
     #member(id) {
         if (!this.members.has(id)) {
             this.members.set(id, new Member(id));
@@ -149,7 +142,7 @@ export class Model extends EventTarget {
     }
 
     #connected(member) {
-        if (member.link === 'lost' || member.link === 'silent') {
+        if (member.isAway) {
             this.#event('link', `Member ${member.id} is connected again`);
             member.status = member.link === 'lost' ? null : member.status;
         }
@@ -164,45 +157,26 @@ export class Model extends EventTarget {
         }
         this.#appliedIndex = applied;
         const ids = new Set(frame.members.map(m => m.id));
-        let isChanged = false;
         for (const id of [...this.members.keys()].filter(known => !ids.has(known) && known !== this.selfId)) {
             this.members.delete(id);
-            isChanged = true;
         }
-        for (const {id, clientUrl, learner} of frame.members) {
-            const member = this.#member(id);
-            const url = clientUrl ? new URL(clientUrl).origin : null;
-            isChanged ||= member.url !== url;
-            member.url = url;
-            member.learner = learner;
+        for (const {id, learner} of frame.members) {
+            this.#member(id).learner = learner;
         }
-        if (isChanged) {
-            this.members = new Map([...this.members].sort(([a], [b]) => a - b));
-            this.#emit('members');
-        }
+        this.members = new Map([...this.members].sort(([a], [b]) => a - b));
     }
 
-    lost(id) {
+    /** @param answered whether the member responds, but without frames */
+    lost(id, answered = false) {
         const member = this.members.get(id);
-        if (!member || member.link === 'lost') {
+        const link = answered ? 'unrelayed' : 'lost';
+        if (!member || member.link === link || this.isPaused) {
             return;
         }
-        member.link = 'lost';
+        member.link = link;
         member.lostAt = performance.now();
-        this.#event('link', `Member ${id} is not reachable from this browser`);
+        this.#event('link', `Member ${id} ${answered ? 'sends no live view' : 'is not reachable'}`);
         this.#findLeader(null);
-        this.#emit('change');
-    }
-
-    /** Shows only the member that serves this page, because the others reject requests from this address. */
-    showOwnOnly() {
-        for (const member of this.members.values()) {
-            member.link = member.id === this.selfId ? member.link : 'elsewhere';
-        }
-    }
-
-    blocked(id) {
-        this.#member(id).link = 'blocked';
         this.#emit('change');
     }
 

@@ -1,10 +1,10 @@
-// One event stream per member. A broken stream is opened again after a growing delay. While the page is hidden, all streams are closed.
+// Event streams. A broken stream is opened again after a growing delay.
 
+import {byId} from './dom.js';
 import {refusalIn, request} from './login.js';
 
 const RETRY_MILLIS_MIN = 500;
 const RETRY_MILLIS_MAX = 4000;
-const NEW_PAGE_MILLIS = 30_000;
 
 /** Reads server-sent events. EventSource cannot be used, because it cannot send a token. */
 async function* events(response) {
@@ -20,14 +20,14 @@ async function* events(response) {
     }
 }
 
-class Stream {
+export class Stream {
     #connection = null;
     #retryMillis = RETRY_MILLIS_MIN;
     #timer = 0;
 
-    /** @param handlers functions to call: frame(frame), dropped(count), lost() and refused(problem) */
-    constructor(url, handlers) {
-        this.url = url;
+    /** @param handlers functions to call: event(name, data), lost() and refused(problem) */
+    constructor(path, handlers) {
+        this.path = path;
         this.handlers = handlers;
     }
 
@@ -41,7 +41,7 @@ class Stream {
     async #follow(signal) {
         let refusal = null;
         try {
-            const response = await request(`${this.url}/v1/live`, signal);
+            const response = await request(this.path, signal, null, 'text/event-stream');
             refusal = await refusalIn(response);
             if (response.ok) {
                 await this.#read(response, signal);
@@ -73,11 +73,9 @@ class Stream {
     /** An error in a view must not look like a lost connection. */
     #dispatch({name, data}) {
         try {
-            if (name === 'frame') {
+            if (data !== undefined) {
                 this.#retryMillis = RETRY_MILLIS_MIN;
-                this.handlers.frame(JSON.parse(data));
-            } else if (name === 'dropped') {
-                this.handlers.dropped(JSON.parse(data).frames);
+                this.handlers.event(name, JSON.parse(data));
             }
         } catch (error) {
             reportError(error);
@@ -91,94 +89,52 @@ class Stream {
     }
 }
 
-/** The streams of all members. The member that serves the page reports the URLs of the others. */
-export class Streams {
+/** The frames of all members, which the member that serves the page relays. The stream is open only while the Raft tab is displayed. */
+export class RaftStream {
+    #view = byId('raft-view');
     #model;
     #login;
-    #isRefused = false;
-    #own;
-    #others = new Map();
+    #stream;
 
     constructor(model, login) {
         this.#model = model;
         this.#login = login;
-        this.#own = new Stream('', {
-            frame: frame => this.#model.update(frame, true),
-            dropped: frames => this.#model.dropped(this.#model.selfId, frames),
-            lost: () => this.#model.lost(this.#model.selfId),
-            refused: problem => {
-                this.#isRefused = true;
-                this.#all().forEach(stream => stream.close());
-                login.require(problem);
-            },
+        this.#stream = new Stream('/v1/live?cluster=true', {
+            event: (name, data) => this.#received(name, data),
+            lost: () => model.lost(model.selfId),
+            refused: problem => this.#refused(problem),
         });
-        model.addEventListener('members', () => this.#followMembers());
-        document.addEventListener('visibilitychange', () => {
-            this.#model.resetSilence();
-            this.#all().forEach(stream => document.hidden || this.#isRefused ? stream.close() : stream.open());
-        });
-        document.addEventListener('securitypolicyviolation', event => this.#blocked(event.blockedURI));
+        for (const name of ['visibilitychange', 'viewchange']) {
+            document.addEventListener(name, () => this.#follow());
+        }
     }
 
-    /** Opens all streams, or opens them again with a new token. */
-    start() {
-        this.#isRefused = false;
+    #follow() {
         this.#model.resetSilence();
-        for (const stream of this.#all()) {
-            stream.close();
-            stream.open();
+        this.#stream.close();
+        this.#view.classList.remove('needs-root');
+        this.#login.withdraw();
+        if (!document.hidden && this.#view.checkVisibility()) {
+            this.#stream.open();
         }
     }
 
-    #all() {
-        return [this.#own, ...this.#others.values()];
-    }
-
-    /** Opens and closes streams when the members change. Members only accept streams from pages at a member's client URL. */
-    #followMembers() {
-        if (!this.#model.isAtClientUrl) {
-            this.#model.showOwnOnly();
-            return;
-        }
-        for (const [id, stream] of this.#others) {
-            if (this.#model.members.get(id)?.url !== stream.url) {
-                stream.close();
-                this.#others.delete(id);
-            }
-        }
-        for (const {id, url} of this.#model.members.values()) {
-            if (url && id !== this.#model.selfId && !this.#others.has(id)) {
-                this.#add(id, url);
-            }
+    #received(name, data) {
+        if (name === 'frame' || name === 'relayed') {
+            this.#model.update(data, name === 'frame');
+        } else if (name === 'lost') {
+            this.#model.lost(data.member, data.answered);
+        } else if (name === 'dropped') {
+            this.#model.dropped(this.#model.selfId, data.frames);
         }
     }
 
-    #add(id, url) {
-        const stream = new Stream(url, {
-            frame: frame => this.#model.update(frame, false),
-            dropped: frames => this.#model.dropped(id, frames),
-            lost: () => this.#model.lost(id),
-            refused: problem => this.#login.suggest(id, problem),
-        });
-        this.#others.set(id, stream);
-        if (!document.hidden) {
-            stream.open();
-        }
-    }
-
-    /**
-     * The page can only connect to members that were known when it was loaded. If that was recently, as in a cluster that has just started,
-     * the page reloads itself. Later, the user decides, because reloading clears the events.
-     */
-    #blocked(uri) {
-        if (performance.now() < NEW_PAGE_MILLIS) {
-            location.reload();
-        }
-        for (const [id, stream] of this.#others) {
-            if (uri.startsWith(stream.url)) {
-                stream.close();
-                this.#model.blocked(id);
-            }
+    #refused(problem) {
+        if (problem.code === 'unauthenticated') {
+            this.#login.require();
+        } else {
+            this.#view.classList.add('needs-root');
+            this.#login.suggest(`Refused: ${problem.detail}. This tab shows the log, which contains all keys and values.`);
         }
     }
 }

@@ -1,0 +1,88 @@
+package dev.raftd.server.admin;
+
+import com.fasterxml.jackson.databind.ObjectWriter;
+import dev.raftd.api.Bytes;
+import dev.raftd.api.KeyPrefixes;
+import dev.raftd.api.TreeResponse;
+import dev.raftd.api.TreeResponse.TreeEntry;
+import dev.raftd.server.gate.Gate;
+import dev.raftd.server.gate.KeyView;
+import dev.raftd.server.http.BadRequestException;
+import dev.raftd.server.http.ClientRequest;
+import dev.raftd.server.http.Exchange;
+import dev.raftd.server.http.JsonBodies;
+import dev.raftd.server.http.Query;
+import dev.raftd.server.kv.KeyRange;
+import dev.raftd.server.kv.RangeQuery;
+import dev.raftd.server.net.HttpConfig;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Lists one level of the keys, like a directory. It skips the keys inside each folder, so the cost depends only on the number of entries.
+final class TreeEndpoint {
+    private final ObjectWriter writer = JsonBodies.writer(TreeResponse.class);
+    private final Gate gate;
+    private final int entriesMax;
+    private final long bytesMax;
+
+    TreeEndpoint(Gate gate, HttpConfig.HttpLimits limits) {
+        this.gate = gate;
+        entriesMax = limits.counts().items().rangeKeysMax();
+        bytesMax = limits.sizes().rangeBytesMax();
+    }
+
+    void list(ClientRequest request, Exchange exchange) throws BadRequestException {
+        Query query = request.query("prefix", "from", "limit", "serializable");
+        Bytes prefix = Objects.requireNonNullElse(query.bytes("prefix"), Bytes.EMPTY);
+        KeyRange all = KeyRange.prefix(prefix);
+        Bytes from = Objects.requireNonNullElse(query.bytes("from"), all.from());
+        if (!all.contains(from)) {
+            throw query.invalidValue("from", "a key that starts with the prefix");
+        }
+        int limit = query.limit("limit", entriesMax, entriesMax);
+        gate.keys().read(exchange.caller(), all, query.flag("serializable"),
+                exchange.reply((KeyView store) -> exchange.respond(JsonBodies.MEDIA_TYPE, store.holding(out -> {
+                    out.pace();
+                    writer.writeValue(out, list(store, prefix, from, limit));
+                }))));
+    }
+
+    private TreeResponse list(KeyView store, Bytes prefix, Bytes from, int limit) {
+        KeyRange all = KeyRange.prefix(prefix);
+        List<TreeEntry> entries = new ArrayList<>();
+        long bytes = 0;
+        Bytes key = firstKey(store, all, from);
+        while (key != null && entries.size() < limit && bytes < bytesMax) {
+            Bytes folder = folder(prefix, key);
+            KeyRange covered = folder == null ? KeyRange.of(key) : KeyRange.prefix(folder);
+            entries.add(folder == null
+                    ? new TreeEntry(key, false, 1)
+                    : new TreeEntry(folder, true, store.range(RangeQuery.of(covered).countOnly()).count()));
+            bytes += key.size();
+            key = firstKey(store, all, covered.to());
+        }
+        return new TreeResponse(store.revision(), entries, key);
+    }
+
+    private static @Nullable Bytes firstKey(KeyView store, KeyRange all, Bytes from) {
+        List<Bytes> found = new ArrayList<>(1);
+        if (all.contains(from)) {
+            store.scan(RangeQuery.of(new KeyRange(from, all.to())).keysOnly().limit(1)).forEach(version -> found.add(version.key()));
+        }
+        return found.isEmpty() ? null : found.getFirst();
+    }
+
+    /// Null if the key is directly under the prefix. As in [KeyPrefixes], a leading separator does not end a folder.
+    private static @Nullable Bytes folder(Bytes prefix, Bytes key) {
+        byte[] bytes = key.array();
+        for (int i = Math.max(1, prefix.size()); i < bytes.length; i++) {
+            if (KeyPrefixes.isSeparator(bytes[i])) {
+                return Bytes.of(Arrays.copyOf(bytes, i + 1));
+            }
+        }
+        return null;
+    }
+}
