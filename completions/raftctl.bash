@@ -158,6 +158,7 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} get" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} del" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} ls" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} du" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} watch" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} txn" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} lease" ];    then _picocli_raftctl; return $?; fi
@@ -172,6 +173,7 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} endpoint" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} why" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} watch-health" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} clients" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bundle" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} top" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} members" ];    then _picocli_raftctl; return $?; fi
@@ -242,163 +244,167 @@ function _complete_raftctl() {
   local cmds1=(get)
   local cmds2=(del)
   local cmds3=(ls)
-  local cmds4=(watch)
-  local cmds5=(txn)
-  local cmds6=(lease)
-  local cmds7=(lock)
-  local cmds8=(elect)
-  local cmds9=(history)
-  local cmds10=(revert)
-  local cmds11=(compact)
-  local cmds12=(export)
-  local cmds13=(import)
-  local cmds14=(status)
-  local cmds15=(endpoint)
-  local cmds16=(why)
-  local cmds17=(watch-health)
-  local cmds18=(bundle)
-  local cmds19=(top)
-  local cmds20=(members)
-  local cmds21=(transfer)
-  local cmds22=(user)
-  local cmds23=(role)
-  local cmds24=(auth)
-  local cmds25=(log)
-  local cmds26=(ready)
-  local cmds27=(record)
-  local cmds28=(replay)
-  local cmds29=(journey)
-  local cmds30=(snapshot)
-  local cmds31=(backup)
-  local cmds32=(bench)
-  local cmds33=(lab)
-  local cmds34=(dev)
-  local cmds35=(shell)
-  local cmds36=(completion)
-  local cmds37=(version)
-  local cmds38=(help)
-  local cmds39=(lease grant)
-  local cmds40=(lease keep-alive)
-  local cmds41=(lease keepalive)
-  local cmds42=(lease renew)
-  local cmds43=(lease ttl)
-  local cmds44=(lease timetolive)
-  local cmds45=(lease inspect)
-  local cmds46=(lease revoke)
-  local cmds47=(lease list)
-  local cmds48=(endpoint health)
-  local cmds49=(endpoint status)
-  local cmds50=(bundle open)
-  local cmds51=(members list)
-  local cmds52=(members add)
-  local cmds53=(members replace)
-  local cmds54=(members promote)
-  local cmds55=(members remove)
-  local cmds56=(members shrink)
-  local cmds57=(user add)
-  local cmds58=(user delete)
-  local cmds59=(user get)
-  local cmds60=(user list)
-  local cmds61=(user passwd)
-  local cmds62=(user grant-role)
-  local cmds63=(user revoke-role)
-  local cmds64=(role add)
-  local cmds65=(role delete)
-  local cmds66=(role get)
-  local cmds67=(role list)
-  local cmds68=(role grant-permission)
-  local cmds69=(role revoke-permission)
-  local cmds70=(auth enable)
-  local cmds71=(auth disable)
-  local cmds72=(auth status)
-  local cmds73=(record save)
-  local cmds74=(snapshot save)
-  local cmds75=(snapshot status)
-  local cmds76=(backup list)
-  local cmds77=(backup verify)
-  local cmds78=(bench put)
-  local cmds79=(bench get)
-  local cmds80=(lab run)
-  local cmds81=(lab learn)
+  local cmds4=(du)
+  local cmds5=(watch)
+  local cmds6=(txn)
+  local cmds7=(lease)
+  local cmds8=(lock)
+  local cmds9=(elect)
+  local cmds10=(history)
+  local cmds11=(revert)
+  local cmds12=(compact)
+  local cmds13=(export)
+  local cmds14=(import)
+  local cmds15=(status)
+  local cmds16=(endpoint)
+  local cmds17=(why)
+  local cmds18=(watch-health)
+  local cmds19=(clients)
+  local cmds20=(bundle)
+  local cmds21=(top)
+  local cmds22=(members)
+  local cmds23=(transfer)
+  local cmds24=(user)
+  local cmds25=(role)
+  local cmds26=(auth)
+  local cmds27=(log)
+  local cmds28=(ready)
+  local cmds29=(record)
+  local cmds30=(replay)
+  local cmds31=(journey)
+  local cmds32=(snapshot)
+  local cmds33=(backup)
+  local cmds34=(bench)
+  local cmds35=(lab)
+  local cmds36=(dev)
+  local cmds37=(shell)
+  local cmds38=(completion)
+  local cmds39=(version)
+  local cmds40=(help)
+  local cmds41=(lease grant)
+  local cmds42=(lease keep-alive)
+  local cmds43=(lease keepalive)
+  local cmds44=(lease renew)
+  local cmds45=(lease ttl)
+  local cmds46=(lease timetolive)
+  local cmds47=(lease inspect)
+  local cmds48=(lease revoke)
+  local cmds49=(lease list)
+  local cmds50=(endpoint health)
+  local cmds51=(endpoint status)
+  local cmds52=(bundle open)
+  local cmds53=(members list)
+  local cmds54=(members add)
+  local cmds55=(members replace)
+  local cmds56=(members promote)
+  local cmds57=(members remove)
+  local cmds58=(members shrink)
+  local cmds59=(user add)
+  local cmds60=(user delete)
+  local cmds61=(user get)
+  local cmds62=(user list)
+  local cmds63=(user passwd)
+  local cmds64=(user grant-role)
+  local cmds65=(user revoke-role)
+  local cmds66=(role add)
+  local cmds67=(role delete)
+  local cmds68=(role get)
+  local cmds69=(role list)
+  local cmds70=(role grant-permission)
+  local cmds71=(role revoke-permission)
+  local cmds72=(auth enable)
+  local cmds73=(auth disable)
+  local cmds74=(auth status)
+  local cmds75=(record save)
+  local cmds76=(snapshot save)
+  local cmds77=(snapshot status)
+  local cmds78=(backup list)
+  local cmds79=(backup verify)
+  local cmds80=(bench put)
+  local cmds81=(bench get)
+  local cmds82=(lab run)
+  local cmds83=(lab learn)
 
-  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
-  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_raftctl_lab_run; return $?; fi
-  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_raftctl_bench_get; return $?; fi
-  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_raftctl_bench_put; return $?; fi
-  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_raftctl_backup_verify; return $?; fi
-  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_raftctl_backup_list; return $?; fi
-  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_raftctl_snapshot_status; return $?; fi
-  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_raftctl_snapshot_save; return $?; fi
-  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_raftctl_record_save; return $?; fi
-  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_raftctl_auth_status; return $?; fi
-  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_raftctl_auth_disable; return $?; fi
-  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_raftctl_auth_enable; return $?; fi
-  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_raftctl_role_revokepermission; return $?; fi
-  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_raftctl_role_grantpermission; return $?; fi
-  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_raftctl_role_list; return $?; fi
-  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_raftctl_role_get; return $?; fi
-  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_raftctl_role_delete; return $?; fi
-  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_raftctl_role_add; return $?; fi
-  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_raftctl_user_revokerole; return $?; fi
-  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_raftctl_user_grantrole; return $?; fi
-  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_raftctl_user_passwd; return $?; fi
-  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_raftctl_user_list; return $?; fi
-  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_raftctl_user_get; return $?; fi
-  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_raftctl_user_delete; return $?; fi
-  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_raftctl_user_add; return $?; fi
-  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_raftctl_members_shrink; return $?; fi
-  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_raftctl_members_remove; return $?; fi
-  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_raftctl_members_promote; return $?; fi
-  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_raftctl_members_replace; return $?; fi
-  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_raftctl_members_add; return $?; fi
-  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_raftctl_members_list; return $?; fi
-  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_raftctl_bundle_open; return $?; fi
-  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_raftctl_endpoint_status; return $?; fi
-  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_raftctl_endpoint_health; return $?; fi
-  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_lease_list; return $?; fi
-  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_lease_revoke; return $?; fi
-  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_lease_inspect; return $?; fi
-  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_lease_timetolive; return $?; fi
-  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_lease_ttl; return $?; fi
-  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_lease_renew; return $?; fi
-  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
-  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
-  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_raftctl_lease_grant; return $?; fi
-  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_help; return $?; fi
-  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_version; return $?; fi
-  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_completion; return $?; fi
-  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_raftctl_shell; return $?; fi
-  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_raftctl_dev; return $?; fi
-  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_raftctl_lab; return $?; fi
-  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_raftctl_bench; return $?; fi
-  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_raftctl_backup; return $?; fi
-  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_raftctl_snapshot; return $?; fi
-  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_raftctl_journey; return $?; fi
-  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_raftctl_replay; return $?; fi
-  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_raftctl_record; return $?; fi
-  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_raftctl_ready; return $?; fi
-  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_raftctl_log; return $?; fi
-  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftctl_auth; return $?; fi
-  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftctl_role; return $?; fi
-  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftctl_user; return $?; fi
-  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftctl_transfer; return $?; fi
-  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftctl_members; return $?; fi
-  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftctl_top; return $?; fi
-  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftctl_bundle; return $?; fi
-  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftctl_watchhealth; return $?; fi
-  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftctl_why; return $?; fi
-  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftctl_endpoint; return $?; fi
-  if CompWordsContainsArray "${cmds14[@]}"; then _picocli_raftctl_status; return $?; fi
-  if CompWordsContainsArray "${cmds13[@]}"; then _picocli_raftctl_import; return $?; fi
-  if CompWordsContainsArray "${cmds12[@]}"; then _picocli_raftctl_export; return $?; fi
-  if CompWordsContainsArray "${cmds11[@]}"; then _picocli_raftctl_compact; return $?; fi
-  if CompWordsContainsArray "${cmds10[@]}"; then _picocli_raftctl_revert; return $?; fi
-  if CompWordsContainsArray "${cmds9[@]}"; then _picocli_raftctl_history; return $?; fi
-  if CompWordsContainsArray "${cmds8[@]}"; then _picocli_raftctl_elect; return $?; fi
-  if CompWordsContainsArray "${cmds7[@]}"; then _picocli_raftctl_lock; return $?; fi
-  if CompWordsContainsArray "${cmds6[@]}"; then _picocli_raftctl_lease; return $?; fi
-  if CompWordsContainsArray "${cmds5[@]}"; then _picocli_raftctl_txn; return $?; fi
-  if CompWordsContainsArray "${cmds4[@]}"; then _picocli_raftctl_watch; return $?; fi
+  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
+  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_raftctl_lab_run; return $?; fi
+  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_raftctl_bench_get; return $?; fi
+  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_raftctl_bench_put; return $?; fi
+  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_raftctl_backup_verify; return $?; fi
+  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_raftctl_backup_list; return $?; fi
+  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_raftctl_snapshot_status; return $?; fi
+  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_raftctl_snapshot_save; return $?; fi
+  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_raftctl_record_save; return $?; fi
+  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_raftctl_auth_status; return $?; fi
+  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_raftctl_auth_disable; return $?; fi
+  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_raftctl_auth_enable; return $?; fi
+  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_raftctl_role_revokepermission; return $?; fi
+  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_raftctl_role_grantpermission; return $?; fi
+  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_raftctl_role_list; return $?; fi
+  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_raftctl_role_get; return $?; fi
+  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_raftctl_role_delete; return $?; fi
+  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_raftctl_role_add; return $?; fi
+  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_raftctl_user_revokerole; return $?; fi
+  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_raftctl_user_grantrole; return $?; fi
+  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_raftctl_user_passwd; return $?; fi
+  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_raftctl_user_list; return $?; fi
+  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_raftctl_user_get; return $?; fi
+  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_raftctl_user_delete; return $?; fi
+  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_raftctl_user_add; return $?; fi
+  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_raftctl_members_shrink; return $?; fi
+  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_raftctl_members_remove; return $?; fi
+  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_raftctl_members_promote; return $?; fi
+  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_raftctl_members_replace; return $?; fi
+  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_raftctl_members_add; return $?; fi
+  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_raftctl_members_list; return $?; fi
+  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_raftctl_bundle_open; return $?; fi
+  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_raftctl_endpoint_status; return $?; fi
+  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_raftctl_endpoint_health; return $?; fi
+  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_raftctl_lease_list; return $?; fi
+  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_raftctl_lease_revoke; return $?; fi
+  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_lease_inspect; return $?; fi
+  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_lease_timetolive; return $?; fi
+  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_lease_ttl; return $?; fi
+  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_lease_renew; return $?; fi
+  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
+  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
+  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_lease_grant; return $?; fi
+  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_help; return $?; fi
+  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_raftctl_version; return $?; fi
+  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_completion; return $?; fi
+  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_shell; return $?; fi
+  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_dev; return $?; fi
+  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_raftctl_lab; return $?; fi
+  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_raftctl_bench; return $?; fi
+  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_raftctl_backup; return $?; fi
+  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_raftctl_snapshot; return $?; fi
+  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_raftctl_journey; return $?; fi
+  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_raftctl_replay; return $?; fi
+  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_raftctl_record; return $?; fi
+  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_raftctl_ready; return $?; fi
+  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_raftctl_log; return $?; fi
+  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_raftctl_auth; return $?; fi
+  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_raftctl_role; return $?; fi
+  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftctl_user; return $?; fi
+  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftctl_transfer; return $?; fi
+  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftctl_members; return $?; fi
+  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftctl_top; return $?; fi
+  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftctl_bundle; return $?; fi
+  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftctl_clients; return $?; fi
+  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftctl_watchhealth; return $?; fi
+  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftctl_why; return $?; fi
+  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftctl_endpoint; return $?; fi
+  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftctl_status; return $?; fi
+  if CompWordsContainsArray "${cmds14[@]}"; then _picocli_raftctl_import; return $?; fi
+  if CompWordsContainsArray "${cmds13[@]}"; then _picocli_raftctl_export; return $?; fi
+  if CompWordsContainsArray "${cmds12[@]}"; then _picocli_raftctl_compact; return $?; fi
+  if CompWordsContainsArray "${cmds11[@]}"; then _picocli_raftctl_revert; return $?; fi
+  if CompWordsContainsArray "${cmds10[@]}"; then _picocli_raftctl_history; return $?; fi
+  if CompWordsContainsArray "${cmds9[@]}"; then _picocli_raftctl_elect; return $?; fi
+  if CompWordsContainsArray "${cmds8[@]}"; then _picocli_raftctl_lock; return $?; fi
+  if CompWordsContainsArray "${cmds7[@]}"; then _picocli_raftctl_lease; return $?; fi
+  if CompWordsContainsArray "${cmds6[@]}"; then _picocli_raftctl_txn; return $?; fi
+  if CompWordsContainsArray "${cmds5[@]}"; then _picocli_raftctl_watch; return $?; fi
+  if CompWordsContainsArray "${cmds4[@]}"; then _picocli_raftctl_du; return $?; fi
   if CompWordsContainsArray "${cmds3[@]}"; then _picocli_raftctl_ls; return $?; fi
   if CompWordsContainsArray "${cmds2[@]}"; then _picocli_raftctl_del; return $?; fi
   if CompWordsContainsArray "${cmds1[@]}"; then _picocli_raftctl_get; return $?; fi
@@ -414,7 +420,7 @@ function _picocli_raftctl() {
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
-  local commands="put get del ls watch txn lease lock elect history revert compact export import status endpoint why watch-health bundle top members transfer user role auth log ready record replay journey snapshot backup bench lab dev shell completion version help"
+  local commands="put get del ls du watch txn lease lock elect history revert compact export import status endpoint why watch-health clients bundle top members transfer user role auth log ready record replay journey snapshot backup bench lab dev shell completion version help"
   local flag_opts="'--insecure-skip-tls-verify' '-V' '--version' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
@@ -541,7 +547,7 @@ function _picocli_raftctl_get() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--from-key' '--print-value-only' '--prefix' '--keys-only' '--count' '--count-only' '--serializable' '--raw' '--insecure-skip-tls-verify' '-h' '--help'"
+  local flag_opts="'--from-key' '--print-value-only' '--prefix' '--keys-only' '--count' '--count-only' '--serializable' '--raw' '--describe' '--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--sort-by' '--order' '--consistency' '--limit' '--rev' '--revision' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
@@ -673,7 +679,7 @@ function _picocli_raftctl_ls() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--serializable' '--insecure-skip-tls-verify' '-h' '--help'"
+  local flag_opts="'--serializable' '--describe' '--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--limit' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
@@ -726,6 +732,69 @@ function _picocli_raftctl_ls() {
   fi
 }
 
+# Generates completions for the options and subcommands of the `du` subcommand.
+function _picocli_raftctl_du() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--depth' '--limit' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--depth')
+      return
+      ;;
+    '--limit')
+      return
+      ;;
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
 # Generates completions for the options and subcommands of the `watch` subcommand.
 function _picocli_raftctl_watch() {
   # Get completion data
@@ -733,7 +802,7 @@ function _picocli_raftctl_watch() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--prefix' '--initial' '--prev' '--prev-kv' '--insecure-skip-tls-verify' '-h' '--help'"
+  local flag_opts="'--prefix' '--initial' '--prev' '--prev-kv' '--describe' '--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--end' '--from' '--rev' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
@@ -1036,7 +1105,7 @@ function _picocli_raftctl_history() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
+  local flag_opts="'--describe' '--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
@@ -1451,9 +1520,9 @@ function _picocli_raftctl_why() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--read' '--follow' '--watches' '--insecure-skip-tls-verify' '-h' '--help'"
+  local flag_opts="'--read' '--check' '--follow' '--watches' '--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--since' '--lock' '--lease' '--explain' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
-  local CODE_option_args=("majority_lost" "joint_configuration" "quorum_lost" "isolated" "partition" "repair_waiting" "peers_differ" "wrong_cluster" "removed" "lost_data" "handshake_refused" "tls_failed" "state_differs" "exited" "disk_full" "paused" "apply_stuck" "disk_stalled" "mailbox_full" "term_too_old" "peer_port_silent" "one_way" "unreachable" "timing_differs" "transfer_in_progress" "store_full" "alarm" "memory_short" "cpu_starved" "slow_network" "log_writer_queue" "too_many_writes" "crash_loop" "link_unstable" "leader_unstable" "snapshot_pending" "probing" "window_full" "send_queue_full" "uncommitted_limit" "apply_behind" "behind" "slow_reads" "client_port_silent" "backup_behind" "certificate_expiring" "client_refused" "not_a_voter" "log_too_old" "split_vote" "pre_vote_rejected" "change_unapplied" "lease_held" "election_running" "read_unconfirmed" "read_before_commit" "read_waits_for_apply" "in_flight" "overwritten" "compacted" "not_there" "nothing_waits") # --explain values
+  local CODE_option_args=("majority_lost" "joint_configuration" "quorum_lost" "isolated" "partition" "repair_waiting" "peers_differ" "wrong_cluster" "removed" "lost_data" "handshake_refused" "tls_failed" "state_differs" "exited" "disk_full" "descriptors_short" "paused" "apply_stuck" "disk_stalled" "mailbox_full" "term_too_old" "large_packets_lost" "peer_port_silent" "one_way" "unreachable" "timing_differs" "transfer_in_progress" "store_full" "alarm" "store_filling" "write_flood" "heavy_reads" "watch_leak" "lease_leak" "leases_expired" "hot_key" "requests_refused" "memory_short" "cpu_starved" "slow_network" "log_writer_queue" "too_many_writes" "crash_loop" "link_unstable" "leader_unstable" "snapshot_pending" "probing" "window_full" "send_queue_full" "uncommitted_limit" "apply_behind" "behind" "slow_reads" "client_port_silent" "backup_behind" "certificate_expiring" "client_refused" "not_a_voter" "log_too_old" "split_vote" "pre_vote_rejected" "change_unapplied" "lease_held" "election_running" "read_unconfirmed" "read_before_commit" "read_waits_for_apply" "in_flight" "overwritten" "compacted" "not_there" "nothing_waits") # --explain values
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
@@ -1573,6 +1642,69 @@ function _picocli_raftctl_watchhealth() {
   fi
 }
 
+# Generates completions for the options and subcommands of the `clients` subcommand.
+function _picocli_raftctl_clients() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--prefixes' '--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--window' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local PERIOD_option_args=("minute" "hour") # --window values
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--window')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${PERIOD_option_args[@]}" ) )
+      return $?
+      ;;
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
 # Generates completions for the options and subcommands of the `bundle` subcommand.
 function _picocli_raftctl_bundle() {
   # Get completion data
@@ -1580,7 +1712,7 @@ function _picocli_raftctl_bundle() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands="open"
-  local flag_opts="'--with-values' '--insecure-skip-tls-verify' '-h' '--help'"
+  local flag_opts="'--with-prefixes' '--with-values' '--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
@@ -1645,7 +1777,8 @@ function _picocli_raftctl_top() {
 
   local commands=""
   local flag_opts="'--once' '--ascii' '--insecure-skip-tls-verify' '-h' '--help'"
-  local arg_opts="'--interval' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local arg_opts="'--interval' '--view' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local VIEW_option_args=("members" "clients" "prefixes" "space") # --view values
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
@@ -1654,6 +1787,11 @@ function _picocli_raftctl_top() {
   case ${prev_word} in
     '--interval')
       return
+      ;;
+    '--view')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${VIEW_option_args[@]}" ) )
+      return $?
       ;;
     '--cacert')
       return
@@ -3504,7 +3642,7 @@ function _picocli_raftctl_bundle_open() {
       return
       ;;
   esac
-  local QUESTION_pos_param_args=("why" "status" "incidents" "journey" "replay") # 1-1 values
+  local QUESTION_pos_param_args=("why" "status" "incidents" "journey" "replay" "clients" "du") # 1-1 values
 
   if [[ "${curr_word}" == -* ]]; then
     COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.raftd.MemberIds;
 import dev.raftd.api.ApiJson;
+import dev.raftd.api.Bytes;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.IncidentsResponse;
 import dev.raftd.api.Journey;
@@ -40,16 +41,20 @@ import picocli.CommandLine.Parameters;
 @Command(name = "bundle", description = {
         "Saves diagnostic data from all members to a zip file, for example for a bug report.",
         "The file contains the data for 'why', 'status', 'journey' and 'replay', the last day's incidents, and each member's metrics, "
-                + "log and configuration. It contains keys and values only with --with-values.",
+                + "log and configuration. It contains key prefixes only with --with-prefixes, and values only with --with-values.",
         "'-o FILE' also works, unless FILE is 'table' or 'json'."})
 final class BundleCommand implements Callable<Integer>, Configured {
     static final String EVIDENCE = "evidence.json";
     static final String INCIDENTS = "incidents.json";
     static final String JOURNEY = "journey.json";
+    static final String CLIENTS = "clients.json";
+    static final String SPACE = "space.json";
     /// Prefix of a member's directory in the zip file; the member's id follows.
     static final String MEMBER = "member-";
     static final String RECORDING = "recording.rec";
     private static final Duration INCIDENTS_PERIOD = Duration.ofDays(1);
+    private static final int SPACE_DEPTH = 3;
+    private static final int SPACE_CHILDREN_MAX = 10;
 
     private final Invocation invocation;
     private final List<String> skipped = new ArrayList<>();
@@ -57,7 +62,12 @@ final class BundleCommand implements Callable<Integer>, Configured {
     @Parameters(index = "0", arity = "0..1", paramLabel = "FILE", description = "File to write.")
     private @Nullable Path file;
 
-    @Option(names = "--with-values", description = "Include keys and values, in the recordings and in the journey of the newest write.")
+    @Option(names = "--with-prefixes", description = "Include key prefixes and hot keys in the diagnosis and the incidents, "
+            + "and add the data for 'clients' and 'du'.")
+    private boolean withPrefixes;
+
+    @Option(names = "--with-values", description = "Include keys and values, in the recordings and in the journey of the newest write. "
+            + "Implies --with-prefixes.")
     private boolean withValues;
 
     /// @param members number of members that responded
@@ -88,13 +98,14 @@ final class BundleCommand implements Callable<Integer>, Configured {
             throw CommandException.usage("usage", "no file was given", "run 'raftctl bundle FILE'");
         }
         skipped.clear();
-        Cluster cluster = invocation.cluster();
+        boolean includesPrefixes = withPrefixes || withValues;
+        Cluster cluster = includesPrefixes ? invocation.cluster() : invocation.cluster().hidingKeys();
         ClusterSurvey members = new ClusterSurvey(cluster, 0);
         ClusterEvidence survey = members.collect();
         List<IncidentsResponse> incidents = IncidentSurvey.collect(cluster, survey, Instant.now().minus(INCIDENTS_PERIOD).toEpochMilli());
         try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
                 ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(out))) {
-            add(zip, EVIDENCE, json(withValues ? survey : withoutKeys(survey)));
+            add(zip, EVIDENCE, json(includesPrefixes ? survey : withoutKeys(survey)));
             add(zip, INCIDENTS, json(incidents));
             for (Evidence evidence : survey.evidence()) {
                 Endpoint endpoint = members.endpointOf(evidence);
@@ -105,6 +116,10 @@ final class BundleCommand implements Callable<Integer>, Configured {
                 }
             }
             addJourney(zip, cluster);
+            if (includesPrefixes) {
+                add(zip, CLIENTS, cluster, any -> json(any.clients("hour")));
+                add(zip, SPACE, cluster, any -> json(any.space(Bytes.EMPTY, SPACE_DEPTH, SPACE_CHILDREN_MAX)));
+            }
         } catch (FileAlreadyExistsException e) {
             throw CommandException.usage("file_exists", target + " already exists", "use another name");
         } catch (IOException e) {
@@ -119,7 +134,7 @@ final class BundleCommand implements Callable<Integer>, Configured {
 
     /// Fetches the contents of one file in the bundle from a member.
     private interface MemberFile {
-        byte[] fetch(Cluster member) throws RequestException, RecordingException;
+        byte[] fetch(Cluster member) throws IOException, RequestException, RecordingException;
     }
 
     private static String directory(long id) {
@@ -156,7 +171,7 @@ final class BundleCommand implements Callable<Integer>, Configured {
         }
     }
 
-    /// Clears the key range of the watch that is furthest behind. No other field of the evidence contains keys.
+    /// Clears the key range of the watch that is furthest behind. Members of earlier releases cannot leave it out themselves.
     private static JsonNode withoutKeys(ClusterEvidence survey) {
         JsonNode evidence = ApiJson.lenient().valueToTree(survey);
         evidence.findParents("oldestKeys").forEach(watches -> ((ObjectNode) watches).put("oldestKeys", ""));

@@ -3,11 +3,15 @@ package dev.raftd.ctl.command;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.raftd.api.ApiJson;
+import dev.raftd.api.ClientsResponse;
 import dev.raftd.api.IncidentsResponse;
 import dev.raftd.api.Journey;
+import dev.raftd.api.SpaceResponse;
+import dev.raftd.ctl.view.ClientsView;
 import dev.raftd.ctl.view.ClusterStatus;
 import dev.raftd.ctl.view.IncidentsView.IncidentReport;
 import dev.raftd.ctl.view.IncidentsView;
+import dev.raftd.ctl.view.SpaceView;
 import dev.raftd.ctl.view.StatusView;
 import dev.raftd.ctl.view.WhyView;
 import dev.raftd.recording.Recording;
@@ -45,7 +49,9 @@ final class BundleOpenCommand implements Callable<Integer> {
         status,
         incidents,
         journey,
-        replay
+        replay,
+        clients,
+        du
     }
 
     BundleOpenCommand(Invocation invocation) {
@@ -65,6 +71,8 @@ final class BundleOpenCommand implements Callable<Integer> {
                 yield ExitCode.OK;
             }
             case replay -> ReplayCommand.interactive(invocation, recordings());
+            case clients -> invocation.show(read(BundleCommand.CLIENTS, ClientsResponse.class), ClientsView::clients);
+            case du -> invocation.show(read(BundleCommand.SPACE, SpaceResponse.class), SpaceView::print);
         };
     }
 
@@ -102,10 +110,11 @@ final class BundleOpenCommand implements Callable<Integer> {
         try (ZipFile zip = new ZipFile(file.toFile())) {
             ZipEntry entry = zip.getEntry(name);
             if (entry == null) {
-                throw new CommandException(ExitCode.REFUSED, "not_in_bundle", file + " does not contain " + name,
-                        name.equals(BundleCommand.JOURNEY)
-                                ? "no member had recorded a write"
-                                : "use a file written by 'raftctl bundle'");
+                throw new CommandException(ExitCode.REFUSED, "not_in_bundle", file + " does not contain " + name, switch (name) {
+                    case BundleCommand.JOURNEY -> "no member had recorded a write";
+                    case BundleCommand.CLIENTS, BundleCommand.SPACE -> "save a new bundle with --with-prefixes";
+                    default -> "use a file written by 'raftctl bundle'";
+                });
             }
             try (InputStream in = zip.getInputStream(entry)) {
                 return json.readValue(in, type);

@@ -54,6 +54,7 @@ public final class CommandTree implements CommandRunner {
         commands.put("endpoint", EndpointCommand::new);
         commands.put("why", WhyCommand::new);
         commands.put("watch-health", WatchHealthCommand::new);
+        commands.put("clients", ClientsCommand::new);
         commands.put("bundle", BundleCommand::new);
         commands.put("top", TopCommand::new);
         commands.put("members", MembersCommand::new);
@@ -130,7 +131,7 @@ public final class CommandTree implements CommandRunner {
                 .setOut(new PrintWriter(session.out().stream(), true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(session.err().stream(), true, StandardCharsets.UTF_8))
                 .setExecutionStrategy(CommandTree::runLast)
-                .setParameterExceptionHandler((e, _) -> failures.usage(e))
+                .setParameterExceptionHandler((e, _) -> WhyCommand.usageExitCode(words, failures.usage(e)))
                 .setExecutionExceptionHandler((e, _, _) -> failures.execution(e));
     }
 

@@ -6,6 +6,7 @@ import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.view.EtcdctlJson;
 import dev.raftd.ctl.view.KeyResultView;
 import dev.raftd.ctl.view.KeyResultView.OperationReport;
+import dev.raftd.ctl.view.ValueText;
 
 /// Runs a put, get or del through etcd's API and prints its result.
 final class GatewayOperation {
@@ -17,9 +18,13 @@ final class GatewayOperation {
     }
 
     static int show(Invocation invocation, KvOperation operation, ObjectNode response) {
+        return show(invocation, operation, response, ValueText.LITERAL);
+    }
+
+    static int show(Invocation invocation, KvOperation operation, ObjectNode response, ValueText values) {
         return invocation.isEtcdctlJson()
                 ? invocation.showJson(EtcdctlJson.of(response))
                 : invocation.show(OperationReport.of(operation, response),
-                        (report, out) -> KeyResultView.operation(operation, report, out));
+                        (report, out) -> KeyResultView.operation(operation, report, values, out));
     }
 }

@@ -12,9 +12,11 @@ import dev.raftd.ctl.client.KeySelection;
 import dev.raftd.ctl.client.KeySpan;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.view.KeyValueView;
+import dev.raftd.ctl.view.ValueText;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -74,6 +76,9 @@ final class GetCommand implements Callable<Integer> {
     @Option(names = "--raw", description = "Print the exact bytes of the value and nothing else.")
     private boolean raw;
 
+    @Mixin
+    private DescribeOption describe = new DescribeOption();
+
     GetCommand(Invocation invocation) {
         this.invocation = invocation;
     }
@@ -88,7 +93,9 @@ final class GetCommand implements Callable<Integer> {
         if (get.keys().isSingleKey()) {
             return getKey(get.serializable());
         }
-        return prefix && !valuesOnly && get.order().equals(KeyOrder.BY_KEY) ? getPrefix(get) : GatewayOperation.run(invocation, get);
+        return prefix && !valuesOnly && get.order().equals(KeyOrder.BY_KEY)
+                ? getPrefix(get)
+                : GatewayOperation.show(invocation, get, invocation.gateway().run(get), values());
     }
 
     private GetKeys operation() {
@@ -103,6 +110,11 @@ final class GetCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
+    }
+
+    /// `--print-value-only` asks for the values themselves, also on a terminal.
+    private ValueText values() {
+        return valuesOnly && !describe.isForced() ? ValueText.LITERAL : describe.valueText(invocation);
     }
 
     private boolean isRange() {
@@ -122,6 +134,9 @@ final class GetCommand implements Callable<Integer> {
         if (raw && invocation.isJson()) {
             throw CommandException.usage("usage", "--raw and -o json cannot be combined", "use one of them");
         }
+        if (raw && describe.isForced()) {
+            throw CommandException.usage("usage", "--raw and --describe cannot be combined", "use one of them");
+        }
         if (limit > 0 && !isRange() && !invocation.isEtcdctlJson()) {
             throw CommandException.usage("usage", "--limit needs --prefix", "add --prefix, or remove --limit");
         }
@@ -140,7 +155,7 @@ final class GetCommand implements Callable<Integer> {
         if (invocation.isJson()) {
             invocation.out().json(cluster.range(keys, keysMax));
         } else {
-            cluster.pages(keys, keysMax, page -> KeyValueView.lines(page, keysOnly, invocation.out()));
+            cluster.pages(keys, keysMax, page -> KeyValueView.lines(page, keysOnly, values(), invocation.out()));
         }
         return ExitCode.OK;
     }
@@ -164,6 +179,6 @@ final class GetCommand implements Callable<Integer> {
         if (count) {
             return invocation.show(new CountResponse(answer.revision(), 1), KeyValueView::count);
         }
-        return invocation.show(answer, keysOnly ? KeyValueView::key : KeyValueView::value);
+        return invocation.show(answer, keysOnly ? KeyValueView::key : (got, out) -> KeyValueView.value(got, values(), out));
     }
 }

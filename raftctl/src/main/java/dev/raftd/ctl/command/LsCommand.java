@@ -5,6 +5,7 @@ import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.view.KeyValueView;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -31,6 +32,9 @@ final class LsCommand implements Callable<Integer> {
     @Option(names = "--serializable", description = "Read from the connected member without a quorum; the values may be stale.")
     private boolean serializable;
 
+    @Mixin
+    private DescribeOption describe = new DescribeOption();
+
     LsCommand(Invocation invocation) {
         this.invocation = invocation;
     }
@@ -40,6 +44,7 @@ final class LsCommand implements Callable<Integer> {
         if (limit < 1) {
             throw new ParameterException(spec.commandLine(), "--limit must be 1 or more");
         }
-        return invocation.show(invocation.cluster().range(Bytes.utf8(prefix), limit, serializable), KeyValueView::range);
+        return invocation.show(invocation.cluster().range(Bytes.utf8(prefix), limit, serializable),
+                (keys, out) -> KeyValueView.range(keys, describe.valueText(invocation), out));
     }
 }

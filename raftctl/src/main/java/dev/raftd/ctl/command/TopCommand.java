@@ -5,6 +5,7 @@ import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.shell.Interrupts.Registration;
 import dev.raftd.ctl.top.StatusPoller;
 import dev.raftd.ctl.top.Top;
+import dev.raftd.ctl.top.TopView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
@@ -12,11 +13,13 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jline.terminal.Terminal;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "top", description = {"Shows a live full-screen view of members, logs and replication.",
-        "Press '?' to list the keyboard shortcuts: sort, zoom, freeze, show one member, transfer leadership and quit."})
+@Command(name = "top", description = {"Shows a live full-screen view of members, logs and replication, of clients, or of space.",
+        "Press '?' to list the keyboard shortcuts: sort, zoom, freeze, show one member, transfer leadership and quit.",
+        "With -o json, prints the data of all views, or of --view, once."})
 final class TopCommand implements Callable<Integer> {
     private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
@@ -26,6 +29,9 @@ final class TopCommand implements Callable<Integer> {
     @Option(names = "--interval", paramLabel = "DURATION", converter = DurationConverter.class, //
             description = "Refresh interval, at least 100ms (default: 1s).")
     private Duration interval = Duration.ofSeconds(1);
+
+    @Option(names = "--view", paramLabel = "VIEW", description = "View to start with, one of: ${COMPLETION-CANDIDATES} (default: members).")
+    private @Nullable TopView view;
 
     @Option(names = "--once", description = "Print one frame after one interval and exit. Needs no terminal.")
     private boolean once;
@@ -43,7 +49,8 @@ final class TopCommand implements Callable<Integer> {
             throw CommandException.usage("usage", "--interval must be at least 100ms", "see 'raftctl top --help'");
         }
         if (invocation.isJson()) {
-            throw CommandException.usage("usage", "'top' has no JSON output", "use 'raftctl status -o json'");
+            createTop().json(view, invocation.out());
+            return ExitCode.OK;
         }
         if (once) {
             createTop().once(invocation.out());
@@ -86,7 +93,9 @@ final class TopCommand implements Callable<Integer> {
         Duration timeout = interval.compareTo(TIMEOUT_MIN) < 0 ? TIMEOUT_MIN : interval;
         timeout = timeout.compareTo(cluster.timeout()) < 0 ? timeout : cluster.timeout();
         boolean asciiOnly = ascii || !isUtf8(invocation.session().environment());
-        return new Top(new StatusPoller(cluster, timeout), cluster, interval, invocation.out().colour(), asciiOnly);
+        Top top = new Top(new StatusPoller(cluster, timeout), cluster, interval, invocation.out().colour(), asciiOnly);
+        top.select(view == null ? TopView.MEMBERS : view);
+        return top;
     }
 
     private static CommandException noTerminal() {

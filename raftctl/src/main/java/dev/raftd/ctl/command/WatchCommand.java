@@ -22,6 +22,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -64,6 +65,9 @@ final class WatchCommand implements Callable<Integer> {
 
     @Option(names = {"--prev", "--prev-kv"}, description = "Also print the previous value of each key.")
     private boolean showPrevious;
+
+    @Mixin
+    private DescribeOption describe = new DescribeOption();
 
     WatchCommand(Invocation invocation) {
         this.invocation = invocation;
@@ -167,7 +171,7 @@ final class WatchCommand implements Callable<Integer> {
 
     private void show(KeyChange change) throws CommandException {
         if (command.isEmpty()) {
-            invocation.show(change, KeyValueView::change);
+            invocation.show(change, (shown, out) -> KeyValueView.change(shown, describe.valueText(invocation), out));
             return;
         }
         Bytes value = change.value();

@@ -9,6 +9,7 @@ import dev.raftd.ctl.view.WatchReport;
 import dev.raftd.ctl.view.WhyView;
 import dev.raftd.why.CauseCode;
 import dev.raftd.why.ClusterEvidence;
+import dev.raftd.why.HealthCheck;
 import dev.raftd.why.Why.WhyQuestion;
 import dev.raftd.why.Why;
 import java.time.LocalDateTime;
@@ -30,6 +31,7 @@ import picocli.CommandLine.TypeConversionException;
                 + "step. Works even if most members are down."})
 final class WhyCommand implements Callable<Integer> {
     private static final String ALL = "";
+    private static final String CHECK = "--check";
 
     private final Invocation invocation;
 
@@ -42,6 +44,10 @@ final class WhyCommand implements Callable<Integer> {
 
     @Option(names = "--read", description = "Explain why linearizable reads wait.")
     private boolean read;
+
+    @Option(names = CHECK, description = "Print the result for monitoring, and exit with 0 if nothing is wrong, 1 for a warning, "
+            + "2 if writes or reads fail, and 3 if the check itself fails.")
+    private boolean check;
 
     @Option(names = "--follow", //
             description = "Repeat the diagnosis every second until Ctrl-C, and print a line when the first cause changes.")
@@ -80,6 +86,11 @@ final class WhyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
+        if (check) {
+            CheckReport report = runCheck();
+            invocation.show(report, CheckReport::print);
+            return report.status().exitCode;
+        }
         checkCombination();
         if (explain != null) {
             return explain(explain);
@@ -108,10 +119,26 @@ final class WhyCommand implements Callable<Integer> {
         });
     }
 
+    private CheckReport runCheck() {
+        try {
+            checkCombination();
+            return CheckReport.of(HealthCheck.of(new ClusterSurvey(invocation.cluster(), 0).collectOrWaiting()));
+        } catch (CommandException e) {
+            return CheckReport.of(e);
+        }
+    }
+
+    /// The exit status for a command line that cannot be parsed. Monitoring would read the usual status, 2, as an outage.
+    static int usageExitCode(List<String> words, int usual) {
+        int command = FileOption.indexOfCommand(words);
+        boolean isCheck = command < words.size() && words.get(command).equals("why") && words.contains(CHECK);
+        return isCheck ? CheckReport.CheckStatus.UNKNOWN.exitCode : usual;
+    }
+
     /// Each argument asks a different question. Only `--read` can be combined with `--follow`.
     private void checkCombination() throws CommandException {
         ParseResult parsed = spec.commandLine().getParseResult();
-        Stream<String> options = Stream.of("--read", "--since", "--lock", "--lease", "--watches", "--explain", "--follow")
+        Stream<String> options = Stream.of("--read", "--since", "--lock", "--lease", "--watches", "--explain", "--follow", CHECK)
                 .filter(parsed::hasMatchedOption);
         List<String> given = Stream.concat(index == null ? Stream.empty() : Stream.of("INDEX"), options).toList();
         if (given.size() > 1 && !given.equals(List.of("--read", "--follow"))) {

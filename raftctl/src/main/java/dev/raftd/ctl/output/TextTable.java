@@ -9,6 +9,7 @@ import java.util.List;
 /// that makes the table fit on the screen.
 public final class TextTable {
     private static final int GAP = 2;
+    private static final String NOTE_INDENT = "  ";
     private static final int TRUNCATED_WIDTH_MIN = 10;
     /// Output to a file is never truncated. Columns are padded up to this width, and a longer cell only shifts the rest of its own row.
     private static final int PADDED_WIDTH_MAX = 60;
@@ -19,7 +20,7 @@ public final class TextTable {
     private List<String> truncatable = List.of();
     private List<String> optional = List.of();
 
-    private record TextRow(List<String> cells, Style style) {}
+    private record TextRow(List<String> cells, Style style, List<String> notes) {}
 
     public TextTable(String... headings) {
         this.headings = List.of(headings);
@@ -38,6 +39,18 @@ public final class TextTable {
         return this;
     }
 
+    /// Aligns columns of formatted numbers.
+    public TextTable alignRight(String... columns) {
+        Arrays.stream(columns).forEach(column -> rightAligned[headings.indexOf(column)] = true);
+        return this;
+    }
+
+    /// Adds an indented line below the last row. It does not affect the columns, and is wrapped if it does not fit on the screen.
+    public TextTable note(String text) {
+        rows.getLast().notes.add(Printable.line(text));
+        return this;
+    }
+
     public TextTable row(Object... cells) {
         return row(Style.PLAIN, cells);
     }
@@ -51,8 +64,13 @@ public final class TextTable {
             rightAligned[i] |= cells[i] instanceof Number;
             strings.add(Printable.line(cells[i].toString()));
         }
-        rows.add(new TextRow(strings, style));
+        rows.add(new TextRow(strings, style, new ArrayList<>()));
         return this;
+    }
+
+    /// Whether the rows fit on the screen, after the permitted truncations.
+    public boolean fits(LineOutput out) {
+        return new Layout(widths(), out.columnsMax()).totalWidth(1) <= out.columnsMax();
     }
 
     void print(LineOutput out) {
@@ -60,7 +78,21 @@ public final class TextTable {
         out.line(Style.HEADING, layout.format(headings));
         for (TextRow row : rows) {
             out.line(row.style, layout.format(row.cells));
+            row.notes.forEach(note -> printNote(note, out));
         }
+    }
+
+    private static void printNote(String note, LineOutput out) {
+        int columns = Math.max(TRUNCATED_WIDTH_MIN, out.columnsMax() - NOTE_INDENT.length());
+        String rest = note;
+        while (width(rest) > columns) {
+            int end = fittingLength(rest, columns);
+            int space = rest.lastIndexOf(' ', end);
+            end = space > end / 2 ? space : end;
+            out.line(Style.FAINT, NOTE_INDENT + rest.substring(0, end));
+            rest = rest.substring(end).stripLeading();
+        }
+        out.line(Style.FAINT, NOTE_INDENT + rest);
     }
 
     /// Width of each column; 0 for omitted columns.
@@ -113,11 +145,16 @@ public final class TextTable {
         if (width(text) <= columns) {
             return text;
         }
+        return text.substring(0, fittingLength(text, columns - 1)) + "…";
+    }
+
+    /// Length of the longest prefix that fits. The text must be wider than the columns.
+    private static int fittingLength(String text, int columns) {
         int end = 0;
-        for (int width = 0; width + width(text.codePointAt(end)) < columns; end = text.offsetByCodePoints(end, 1)) {
+        for (int width = 0; width + width(text.codePointAt(end)) <= columns; end = text.offsetByCodePoints(end, 1)) {
             width += width(text.codePointAt(end));
         }
-        return text.substring(0, end) + "…";
+        return end;
     }
 
     private int[] widths() {

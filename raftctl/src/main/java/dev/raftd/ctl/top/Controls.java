@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 /// Maps a key press to a new view state and an action. Keys act on the visible frame, which may be frozen.
 final class Controls {
     private static final int PAGE_LINES = 10;
+    private static final String KEYS_OF_ALL_VIEWS = "cpdf ?hq";
 
     private Controls() {}
 
@@ -42,6 +43,7 @@ final class Controls {
             case Mode.Overview _ -> overview(key, state, frame);
             case Mode.Details details -> details(key, state, details);
             case Mode.Help help -> help(key, state, help);
+            case Mode.Usage usage -> usage(key, state, usage, frame);
             case Mode.Choose choose -> new KeyPressResult(choose(key, state, choose), NOTHING);
             case Mode.Confirm confirm -> confirm(key, state, confirm);
         };
@@ -95,6 +97,9 @@ final class Controls {
             case 'z' -> state.withZoom(!state.zoomed());
             case 'f', ' ' -> toggleFreeze(state, frame);
             case 't' -> transfer(state, frame);
+            case 'c' -> state.show(TopView.CLIENTS);
+            case 'p' -> state.show(TopView.PREFIXES);
+            case 'd' -> state.show(TopView.SPACE);
             case '?', 'h' -> state.with(new Mode.Help(0));
             default -> c >= '1' && c <= '9' ? openById(c - '0', state, frame) : state.withMessage("");
         };
@@ -165,6 +170,16 @@ final class Controls {
             return new KeyPressResult(state.with(new Mode.Overview()), NOTHING);
         }
         return new KeyPressResult(state.with(new Mode.Details(details.id(), scroll(key, details.top()))), NOTHING);
+    }
+
+    private static KeyPressResult usage(Key key, ViewState state, Mode.Usage usage, Frame frame) {
+        if (isBack(key) || key.equals(new Key.Char('m'))) {
+            return new KeyPressResult(state.show(TopView.MEMBERS), NOTHING);
+        }
+        if (key instanceof Key.Char(char c) && KEYS_OF_ALL_VIEWS.indexOf(c) >= 0) {
+            return overview(key, state, frame);
+        }
+        return new KeyPressResult(state.with(new Mode.Usage(usage.view(), scroll(key, usage.top()))), NOTHING);
     }
 
     private static KeyPressResult help(Key key, ViewState state, Mode.Help help) {

@@ -14,11 +14,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The data for one screen update.
-record Frame(List<MemberRow> rows) {
+///
+/// @param usage the last content of each view that the user has opened
+record Frame(List<MemberRow> rows, Map<TopView, UsagePanel> usage) {
     static final Frame EMPTY = new Frame(List.of());
 
     Frame {
         rows = List.copyOf(rows);
+        usage = Map.copyOf(usage);
+    }
+
+    Frame(List<MemberRow> rows) {
+        this(rows, Map.of());
     }
 
     /// State of one member.

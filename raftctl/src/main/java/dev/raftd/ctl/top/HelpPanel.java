@@ -7,6 +7,7 @@ import org.jline.utils.AttributedString;
 /// Explains the keyboard shortcuts and the table columns.
 final class HelpPanel {
     private static final List<String> TEXT = List.of("KEYS",
+            "c  p  d  m    show load by client, load by prefix, space, or members",
             "s  r          sort by id, role, lag or rate; reverse",
             "z             zoom in on the end of the logs, or zoom out",
             "f  space      freeze or resume",

@@ -66,6 +66,7 @@ final class Painter {
         return switch (state.mode()) {
             case Mode.Details(long id, int top) -> state.scrollTo(new Mode.Details(id, clampScroll(top, details(frame, id).size())));
             case Mode.Help(int top) -> state.scrollTo(new Mode.Help(clampScroll(top, HelpPanel.lines(style).size())));
+            case Mode.Usage(TopView view, int top) -> state.scrollTo(new Mode.Usage(view, clampScroll(top, usage(frame, view).size())));
             case Mode.Overview _,Mode.Choose _,Mode.Confirm _ -> state;
         };
     }
@@ -83,7 +84,12 @@ final class Painter {
             case Mode.Overview _,Mode.Choose _,Mode.Confirm _ -> overview(frame, state);
             case Mode.Details(long id, int top) -> scrolled(top, details(frame, id));
             case Mode.Help(int top) -> scrolled(top, HelpPanel.lines(style));
+            case Mode.Usage(TopView view, int top) -> scrolled(top, usage(frame, view));
         };
+    }
+
+    private List<AttributedString> usage(Frame frame, TopView view) {
+        return frame.usage().getOrDefault(view, UsagePanel.WAITING).lines(style, columns);
     }
 
     private List<AttributedString> details(Frame frame, long id) {
@@ -152,9 +158,10 @@ final class Painter {
                 .or(() -> frame.reportedLeader().map(l -> leader(l.id(), l.term())))
                 .orElse(", no leader known");
         boolean frozen = state.frozen() != null;
-        String right = frozen
-                ? " FROZEN "
-                : " by " + state.sort().label + (state.reversed() ? " reversed" : "") + ", every " + interval + " ";
+        String subject = state.view() == TopView.MEMBERS
+                ? "by " + state.sort().label + (state.reversed() ? " reversed" : "")
+                : state.view().toString();
+        String right = frozen ? " FROZEN " : " " + subject + ", every " + interval + " ";
         String left = joinToFit(frozen ? columns - right.length() : columns, members(frame.rows().size()) + leader,
                 total(frame, Rates::writes) + " writes/s", total(frame, Rates::reads) + " reads/s");
         TextStyle.StyledLine line = style.line().put(Tone.HEADING, left);
@@ -191,10 +198,13 @@ final class Painter {
                     " transfer leadership from " + CellText.id(from) + " to " + CellText.id(to) + "? y/n ");
             case Mode.Overview _ -> state.message().isEmpty()
                     ? style.text(Tone.FAINT,
-                            joinToFit(columns, "q quit", "? help", "enter open", "s sort", "z zoom", "f freeze", "t transfer"))
+                            joinToFit(columns, "q quit", "? help", "enter open", "s sort", "c clients", "d space", "f freeze", "t transfer",
+                                    "z zoom"))
                     : style.text(Tone.NOTE, " " + Printable.line(state.message()));
             case Mode.Details(long id, int _) -> style.text(Tone.FAINT,
                     joinToFit(columns, MemberIds.member(id), "escape back", "up down scroll", "q quit"));
+            case Mode.Usage _ -> style.text(Tone.FAINT,
+                    joinToFit(columns, "q quit", "m members", "c clients", "p prefixes", "d space", "f freeze", "up down scroll"));
             case Mode.Help _ -> style.text(Tone.FAINT, joinToFit(columns, "escape back", "up down scroll", "Ctrl-C quit"));
         };
     }

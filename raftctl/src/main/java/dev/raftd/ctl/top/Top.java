@@ -10,11 +10,16 @@ import dev.raftd.ctl.top.Keyboard.Key;
 import dev.raftd.ctl.top.StatusPoller.Poll;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jline.terminal.Terminal;
+import org.jline.utils.AttributedString;
 import org.jspecify.annotations.Nullable;
 
 /// The live view: polls the members, handles keys and paints the screen.
@@ -28,19 +33,25 @@ public final class Top {
     private static final int EVENTS_MAX = 8;
 
     private final StatusPoller poller;
+    private final UsagePoller usagePoller;
     private final Cluster cluster;
     private final Duration interval;
     private final TextStyle style;
     private final LinkedBlockingQueue<TopEvent> events = new LinkedBlockingQueue<>(EVENTS_MAX);
     private final ChangeTracker tracker = new ChangeTracker();
+    private final Map<TopView, UsagePanel> usage = new EnumMap<>(TopView.class);
     private Frame live = Frame.EMPTY;
     private ViewState state = ViewState.START;
     private volatile @Nullable Screen screen;
     private volatile boolean stopped;
+    /// The view that needs new data; that of the members while the screen is frozen.
+    private volatile TopView polledView = TopView.MEMBERS;
 
     /// Results that request threads pass to the painting thread.
     private sealed interface TopEvent {
         record PollResult(Poll poll) implements TopEvent {}
+
+        record UsageResult(TopView view, UsagePanel panel) implements TopEvent {}
 
         record TransferResult(String text) implements TopEvent {}
 
@@ -49,18 +60,36 @@ public final class Top {
 
     public Top(StatusPoller poller, Cluster cluster, Duration interval, boolean colour, boolean ascii) {
         this.poller = poller;
+        this.usagePoller = new UsagePoller(cluster, interval, System::nanoTime);
         this.cluster = cluster;
         this.interval = interval;
         this.style = new TextStyle(colour, ascii);
     }
 
+    /// Selects the view for [#run] and [#once].
+    public void select(TopView view) {
+        state = state.show(view);
+    }
+
+    /// Prints the data of one view as JSON, or that of all views if `view` is null.
+    public void json(@Nullable TopView view, LineOutput out) throws RequestException {
+        out.json(view == null ? TopReport.ofAllViews(poller, usagePoller) : TopReport.of(view, poller, usagePoller));
+    }
+
     /// Prints one complete frame, with rates measured over one interval.
-    public void once(LineOutput out) {
+    public void once(LineOutput out) throws RequestException {
+        if (state.view() != TopView.MEMBERS) {
+            print(usagePoller.fetch(state.view()).lines(style, ONCE_COLUMNS), out);
+            return;
+        }
         tracker.add(poller.poll());
         LockSupport.parkNanos(interval.toNanos());
         Frame frame = tracker.add(poller.poll());
-        Painter.paintFullHeight(frame, style, ONCE_COLUMNS, formatInterval(interval))
-                .forEach(line -> out.line(style.colour() ? line.toAnsi() : line.toString().stripTrailing()));
+        print(Painter.paintFullHeight(frame, style, ONCE_COLUMNS, formatInterval(interval)), out);
+    }
+
+    private void print(List<AttributedString> lines, LineOutput out) {
+        lines.forEach(line -> out.line(style.colour() ? line.toAnsi() : line.toString().stripTrailing()));
     }
 
     /// Shows the view until the user quits, or [#stop] or [#restore] is called.
@@ -69,6 +98,7 @@ public final class Top {
         try (Screen openScreen = new Screen(terminal, this::stop)) {
             screen = openScreen;
             executor.execute(this::pollLoop);
+            executor.execute(this::usageLoop);
             show(openScreen, new Keyboard(terminal), executor);
         } finally {
             executor.shutdownNow();
@@ -91,6 +121,7 @@ public final class Top {
     private void show(Screen openScreen, Keyboard keyboard, ExecutorService executor) throws IOException {
         boolean changed = true;
         while (!stopped) {
+            polledView = state.frozen() == null ? state.view() : TopView.MEMBERS;
             changed |= readEvents() | openScreen.refresh();
             if (changed) {
                 paint(openScreen);
@@ -104,7 +135,7 @@ public final class Top {
     }
 
     private void paint(Screen openScreen) {
-        Painter painter = new Painter(style, openScreen.columns(), openScreen.rows(), formatInterval(interval));
+        Painter painter = new Painter(style, openScreen.columns(), openScreen.rows(), formatInterval(usagePoller.period(state.view())));
         Frame frame = visibleFrame();
         state = painter.clampScroll(frame, state);
         openScreen.show(painter.paint(frame, state));
@@ -112,7 +143,7 @@ public final class Top {
 
     private Frame visibleFrame() {
         Frame frozen = state.frozen();
-        return frozen != null ? frozen : live;
+        return frozen != null ? frozen : new Frame(live.rows(), usage);
     }
 
     private boolean readEvents() {
@@ -121,6 +152,7 @@ public final class Top {
             hadEvents = true;
             switch (next) {
                 case TopEvent.PollResult(Poll poll) -> live = tracker.add(poll);
+                case TopEvent.UsageResult(TopView view, UsagePanel panel) -> usage.put(view, panel);
                 case TopEvent.TransferResult(String text) -> state = state.withMessage(text);
                 case TopEvent.RequestThreadFailure(RuntimeException cause) -> throw cause;
             }
@@ -169,6 +201,22 @@ public final class Top {
                 publish(new TopEvent.PollResult(poller.poll()));
                 dueNanos = Math.max(dueNanos + interval.toNanos(), System.nanoTime());
                 LockSupport.parkNanos(dueNanos - System.nanoTime());
+            }
+        } catch (RuntimeException e) {
+            publish(new TopEvent.RequestThreadFailure(e));
+        }
+    }
+
+    /// Has its own thread, so that a slow response does not delay the status of the members.
+    private void usageLoop() {
+        try {
+            while (!Thread.currentThread().isInterrupted()) {
+                TopView view = polledView;
+                UsagePanel panel = usagePoller.poll(view);
+                if (panel != null) {
+                    publish(new TopEvent.UsageResult(view, panel));
+                }
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(KEY_WAIT_MILLIS));
             }
         } catch (RuntimeException e) {
             publish(new TopEvent.RequestThreadFailure(e));

@@ -22,6 +22,9 @@ record ViewState(Mode mode, Sort sort, boolean reversed, long selected, boolean 
 
         record Help(int top) implements Mode {}
 
+        /// Any view but that of the members.
+        record Usage(TopView view, int top) implements Mode {}
+
         /// The user is choosing the next leader.
         record Choose(long from, List<Long> targets, int chosen) implements Mode {
             public Choose {
@@ -34,6 +37,15 @@ record ViewState(Mode mode, Sort sort, boolean reversed, long selected, boolean 
         }
 
         record Confirm(long from, long to) implements Mode {}
+    }
+
+    TopView view() {
+        return mode instanceof Mode.Usage usage ? usage.view() : TopView.MEMBERS;
+    }
+
+    /// Also resumes, because a frozen frame may have no data for the other view.
+    ViewState show(TopView view) {
+        return freeze(null).with(view == TopView.MEMBERS ? new Mode.Overview() : new Mode.Usage(view, 0));
     }
 
     /// Replaces the mode, which holds the scroll position, and keeps the message.

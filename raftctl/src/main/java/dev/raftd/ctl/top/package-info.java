@@ -1,5 +1,6 @@
-/// `raftctl top`: a live full-screen view of members, logs and replication.
+/// `raftctl top`: a live full-screen view of members, logs and replication, of the clients' load, and of the space by prefix.
 ///
+///     UsagePoller ── UsagePanel ──────────────────┐
 ///     StatusPoller ── Poll ──> ChangeTracker ── Frame ────────┐
 ///     Keyboard ── Key ──> Controls ── ViewState, UserAction ──┴──> Painter ── lines ──> Screen (the terminal)
 ///
@@ -7,6 +8,7 @@
 /// 2. Columns keep their position from frame to frame; long numbers are shortened.
 /// 3. [Screen#close] restores the terminal, even if the process is terminated.
 /// 4. A member that does not answer delays a frame by at most one interval or one second, whichever is longer.
+/// 5. The load and the space are requested only while their view is visible.
 ///
 /// This package never changes the cluster without confirmation.
 ///

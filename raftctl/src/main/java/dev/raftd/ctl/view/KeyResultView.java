@@ -36,14 +36,14 @@ public final class KeyResultView {
 
     private KeyResultView() {}
 
-    public static void operation(KvOperation operation, OperationReport report, LineOutput out) {
+    public static void operation(KvOperation operation, OperationReport report, ValueText values, LineOutput out) {
         Long deleted = report.result().deleted();
         if (deleted != null) {
             out.line("deleted " + deleted + (deleted == 1 ? " key" : " keys") + "  revision " + report.revision());
         } else if (operation instanceof PutKey) {
             out.line("revision " + report.revision());
         }
-        keys(operation, report.result(), out);
+        keys(operation, report.result(), values, out);
     }
 
     public static void transaction(KeyTransaction transaction, TransactionReport report, LineOutput out) {
@@ -56,16 +56,16 @@ public final class KeyResultView {
             } else if (result.kvs() != null && result.kvs().isEmpty()) {
                 out.line("(no key found)");
             }
-            keys(operations.get(i), result, out);
+            keys(operations.get(i), result, ValueText.LITERAL, out);
         }
     }
 
-    private static void keys(KvOperation operation, KeyResult result, LineOutput out) {
+    private static void keys(KvOperation operation, KeyResult result, ValueText values, LineOutput out) {
         List<KeyValue> previous = result.previous();
         if (result.count() != null) {
             out.line(result.count().toString());
         } else if (operation instanceof GetKeys get) {
-            Objects.requireNonNull(result.kvs()).forEach(kv -> out.line(line(kv, get.detail())));
+            Objects.requireNonNull(result.kvs()).forEach(kv -> out.line(line(kv, get.detail(), values)));
         } else if (previous != null && operation instanceof DeleteKeys) {
             previous.forEach(kv -> out.line(Printable.word(kv.key()) + " was " + Printable.word(kv.value())));
         } else if (previous != null) {
@@ -73,11 +73,11 @@ public final class KeyResultView {
         }
     }
 
-    private static String line(KeyValue kv, KeyDetail detail) {
+    private static String line(KeyValue kv, KeyDetail detail, ValueText values) {
         return switch (detail) {
             case KEYS -> Printable.word(kv.key());
-            case VALUES -> Printable.value(kv.value());
-            case ALL, COUNT -> Printable.word(kv.key()) + " " + Printable.word(kv.value());
+            case VALUES -> values.lines(kv.key(), kv.value());
+            case ALL, COUNT -> Printable.word(kv.key()) + " " + values.word(kv.key(), kv.value());
         };
     }
 }

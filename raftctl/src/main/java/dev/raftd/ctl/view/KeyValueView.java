@@ -4,7 +4,6 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.CountResponse;
 import dev.raftd.api.DeleteResponse;
 import dev.raftd.api.GetResponse;
-import dev.raftd.api.HistoryResponse;
 import dev.raftd.api.KeyChange;
 import dev.raftd.api.KeyValue;
 import dev.raftd.api.RangeResponse;
@@ -17,12 +16,12 @@ import dev.raftd.ctl.output.TextTable;
 
 /// Results of reading and writing keys.
 public final class KeyValueView {
-    private static final int VALUE_CHARACTERS_MAX = 60;
+    static final int VALUE_CHARACTERS_MAX = 60;
 
     private KeyValueView() {}
 
-    public static void value(GetResponse answer, LineOutput out) {
-        out.line(Printable.value(answer.kv().value()));
+    public static void value(GetResponse answer, ValueText values, LineOutput out) {
+        out.line(values.lines(answer.kv().key(), answer.kv().value()));
     }
 
     public static void key(GetResponse answer, LineOutput out) {
@@ -34,17 +33,17 @@ public final class KeyValueView {
     }
 
     /// Prints one line per key.
-    public static void lines(RangeResponse page, boolean keysOnly, LineOutput out) {
+    public static void lines(RangeResponse page, boolean keysOnly, ValueText values, LineOutput out) {
         for (KeyValue kv : page.kvs()) {
-            out.line(Printable.word(kv.key()) + (keysOnly ? "" : " " + Printable.word(kv.value())));
+            out.line(Printable.word(kv.key()) + (keysOnly ? "" : " " + values.word(kv.key(), kv.value())));
         }
     }
 
-    public static void range(RangeResponse answer, LineOutput out) {
+    public static void range(RangeResponse answer, ValueText values, LineOutput out) {
         TextTable table = new TextTable("KEY", "VALUE", "CREATED", "MODIFIED", "VERSION").cut("KEY", "VALUE");
         for (KeyValue kv : answer.kvs()) {
-            table.row(Printable.word(kv.key()), Printable.cut(Printable.word(kv.value()), VALUE_CHARACTERS_MAX), kv.createRevision(),
-                    kv.modRevision(), kv.version());
+            table.row(Printable.word(kv.key()), Printable.cut(values.word(kv.key(), kv.value()), VALUE_CHARACTERS_MAX),
+                    kv.createRevision(), kv.modRevision(), kv.version());
         }
         out.table(table);
         if (answer.next() != null) {
@@ -61,19 +60,12 @@ public final class KeyValueView {
     }
 
     /// Prints a key change on one line.
-    public static void change(KeyChange change, LineOutput out) {
+    public static void change(KeyChange change, ValueText values, LineOutput out) {
         Bytes value = change.value();
         Bytes previous = change.previous();
-        out.line((value == null ? "del " : "put ") + Printable.word(change.key()) + (value == null ? "" : " " + Printable.word(value))
-                + "  revision "
-                + change.revision() + (previous == null ? "" : "  was " + Printable.word(previous)));
-    }
-
-    public static void history(HistoryResponse answer, LineOutput out) {
-        TextTable table = new TextTable("REVISION", "VERSION", "VALUE");
-        answer.changes().forEach(c -> table.row(c.revision(), c.version(),
-                c.value() == null ? "(deleted)" : Printable.cut(Printable.word(c.value()), VALUE_CHARACTERS_MAX)));
-        out.table(table);
+        Bytes key = change.key();
+        out.line((value == null ? "del " : "put ") + Printable.word(key) + (value == null ? "" : " " + values.word(key, value))
+                + "  revision " + change.revision() + (previous == null ? "" : "  was " + values.word(key, previous)));
     }
 
     public static void deletedKeys(DeleteResponse answer, LineOutput out) {

@@ -2,15 +2,19 @@ package dev.raftd.ctl.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.ClientsResponse;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Evidence;
 import dev.raftd.api.IncidentsResponse.Incident;
 import dev.raftd.api.IncidentsResponse.LoadSample;
 import dev.raftd.api.IncidentsResponse;
 import dev.raftd.api.Journey.JourneyMember;
 import dev.raftd.api.Journey;
 import dev.raftd.api.JourneyPart.JourneyStage;
+import dev.raftd.api.Workload;
 import dev.raftd.ctl.client.FakeMember;
 import dev.raftd.ctl.client.Samples;
+import dev.raftd.ctl.client.UsageSamples;
 import dev.raftd.ctl.command.Ctl.Run;
 import dev.raftd.ctl.replay.RecordedGroup;
 import java.io.IOException;
@@ -110,6 +114,71 @@ class BundleCommandTest {
         assertThat(open(file, "status", "").out()).contains("\n1   Leader ");
         assertThat(open(file, "journey", "").out()).startsWith("entry 12  term 3");
         assertThat(open(file, "replay", "state\nquit\n").out()).contains("configuration        voters=(1 2 3)");
+    }
+
+    /// Like a member of this release, it names the prefix unless the request has `keys=false`.
+    private static void serveWithPrefix(FakeMember current) {
+        Evidence evidence = Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, current.url(), true));
+        ClientsResponse clients = UsageSamples.clients();
+        ClientsResponse hidden = clients.restricted(_ -> false, _ -> false);
+        current.on("GET /v1/why?index=0", evidence.withUsage(new Workload(clients, clients, 0, 0)))
+                .on("GET /v1/why?index=0&keys=false", evidence.withUsage(new Workload(hidden, hidden, 0, 0)))
+                .on("GET /v1/incidents", new IncidentsResponse(1, List.of(), List.of())).on("GET /v1/clients", clients)
+                .on("GET /v1/space", UsageSamples.space("customer-4711/"));
+    }
+
+    private static String contents(Path file) throws IOException {
+        StringBuilder text = new StringBuilder();
+        try (ZipFile zip = new ZipFile(file.toFile())) {
+            for (var entry : Collections.list(zip.entries())) {
+                text.append(new String(zip.getInputStream(entry).readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+        return text.toString();
+    }
+
+    @Test
+    void prefixesAreLeftOutUnlessAskedFor() throws IOException {
+        try (FakeMember current = new FakeMember()) {
+            serveWithPrefix(current);
+            Path plain = dir.resolve("plain.zip");
+            assertThat(Ctl.at(current.url()).patient().run("bundle", plain.toString()).status()).isZero();
+            assertThat(contents(plain)).contains("grpc-go").doesNotContain("/registry/", "customer-4711");
+            assertThat(current.requests()).filteredOn(request -> request.getTarget().startsWith("/v1/incidents")).singleElement()
+                    .matches(request -> request.getTarget().endsWith("&keys=false"));
+            assertThat(open(plain, "du", "").err()).endsWith("save a new bundle with --with-prefixes\n");
+
+            Path full = dir.resolve("full.zip");
+            assertThat(Ctl.at(current.url()).patient().run("bundle", full.toString(), "--with-prefixes").status()).isZero();
+            assertThat(open(full, "clients", "").out()).contains("main prefix /registry/pods/web/");
+            assertThat(open(full, "du", "").out()).contains("customer-4711/");
+        }
+    }
+
+    @Test
+    void prefixesDoNotIncludeValues() throws IOException {
+        assertThat(contents(save("--with-prefixes"))).contains("secret/*").doesNotContain("hidden", "value 1");
+    }
+
+    @Test
+    void anEarlierReleaseIsAskedAgainWithoutTheParameter() {
+        member.refuse("GET /v1/why?index=0&keys=false", ErrorCode.INVALID_ARGUMENT, null)
+                .refuse("GET /v1/incidents", ErrorCode.INVALID_ARGUMENT, null)
+                .on("GET /v1/incidents", new IncidentsResponse(1, List.of(new Incident(2_000, "started", 1, "it started")), List.of()));
+        Path file = save();
+        assertThat(open(file, "status", "").out()).contains("\n1   Leader ");
+        assertThat(open(file, "incidents", "").out()).contains("it started");
+    }
+
+    @Test
+    void theRetryNeverAcceptsEvidenceWithPrefixes() {
+        try (FakeMember current = new FakeMember()) {
+            current.refuse("GET /v1/why?index=0&keys=false", ErrorCode.INVALID_ARGUMENT, null);
+            serveWithPrefix(current);
+            Path file = dir.resolve("b.zip");
+            assertThat(Ctl.at(current.url()).patient().run("bundle", file.toString()).err()).contains("invalid_argument");
+            assertThat(file).doesNotExist();
+        }
     }
 
     /// For example, the operator reaches the member through a tunnel.

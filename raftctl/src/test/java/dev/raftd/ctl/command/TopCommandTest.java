@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.ctl.client.FakeMember;
 import dev.raftd.ctl.client.Samples;
+import dev.raftd.ctl.client.UsageSamples;
 import dev.raftd.ctl.command.Ctl.Run;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -50,10 +51,29 @@ class TopCommandTest {
     }
 
     @Test
-    void suggestsStatusForJson() {
-        Run run = Ctl.at(member.url()).run("top", "--once", "-o", "json");
-        assertThat(run.status()).isEqualTo(ExitCode.USAGE);
-        assertThat(run.err()).contains("raftctl status -o json");
+    void jsonHasAllViewsAndSaysWhichOnesFailed() {
+        member.on("GET /v1/clients", UsageSamples.clients());
+        Run run = Ctl.at(member.url()).patient().run("top", "-o", "json");
+        assertThat(run.status()).as(run.err()).isZero();
+        assertThat(run.out()).startsWith("{\"members\":[{\"id\":1,\"status\":").hasLineCount(1)
+                .contains(",\"clients\":" + FakeMember.json(UsageSamples.clients()) + ",\"errors\":{\"space\":{");
+    }
+
+    @Test
+    void jsonOfOneViewFailsWithItsRequest() {
+        member.on("GET /v1/space", UsageSamples.space("jobs/"));
+        Ctl ctl = Ctl.at(member.url()).patient();
+        assertThat(ctl.run("top", "--view", "space", "-o", "json").out())
+                .isEqualTo("{\"space\":" + FakeMember.json(UsageSamples.space("jobs/")) + "}\n");
+        assertThat(ctl.run("top", "--view", "clients", "-o", "json").status()).isEqualTo(ExitCode.REFUSED);
+    }
+
+    @Test
+    void oncePrintsTheSelectedView() {
+        member.on("GET /v1/clients", UsageSamples.clients());
+        Run run = Ctl.at(member.url()).patient().run("top", "--once", "--view", "prefixes");
+        assertThat(run.out()).contains("\n PREFIX ", "\n /registry/pods/web/ ");
+        assertThat(run.out().lines()).allMatch(line -> line.length() <= 80);
     }
 
     @Test

@@ -29,6 +29,17 @@ class ControlsTest {
         return this;
     }
 
+    @Test
+    void anotherViewEndsTheFreezeAndHasNoKeysForMembers() {
+        type("cf");
+        assertThat(state.frozen()).isSameAs(frame);
+        type("dt1j");
+        assertThat(state.frozen()).isNull();
+        assertThat(state.mode()).isEqualTo(new Mode.Usage(TopView.SPACE, 1));
+        type("m");
+        assertThat(state.mode()).isEqualTo(new Mode.Overview());
+    }
+
     private List<Long> order() {
         return state.sort().sortedRows(frame, state.reversed()).stream().map(MemberRow::id).toList();
     }

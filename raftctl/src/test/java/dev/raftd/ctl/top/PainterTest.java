@@ -3,14 +3,17 @@ package dev.raftd.ctl.top;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.StatusResponse.PeerStatus;
+import dev.raftd.ctl.client.UsageSamples;
 import dev.raftd.ctl.top.Frame.MemberRow;
 import dev.raftd.ctl.top.ViewState.Mode;
+import dev.raftd.ctl.view.ClientsView;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jline.utils.AttributedString;
@@ -60,7 +63,13 @@ class PainterTest {
                         ViewState.START,
                         80,
                         24, PLAIN),
+                Arguments.of("80x24-clients", withClients(), ViewState.START.show(TopView.CLIENTS), 80, 24, PLAIN),
                 Arguments.of("80x24-nine", many(9), ViewState.START.with(Sort.LAG, false), 80, 24, PLAIN));
+    }
+
+    private static Frame withClients() {
+        return new Frame(SampleFrames.usual().rows(),
+                Map.of(TopView.CLIENTS, new UsagePanel(out -> ClientsView.clients(UsageSamples.clients(), out))));
     }
 
     private static Frame many(int members) {
@@ -86,11 +95,11 @@ class PainterTest {
     @Test
     void fillsScreensOfAnySize() {
         List<Mode> modes = List.of(new Mode.Overview(), new Mode.Details(1, 0), new Mode.Details(3, 7), new Mode.Help(99),
-                new Mode.Choose(1, List.of(2L, 3L), 0), new Mode.Confirm(1, 2));
+                new Mode.Choose(1, List.of(2L, 3L), 0), new Mode.Confirm(1, 2), new Mode.Usage(TopView.CLIENTS, 99));
         for (int columns : new int[]{1, 19, 20, 33, 40, 79, 80, 81, 200}) {
             for (int rows : new int[]{1, 3, 4, 5, 10, 24, 60}) {
                 for (Mode mode : modes) {
-                    for (Frame frame : List.of(SampleFrames.usual(), Frame.EMPTY, many(50))) {
+                    for (Frame frame : List.of(SampleFrames.usual(), Frame.EMPTY, many(50), withClients())) {
                         for (TextStyle style : List.of(PLAIN, new TextStyle(true, true))) {
                             List<AttributedString> lines = paint(frame, ViewState.START.with(mode).withZoom(true), columns, rows, style);
                             assertThat(lines).as("%dx%d %s", columns, rows, mode).hasSize(rows)

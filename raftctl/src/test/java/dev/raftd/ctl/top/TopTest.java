@@ -11,6 +11,7 @@ import dev.raftd.ctl.client.FakeMember;
 import dev.raftd.ctl.client.MemberConnections;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.client.Samples;
+import dev.raftd.ctl.client.UsageSamples;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -113,6 +114,17 @@ class TopTest {
         Attributes before = press("INFLIGHT", "q").run();
         assertThat(before.getLocalFlag(LocalFlag.ISIG)).isTrue();
         assertThat(written()).contains("2 members, leader 1, term 3", "Leader", "has not announced a client URL");
+        assertTerminalRestored();
+    }
+
+    @Test
+    void switchesToClientsAndSpace() throws Exception {
+        member.on("GET /v1/clients", UsageSamples.clients()).on("GET /v1/space", UsageSamples.space("QQQQ/"));
+        when("INFLIGHT", (terminal, top) -> {
+            assertThat(member.requests()).noneMatch(request -> request.getTarget().matches("/v1/(clients|space).*"));
+            terminal.processInputBytes(new byte[]{'c'});
+        });
+        press("grpc-go/1.72.1", "d").press("QQQQ", "m").press("INFLIGHT", "q").run();
         assertTerminalRestored();
     }
 

@@ -1,0 +1,61 @@
+package dev.raftd.why;
+
+import dev.raftd.api.Evidence;
+import dev.raftd.why.Why.WhyQuestion;
+import java.util.Set;
+
+/// A diagnosis with its severity, for monitoring.
+public record HealthCheck(Severity severity, Diagnosis diagnosis) {
+    /// Causes with which writes fail even if the members work and reach each other.
+    private static final Set<CauseCode> OUTAGES = Set.of(CauseCode.MAJORITY_LOST, CauseCode.QUORUM_LOST, CauseCode.STORE_FULL,
+            CauseCode.UNCOMMITTED_LIMIT);
+    /// The default request timeout. A write that needs a member this far behind times out.
+    private static final long LAG_MILLIS_MAX = 5_000;
+
+    public enum Severity {
+        OK,
+        /// The diagnosis has a cause, but the cluster serves reads and writes.
+        WARNING,
+        /// Writes or linearizable reads fail.
+        CRITICAL
+    }
+
+    /// Most causes are harmless on one follower and an outage on a majority, so the severity depends on the quorum, not on the code.
+    ///
+    /// @throws IllegalArgumentException if no member answered
+    public static HealthCheck of(ClusterEvidence survey) {
+        Diagnosis diagnosis = Why.diagnose(survey, new WhyQuestion.Newest());
+        if (diagnosis.healthy()) {
+            return new HealthCheck(Severity.OK, diagnosis);
+        }
+        boolean isOutage = survey.evidence().isEmpty() || diagnosis.causes().stream().map(Cause::code).anyMatch(OUTAGES::contains)
+                || !canCommit(new ClusterState(survey));
+        return new HealthCheck(isOutage ? Severity.CRITICAL : Severity.WARNING, diagnosis);
+    }
+
+    private static boolean canCommit(ClusterState state) {
+        Evidence leader = state.leader();
+        if (leader == null) {
+            return state.reportedLeader().isPresent();
+        }
+        return !isLoopStuck(leader) && !leader.writer().full()
+                && state.hasQuorum(id -> canAppend(state, id) && (id == leader.id() || keepsUp(state, leader, id)));
+    }
+
+    private static boolean isLoopStuck(Evidence member) {
+        return member.loop().turnMillis() >= member.electionMillis();
+    }
+
+    /// A member that did not answer raftctl may still answer the leader.
+    private static boolean canAppend(ClusterState state, long id) {
+        Evidence member = state.member(id);
+        return member == null
+                || !(isLoopStuck(member) || member.writer().full() || member.writer().stalledMillis() >= member.electionMillis());
+    }
+
+    private static boolean keepsUp(ClusterState state, Evidence leader, long id) {
+        Evidence.LeaderEvidence leading = leader.leading();
+        return state.heardAgoMillis(leader, id).filter(ago -> ago <= leader.electionMillis()).isPresent()
+                && (leading == null || leading.lags().stream().noneMatch(lag -> lag.peer() == id && lag.millis() >= LAG_MILLIS_MAX));
+    }
+}

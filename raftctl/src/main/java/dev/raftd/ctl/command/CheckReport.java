@@ -1,0 +1,65 @@
+package dev.raftd.ctl.command;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.output.Printable;
+import dev.raftd.ctl.output.Style;
+import dev.raftd.why.Cause;
+import dev.raftd.why.CauseCode;
+import dev.raftd.why.Diagnosis;
+import dev.raftd.why.HealthCheck;
+import org.jspecify.annotations.Nullable;
+
+/// The result of `why --check`, in the convention of Nagios plugins.
+///
+/// @param code      `healthy`, the code of the first cause, or the code of the error that prevented a diagnosis
+/// @param diagnosis null after such an error
+@JsonInclude(JsonInclude.Include.NON_NULL)
+record CheckReport(CheckStatus status, String code, String sentence, @Nullable String next, @Nullable Diagnosis diagnosis) {
+    enum CheckStatus {
+        OK(0),
+        WARNING(1),
+        CRITICAL(2),
+        UNKNOWN(3);
+
+        final int exitCode;
+
+        CheckStatus(int exitCode) {
+            this.exitCode = exitCode;
+        }
+    }
+
+    static CheckReport of(HealthCheck check) {
+        Cause first = check.diagnosis().first();
+        return switch (check.severity()) {
+            case OK -> new CheckReport(CheckStatus.OK, "healthy", "nothing is wrong", null, check.diagnosis());
+            case WARNING ->
+                new CheckReport(CheckStatus.WARNING, first.code().toString(), first.sentence(), first.next(), check.diagnosis());
+            case CRITICAL ->
+                new CheckReport(CheckStatus.CRITICAL, first.code().toString(), first.sentence(), first.next(), check.diagnosis());
+        };
+    }
+
+    /// If no member answers, clients cannot read or write either. Other failures, such as a wrong password, say nothing about the cluster.
+    static CheckReport of(CommandException failure) {
+        CheckStatus status = failure.code().equals("unreachable") ? CheckStatus.CRITICAL : CheckStatus.UNKNOWN;
+        return new CheckReport(status, failure.code(), failure.sentence(), failure.next(), null);
+    }
+
+    void print(LineOutput out) {
+        out.line(status == CheckStatus.OK ? Style.GOOD : Style.BAD, escaped(status + ": " + code + ": " + sentence));
+        if (next == null) {
+            return;
+        }
+        out.line(escaped("next: " + next));
+        if (diagnosis != null) {
+            diagnosis.causes().stream().skip(1).filter(cause -> cause.code() != CauseCode.IN_FLIGHT)
+                    .forEach(cause -> out.line(escaped("also: " + cause.code() + ": " + cause.sentence())));
+        }
+    }
+
+    /// Nagios reads the text after `|` as performance data, and clients can put that character into their names and keys.
+    private static String escaped(String text) {
+        return Printable.line(text).replace("|", "\\x7c");
+    }
+}

@@ -1,0 +1,36 @@
+package dev.raftd.ctl.command;
+
+import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.view.ClientsView;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(name = "clients", description = {"Shows which clients load the cluster, and where, summed over all members.",
+        "SHARE is a client's part of the load, in which a request counts as much as 4 KiB of keys and values. "
+                + "IN/S and OUT/S are the bytes written and read per second."})
+final class ClientsCommand implements Callable<Integer> {
+    private final Invocation invocation;
+
+    @Option(names = "--window", paramLabel = "PERIOD", defaultValue = "minute", //
+            description = "Period to show, one of: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+    private Window window = Window.minute;
+
+    @Option(names = "--prefixes", description = "List key prefixes instead of clients.")
+    private boolean prefixes;
+
+    /// The constants are lowercase because users type them on the command line.
+    enum Window {
+        minute,
+        hour
+    }
+
+    ClientsCommand(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    @Override
+    public Integer call() throws CommandException, RequestException {
+        return invocation.show(invocation.cluster().clients(window.name()), prefixes ? ClientsView::prefixes : ClientsView::clients);
+    }
+}

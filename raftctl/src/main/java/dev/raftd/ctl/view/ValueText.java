@@ -1,0 +1,40 @@
+package dev.raftd.ctl.view;
+
+import dev.raftd.api.Bytes;
+import dev.raftd.ctl.output.Printable;
+import org.jspecify.annotations.Nullable;
+
+/// Whether values are printed literally, or Kubernetes objects are described instead. All results are safe to print.
+public enum ValueText {
+    LITERAL,
+    DESCRIBE_REGISTRY,
+    DESCRIBE_ALL;
+
+    private static final Bytes REGISTRY = Bytes.utf8("/registry/");
+
+    /// The value on a line with other text.
+    String word(Bytes key, Bytes value) {
+        StoredObject object = object(key, value);
+        return object == null ? Printable.word(value) : Printable.line("(" + object.summary() + ", " + value.size() + " bytes)");
+    }
+
+    /// The value on lines of its own.
+    String lines(Bytes key, Bytes value) {
+        StoredObject object = object(key, value);
+        if (object == null) {
+            return Printable.value(value);
+        }
+        StringBuilder text = new StringBuilder();
+        object.fields().stream().filter(field -> !field.getValue().isEmpty())
+                .forEach(field -> text.append(field(field.getKey(), field.getValue())).append('\n'));
+        return text.append(field("size", value.size() + " bytes; --raw prints them")).toString();
+    }
+
+    private static String field(String name, String value) {
+        return name + " ".repeat("apiVersion  ".length() - name.length()) + Printable.line(value);
+    }
+
+    private @Nullable StoredObject object(Bytes key, Bytes value) {
+        return this == DESCRIBE_ALL || (this == DESCRIBE_REGISTRY && key.startsWith(REGISTRY)) ? StoredObject.of(value) : null;
+    }
+}

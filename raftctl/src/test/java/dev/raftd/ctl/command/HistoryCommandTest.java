@@ -1,0 +1,90 @@
+package dev.raftd.ctl.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.api.Bytes;
+import dev.raftd.api.ChangeAuthors;
+import dev.raftd.api.ChangeAuthors.ChangeAuthor;
+import dev.raftd.api.ClientId;
+import dev.raftd.api.ErrorCode;
+import dev.raftd.api.HistoryResponse;
+import dev.raftd.api.KeyChange;
+import dev.raftd.ctl.client.FakeMember;
+import dev.raftd.ctl.command.Ctl.Run;
+import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.view.AuthoredHistory;
+import dev.raftd.ctl.view.ValueText;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class HistoryCommandTest {
+    private static final Bytes KEY = Bytes.utf8("k");
+    private static final HistoryResponse HISTORY = new HistoryResponse(9,
+            List.of(new KeyChange(KEY, Bytes.utf8("red"), 4, 1, null, null), new KeyChange(KEY, null, 8, 0, null, null)));
+    private static final long AT_MILLIS = LocalDateTime.of(2026, 3, 5, 14, 30, 7).atZone(ZoneId.systemDefault()).toInstant().toEpochMilli();
+    private static final ChangeAuthor AUTHOR = new ChangeAuthor(8, AT_MILLIS, new ClientId("alice", "curl/8\u001b"), 2);
+    private static final String WITHOUT_AUTHORS = """
+            REVISION  VERSION  VALUE      TIME  CLIENT
+                   4        1  red        -     -
+                   8        0  (deleted)  -     -
+            """;
+
+    private final FakeMember member = new FakeMember().on("GET /v1/history?key=k", HISTORY);
+    private final Ctl ctl = Ctl.at(member.url()).patient();
+
+    @AfterEach
+    void close() {
+        member.close();
+    }
+
+    @Test
+    void showsTheKnownAuthorsAfterTheValues() {
+        member.on("GET /v1/authors?key=k", new ChangeAuthors(List.of(AUTHOR), List.of(3L)));
+        assertThat(ctl.run("history", "k")).isEqualTo(new Run(0, """
+                REVISION  VERSION  VALUE      TIME                 CLIENT
+                       4        1  red        -                    -
+                       8        0  (deleted)  2026-03-05 14:30:07  alice (curl/8\\x1b)
+                """, "raftctl: member 3 did not answer, so some authors may be missing\n"));
+    }
+
+    @Test
+    void aNarrowScreenShowsTheAuthorsBelowTheChanges() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        AuthoredHistory.of(HISTORY, List.of(AUTHOR)).print(ValueText.LITERAL,
+                new LineOutput(new PrintStream(bytes, false, StandardCharsets.UTF_8), false, () -> 60));
+        assertThat(bytes.toString(StandardCharsets.UTF_8)).isEqualTo("""
+                REVISION  VERSION  VALUE
+                       4        1  red
+                  by -
+                       8        0  (deleted)
+                  2026-03-05 14:30:07 by alice (curl/8\\x1b)
+                """);
+    }
+
+    @Test
+    void jsonOnlyAddsTheAuthor() {
+        member.on("GET /v1/authors?key=k", new ChangeAuthors(List.of(AUTHOR), List.of()));
+        String out = ctl.run("history", "k", "-o", "json").out();
+        assertThat(out).contains("\"version\":0,\"author\":{\"revision\":8,\"atMillis\":" + AT_MILLIS + ",\"client\":{\"name\":\"alice\"");
+        assertThat(out.replaceFirst(",\"author\":.*\"member\":2}", "")).isEqualTo(FakeMember.json(HISTORY) + "\n");
+    }
+
+    @Test
+    void anEarlierReleaseHasNoAuthors() {
+        assertThat(ctl.run("history", "k")).isEqualTo(new Run(0, WITHOUT_AUTHORS, ""));
+    }
+
+    @Test
+    void aFailedRequestForTheAuthorsIsAWarning() {
+        member.refuse("GET /v1/authors", ErrorCode.OVERLOADED, null);
+        assertThat(ctl.run("history", "k"))
+                .isEqualTo(new Run(0, WITHOUT_AUTHORS, "raftctl: the authors are missing: overloaded: test rejection\n"));
+        assertThat(ctl.run("history", "k", "-o", "json")).isEqualTo(new Run(0, FakeMember.json(HISTORY) + "\n", ""));
+    }
+}

@@ -1,0 +1,78 @@
+package dev.raftd.ctl.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.api.Alarm;
+import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Member;
+import dev.raftd.ctl.client.FakeMember;
+import dev.raftd.ctl.client.Samples;
+import dev.raftd.ctl.command.Ctl.Run;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class WhyCheckTest {
+    private final FakeMember one = new FakeMember();
+    private final FakeMember two = new FakeMember();
+
+    @AfterEach
+    void close() {
+        one.close();
+        two.close();
+    }
+
+    /// The newest entry is in flight, and the learner is up to date.
+    private Ctl cluster(Alarm... alarms) {
+        Member[] members = {Samples.member(1, one.url(), true), Samples.member(2, two.url(), false)};
+        String leader = FakeMember.json(Samples.evidence(Samples.status(1, 1, 120, 120, alarms), members));
+        one.text("GET /v1/why", 200, "application/json", leader.replace("\"learners\":[3]", "\"learners\":[]"));
+        two.on("GET /v1/why", Samples.evidence(Samples.status(2, 1, 120, 100), members));
+        return Ctl.at(one.url(), two.url()).patient();
+    }
+
+    @Test
+    void aBusyClusterIsOk() {
+        assertThat(cluster().run("why", "--check")).isEqualTo(new Run(0, "OK: healthy: nothing is wrong\n", ""));
+    }
+
+    @Test
+    void aWarningCannotAddPerformanceData() {
+        Run run = cluster(new Alarm("odd", "a|b=1\nOK", "look")).run("why", "--check");
+        assertThat(run.status()).isEqualTo(1);
+        assertThat(run.out()).startsWith("WARNING: alarm: odd: a\\x7cb=1\\nOK\nnext: look\n");
+    }
+
+    @Test
+    void aFullStoreIsCriticalOnlyWithTheOption() {
+        Ctl ctl = cluster(new Alarm("store_full", "the store is full", "delete keys"));
+        Run run = ctl.run("why", "--check");
+        assertThat(run.status()).isEqualTo(2);
+        assertThat(run.out()).startsWith("CRITICAL: store_full: the store is full");
+        Run json = ctl.run("why", "--check", "-o", "json");
+        assertThat(json.status()).isEqualTo(2);
+        assertThat(json.out()).startsWith("{\"status\":\"CRITICAL\",\"code\":\"store_full\",").contains("\"diagnosis\":{");
+        assertThat(ctl.run("why").status()).isZero();
+    }
+
+    @Test
+    void aClusterThatIsDownIsCritical() {
+        Run run = Ctl.at(FakeMember.closedUrl()).run("why", "--check");
+        assertThat(run.status()).isEqualTo(2);
+        assertThat(run.out()).startsWith("CRITICAL: unreachable: no endpoint answered: ");
+    }
+
+    @Test
+    void aRejectedLoginIsUnknown() {
+        one.refuse("GET /v1/why", ErrorCode.UNAUTHENTICATED, null);
+        Run run = Ctl.at(one.url()).patient().run("why", "--check");
+        assertThat(run.status()).isEqualTo(3);
+        assertThat(run.out()).startsWith("UNKNOWN: unauthenticated: ");
+    }
+
+    @Test
+    void aWrongCommandLineIsUnknown() {
+        assertThat(Ctl.alone().run("why", "--check", "--follow").status()).isEqualTo(3);
+        assertThat(Ctl.alone().run("why", "--check", "--nonsense").status()).isEqualTo(3);
+        assertThat(Ctl.alone().run("why", "--nonsense").status()).isEqualTo(ExitCode.USAGE);
+    }
+}
