@@ -31,8 +31,7 @@ final class AccessTest extends UsersServerTest {
             "{\"id\":2,\"learner\":true,\"peerUrl\":\"http://127.0.0.1:1\"}",
             "member_replace", "{\"id\":2,\"peerUrl\":\"http://127.0.0.1:1\"}", "transfer", "{\"to\":2}");
     private static final Map<String, String> QUERIES = Map.of("kv_delete_prefix", "?prefix=a", "history", "?key=a", "authors", "?key=a",
-            "watch", "?key=a",
-            "journey", "?index=1", "journey_cluster", "?index=1", "backup_revision", "?time=1", "backup_keys", "?revision=1");
+            "watch", "?key=a", "journey", "?index=1", "journey_cluster", "?index=1", "backup_revision", "?time=1", "backup_keys", "?revision=1");
 
     /// Requests that pass validation, which comes before the check of permissions.
     private static final Map<String, String> GATEWAY_BODIES = Map.of("Txn", "{'compare':[{'key':'YQ=='}]}", "Watch",
@@ -41,9 +40,7 @@ final class AccessTest extends UsersServerTest {
     /// Lease 1 has the key `a`.
     private static final String GATEWAY_BODY = "{'key':'YQ==','name':'YQ==','ID':1}";
     private static final Set<String> OPEN_TO_ANY_USER = Set.of("status", "why", "overview", "incidents_cluster", "incidents", "clients",
-            "members", "session_open",
-            "lease_grant",
-            "LeaseGrant", "LeaseTimeToLive", "MemberList", "Status", "Alarm");
+            "space", "members", "session_open", "lease_grant", "LeaseGrant", "LeaseTimeToLive", "MemberList", "Status", "Alarm");
 
     @BeforeEach
     void addLease() throws IOException {
