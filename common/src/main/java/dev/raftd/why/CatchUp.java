@@ -18,6 +18,8 @@ record CatchUp(ClusterState state) {
     private static final int GAIN_PERCENT_MIN = 10;
     /// A member needs this long to measure its rate after it has started or reconnected.
     private static final long MEASURING_MILLIS = 3_000;
+    /// Under a heavy load, a member with a slow disk keeps falling a little behind and gaining again.
+    private static final long BACKLOG_MILLIS_MIN = 2_000;
 
     /// Replaces the causes that are only symptoms of catching up.
     Diagnosis applyTo(Diagnosis diagnosis) {
@@ -52,8 +54,9 @@ record CatchUp(ClusterState state) {
         boolean isGaining = leaders.entriesPerSecond() >= 0
                 && own.entriesPerSecond() * 100 > leaders.entriesPerSecond() * (100 + GAIN_PERCENT_MIN);
         boolean isCatchingUp = lag.filter(l -> isGaining || hasJustReturned(leader, l)).isPresent();
+        boolean hasBacklog = isCatchingUp && lag.filter(l -> l.millis() >= BACKLOG_MILLIS_MIN).isPresent();
         boolean isDiskSymptom = concernsDisk(cause, e) && own.peakBytesPerSecond() >= LARGE_BYTES_PER_SECOND
-                && (isCatchingUp || own.peakBytesPerSecond() >= 2 * leaders.peakBytesPerSecond());
+                && (hasBacklog || own.peakBytesPerSecond() >= 2 * leaders.peakBytesPerSecond());
         if (isCatchingUp && (isDiskSymptom || cause.code() == CauseCode.WINDOW_FULL)) {
             return lag.map(l -> catchingUp(l, own, leaders, isGaining));
         }

@@ -56,6 +56,16 @@ class CatchUpTest extends ThreeMembers {
     }
 
     @Test
+    void aSlowDiskUnderAHeavyLoadIsReportedAlthoughItsMemberGainsAtTimes() {
+        threeIsBehind();
+        one.lags = List.of(new Lag(3, 100, 90_000_000, false, 1_000));
+        one.growth = new LogGrowth(20, 50 << 20);
+        three.growth = FAST;
+        three.steadySyncMillis = 120;
+        assertThat(newest().first().code()).isEqualTo(CauseCode.LOG_WRITER_QUEUE);
+    }
+
+    @Test
     void theSyncsOfACompletedCatchUpAreNoProblem() {
         three.steadySyncMillis = 120;
         three.growth = new LogGrowth(10, 50 << 20);
