@@ -167,7 +167,7 @@ final class DiagnosisSite implements AutoCloseable {
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
         } while (consecutive < needed && System.nanoTime() < endNanos);
-        System.out.println("diagnosis of '" + fault.name() + "' on " + member + ": " + reported);
+        System.out.println("diagnosis of '" + fault.name() + "' on " + member + ": " + reported + "; " + diagnosis.get("headline"));
         assertThat(consecutive).as("%s: expected %s of member %d, but the first causes were %s; last diagnosis: %s", fault.name(),
                 fault.expected(), member, reported, diagnosis).isEqualTo(needed);
         return diagnosis;

@@ -93,6 +93,15 @@ final class PeerTlsTest {
         sides.forEach(side -> side.peer.transport.members(Map.of(1L, sides.get(0).url, 2L, sides.get(1).url)));
     }
 
+    @Test
+    void echoRequestsPassThroughTls() throws Exception {
+        Side one = good();
+        good();
+        assertConnected();
+        Evidence.Link link = TestPki.await(() -> one.peer.transport.links().stream().filter(l -> l.path().echoMillis() >= 0).findFirst());
+        assertThat(link.path().losesLargePackets()).isFalse();
+    }
+
     private void assertConnected() {
         introduce();
         TestPeer.connect(sides.get(0).peer, sides.get(1).peer);
