@@ -8,6 +8,7 @@ import dev.raftd.api.ClientId;
 import dev.raftd.api.ClientsMerge;
 import dev.raftd.api.ClientsResponse;
 import dev.raftd.api.ClientsResponse.ClientLoad;
+import dev.raftd.api.KubernetesKey;
 import dev.raftd.api.Load;
 import dev.raftd.api.SpaceTrend;
 import dev.raftd.api.SpaceTrend.MassExpiry;
@@ -140,7 +141,9 @@ final class SpaceTrouble {
         } else if (blamed == null) {
             step = "delete keys that are not needed ('raftctl du' shows the largest prefixes)";
         } else {
-            step = "delete keys under that prefix ('raftctl du" + word + "' shows its parts), and cap it with 'raftctl limit set --prefix"
+            // Kubernetes runs finalizers and deletes dependent objects only if a deletion passes its API server
+            step = (KubernetesKey.of(blamed.prefix()) == null ? "delete keys under that prefix" : "delete those objects with kubectl")
+                    + " ('raftctl du" + word + "' shows the parts), and cap the prefix with 'raftctl limit set --prefix"
                     + word + " --bytes SIZE'";
         }
         Alarm full = trend.full();

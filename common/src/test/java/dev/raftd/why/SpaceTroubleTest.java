@@ -90,7 +90,8 @@ final class SpaceTroubleTest {
         usedMib = 7_900;
         full = FULL;
         assertThat(only(CauseCode.STORE_FULL).client()).isEqualTo(WRITER);
-        assertThat(only(CauseCode.STORE_FULL).next()).startsWith("delete keys").contains("'raftctl du /registry/events/'",
+        assertThat(only(CauseCode.STORE_FULL).next()).startsWith("delete those objects with kubectl").contains(
+                "'raftctl du /registry/events/'",
                 "'raftctl limit set --prefix /registry/events/ --bytes SIZE'");
         oldMib = 5_000;
         assertThat(only(CauseCode.STORE_FULL).next()).contains("frees 4.9 GiB: 'raftctl compact 77'");

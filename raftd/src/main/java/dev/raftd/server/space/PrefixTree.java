@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// measures. It cannot skip a whole child that is larger than this step, so it finds all children that matter.
 final class PrefixTree {
     private static final int CHILDREN_WITHOUT_SKIPPING = 100;
-    /// A single key is listed only if it takes this share of its parent.
+    /// A single key is listed only if it takes this share of the root.
     private static final int KEY_PERCENT_MIN = 1;
     /// From this number of versions on, keys such as `job-1` and `job-2` are grouped under `job-`.
     private static final int NUMBERED_MIN = 10;
@@ -66,7 +66,7 @@ final class PrefixTree {
         while (!undivided.isEmpty() && measured < effort.measuredMax) {
             Branch parent = undivided.remove();
             if (parent.depth < effort.depth && !parent.keys.isSingle()) {
-                parent.children = children(parent, stepBytes).stream().filter(child -> isListed(child, parent)).sorted(LARGEST_FIRST)
+                parent.children = children(parent, stepBytes).stream().filter(child -> isListed(child, parent, root)).sorted(LARGEST_FIRST)
                         .limit(effort.children).toList();
                 undivided.addAll(parent.children);
             }
@@ -74,9 +74,9 @@ final class PrefixTree {
         return root;
     }
 
-    private static boolean isListed(Branch child, Branch parent) {
+    private static boolean isListed(Branch child, Branch parent, Branch root) {
         return child.size.bytes() > 0 && !child.prefix.equals(parent.prefix)
-                && (!child.keys.isSingle() || 100 * child.size.bytes() >= KEY_PERCENT_MIN * parent.size.bytes());
+                && (!child.keys.isSingle() || 100 * child.size.bytes() >= KEY_PERCENT_MIN * root.size.bytes());
     }
 
     private List<Branch> children(Branch parent, long stepBytes) {

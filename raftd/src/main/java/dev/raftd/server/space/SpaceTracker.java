@@ -98,10 +98,10 @@ public final class SpaceTracker {
                 .toList();
     }
 
-    /// Descends while one child has two thirds of the measure, but not below the prefixes by which requests are counted.
+    /// Descends while one child has three quarters of the measure, but not below the prefixes by which requests are counted.
     private static Branch narrowed(Branch parent, ToLongFunction<Branch> measure) {
         return parent.children.stream().filter(child -> KeyPrefixes.size(child.prefix) == child.prefix.size())
-                .max(Comparator.comparingLong(measure)).filter(child -> 3 * measure.applyAsLong(child) >= 2 * measure.applyAsLong(parent))
+                .max(Comparator.comparingLong(measure)).filter(child -> 4 * measure.applyAsLong(child) >= 3 * measure.applyAsLong(parent))
                 .map(child -> narrowed(child, measure)).orElse(parent);
     }
 
