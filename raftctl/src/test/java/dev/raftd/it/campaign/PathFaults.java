@@ -60,19 +60,15 @@ final class PathFaults {
         return all;
     }
 
-    /// The limit keeps the follower behind until the diagnosis. It is several times the write load.
+    /// The limit keeps the leader's window of 32 MiB full until the diagnosis. It is several times the write load.
     private static ActiveFault catchingUp(Scene scene) throws IOException, InterruptedException {
         scene.victim().kill();
         Host leader = scene.cluster().awaitLeader();
-        for (int i = 0; i < 3_000; i++) {
-            put(scene, leader, "missed", 20_000);
+        for (int i = 0; i < 2_000; i++) {
+            put(scene, leader, "missed", 50_000);
         }
         scene.network().limitInboundRate(scene.victim().id, 40_000);
         scene.victim().startFully();
-        // each write is an append of its own, so these fill the window
-        for (int i = 0; i < 300; i++) {
-            put(scene, leader, "missed", 1);
-        }
         return both(() -> scene.network().limitInboundRate(scene.victim().id, 0), () -> discard(scene, "missed"));
     }
 }
