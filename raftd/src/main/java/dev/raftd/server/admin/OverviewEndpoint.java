@@ -12,6 +12,7 @@ import dev.raftd.server.http.ClientRequest;
 import dev.raftd.server.http.Exchange;
 import dev.raftd.server.http.JsonBodies;
 import dev.raftd.server.net.HttpConfig;
+import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -34,10 +35,24 @@ final class OverviewEndpoint {
 
     void overview(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
+        survey(exchange, true);
+    }
+
+    /// A member's first answer after its start can be late, because it loads classes. One timeout is therefore no reason to blame it.
+    private void survey(Exchange exchange, boolean mayRepeat) {
+        gate.inspection().why(exchange.caller(), 0, exchange.reply(
+                (Evidence own) -> evidence.ask(exchange.caller(), Paths.WHY, exchange.reply((List<PeerAnswer<Evidence>> others) -> {
+                    if (mayRepeat && others.stream().anyMatch(answer -> answer.failure() instanceof InterruptedIOException)) {
+                        survey(exchange, false);
+                    } else {
+                        diagnose(own, others, exchange);
+                    }
+                }))));
+    }
+
+    private void diagnose(Evidence own, List<PeerAnswer<Evidence>> others, Exchange exchange) {
         ObjectWriter writer = gate.admission().hasAccess(exchange.caller(), Access.ROOT) ? overviewWriter : StatusWithoutKeys.WRITER;
-        gate.inspection().why(exchange.caller(), 0, exchange.reply((Evidence own) -> evidence.ask(exchange.caller(), Paths.WHY,
-                exchange.reply((List<PeerAnswer<Evidence>> others) -> exchange.encode(JsonBodies.MEDIA_TYPE,
-                        () -> JsonBodies.bytes(writer, Overview.of(own, others)))))));
+        exchange.encode(JsonBodies.MEDIA_TYPE, () -> JsonBodies.bytes(writer, Overview.of(own, others)));
     }
 
     void incidents(ClientRequest request, Exchange exchange) throws BadRequestException {

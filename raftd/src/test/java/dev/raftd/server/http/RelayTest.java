@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.api.ApiJson;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
+import dev.raftd.server.net.HttpConfig.ClientTimeouts;
+import dev.raftd.server.net.HttpConfig.Times;
 import dev.raftd.server.transport.TestPeer;
 import java.io.IOException;
 import java.util.List;
@@ -73,6 +75,15 @@ final class RelayTest extends ServerTest {
         assertThat(secondRequests.calls).contains("incidents 3");
         secondPeerPort.close();
         assertThat(get("/v1/incidents/cluster").get("missing")).hasToString("[2]");
+    }
+
+    @Test
+    void theOverviewAsksAgainBeforeItBlamesALateMember() throws IOException {
+        int wait = RawClient.WAIT_MILLIS;
+        serve(new Times(new ClientTimeouts(wait, wait, wait, wait), wait, 100, wait));
+        secondRequests.delaysResponses = true;
+        assertThat(get("/v1/overview").get("members").findValuesAsText("answered")).containsExactly("true", "false");
+        assertThat(requests.calls).filteredOn("why 0"::equals).hasSize(2);
     }
 
     /// The fake of member 2 sends evidence with the id 1.
