@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import {once} from 'node:events';
+import {readFileSync} from 'node:fs';
 import * as http from 'node:http';
 import * as net from 'node:net';
 
@@ -143,6 +144,8 @@ export function viewChecks(url, open) {
             await click(page, 'Edit');
             await replace(page, btoa('\x00\xfe'));
             await shows(page, '#value-text', '00 fe');
+            const [download] = await Promise.all([page.waitForEvent('download'), click(page, 'Download')]);
+            assert.equal(readFileSync(await download.path(), 'hex'), '00fe');
             await click(page, 'New key');
             await page.locator('#editor-key').fill('..');
             await page.locator('#editor-value').fill('grüß');
