@@ -38,7 +38,11 @@ public record ClientsResponse(List<Long> members, List<Long> missing, long cover
 
     /// @param client  whose compares failed most often
     /// @param clients a lower bound of the number of clients whose compares failed
-    public record HotKey(Bytes key, long failedCompares, ClientId client, int clients) {}
+    public record HotKey(Bytes key, long failedCompares, ClientId client, int clients) {
+        private HotKey withoutKey() {
+            return new HotKey(Bytes.EMPTY, failedCompares, client, clients);
+        }
+    }
 
     /// Without the prefixes and keys that a caller may not read.
     public ClientsResponse restricted(Predicate<Bytes> mayReadPrefix, Predicate<Bytes> mayReadKey) {
@@ -47,6 +51,13 @@ public record ClientsResponse(List<Long> members, List<Long> missing, long cover
                         row.lastError, visible(row.watchedPrefix, mayReadPrefix))).toList(),
                 prefixes.stream().filter(row -> mayReadPrefix.test(row.prefix)).toList(),
                 hotKeys.stream().filter(row -> mayReadKey.test(row.key)).toList());
+    }
+
+    /// Like [#restricted], but keeps the hottest key's counts, which the diagnosis needs. If that key is hidden, it is empty.
+    public ClientsResponse masked(Predicate<Bytes> mayReadPrefix, Predicate<Bytes> mayReadKey) {
+        ClientsResponse shown = restricted(mayReadPrefix, mayReadKey);
+        return new ClientsResponse(members, missing, coveredMillis, total, openWatches, weightError, shown.clients, shown.prefixes,
+                hotKeys.isEmpty() || mayReadKey.test(hotKeys.getFirst().key) ? shown.hotKeys : List.of(hotKeys.getFirst().withoutKey()));
     }
 
     private static @Nullable Bytes visible(@Nullable Bytes prefix, Predicate<Bytes> mayRead) {

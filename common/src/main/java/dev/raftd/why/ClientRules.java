@@ -150,8 +150,8 @@ final class ClientRules {
 
     private Optional<ClientFinding> hotKey() {
         return recent.hotKeys().stream().findFirst().filter(key -> recent.perSecond(key.failedCompares()) >= FAILED_COMPARES_PER_SECOND)
-                .map(key -> new ClientFinding(CauseCode.HOT_KEY, key.client(), key.key(),
-                        rate(key.failedCompares()) + " compares per second fail on key " + ClientFinding.name(key.key()) + ", "
+                .map(key -> new ClientFinding(CauseCode.HOT_KEY, key.client(), key.key().isEmpty() ? null : key.key(),
+                        rate(key.failedCompares()) + " compares per second fail on one key" + at(": ", key.key()) + ", "
                                 + 100 * key.failedCompares() / recent.total().requests() + " % of all requests; most are from "
                                 + ClientFinding.name(key.client()),
                         CauseCode.HOT_KEY.next(), List.of("in the last " + period() + ": " + key.failedCompares() + " failed compares"

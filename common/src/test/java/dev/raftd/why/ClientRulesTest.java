@@ -123,7 +123,14 @@ final class ClientRulesTest {
         ClientLoad writer = suspect(writes(4_000, 10, 1));
         assertThat(problems(workload(counts(List.of(new HotKey(key, 20, SUSPECT, 2)), writer), 0, 0))).isEmpty();
         assertThat(only(CauseCode.HOT_KEY, workload(counts(List.of(new HotKey(key, 3_000, SUSPECT, 2)), writer), 0, 0)).sentence())
-                .startsWith("300 compares per second fail on key \"counter\", 75 % of all requests");
+                .startsWith("300 compares per second fail on one key: \"counter\", 75 % of all requests");
+    }
+
+    @Test
+    void hotKeyIsAlsoReportedToACallerWhoMayNotReadIt() {
+        ClientsResponse counts = counts(List.of(new HotKey(Bytes.utf8("secret"), 3_000, SUSPECT, 2)), suspect(writes(4_000, 10, 1)));
+        assertThat(only(CauseCode.HOT_KEY, workload(counts.masked(_ -> false, _ -> false), 0, 0)).sentence())
+                .startsWith("300 compares per second fail on one key, 75 %");
     }
 
     @Test

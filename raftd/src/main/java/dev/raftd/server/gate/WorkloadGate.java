@@ -44,7 +44,9 @@ public final class WorkloadGate {
     }
 
     public void clients(Caller caller, Accounts.Window window, Reply<ClientsResponse> reply) {
-        guard.run(caller, Action.Administration.DIAGNOSE, reply, _ -> reply.ok(restricted(accounts.report(window), readableBy(caller))));
+        Predicate<KeyRange> mayRead = readableBy(caller);
+        guard.run(caller, Action.Administration.DIAGNOSE, reply,
+                _ -> reply.ok(accounts.report(window).restricted(prefixes(mayRead), keys(mayRead))));
     }
 
     /// Who changed a key through this member.
@@ -91,11 +93,15 @@ public final class WorkloadGate {
 
     private static Workload restricted(Workload all, Predicate<KeyRange> mayRead) {
         SpaceTrend space = all.space();
-        return new Workload(restricted(all.clients(), mayRead), restricted(all.hour(), mayRead), all.watchMemoryPercent(),
-                all.leasesWithoutKeys(), space == null ? null : space.restricted(prefix -> mayRead.test(KeyRange.prefix(prefix))));
+        return new Workload(all.clients().masked(prefixes(mayRead), keys(mayRead)), all.hour().masked(prefixes(mayRead), keys(mayRead)), all.watchMemoryPercent(),
+                all.leasesWithoutKeys(), space == null ? null : space.restricted(prefixes(mayRead)));
     }
 
-    private static ClientsResponse restricted(ClientsResponse all, Predicate<KeyRange> mayRead) {
-        return all.restricted(prefix -> mayRead.test(KeyRange.prefix(prefix)), key -> mayRead.test(KeyRange.of(key)));
+    private static Predicate<Bytes> prefixes(Predicate<KeyRange> mayRead) {
+        return prefix -> mayRead.test(KeyRange.prefix(prefix));
+    }
+
+    private static Predicate<Bytes> keys(Predicate<KeyRange> mayRead) {
+        return key -> mayRead.test(KeyRange.of(key));
     }
 }

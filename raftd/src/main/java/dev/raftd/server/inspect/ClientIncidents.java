@@ -35,8 +35,7 @@ final class ClientIncidents {
             String sentence = sentence(findings, code);
             if (open == null && !sentence.isEmpty()) {
                 String plain = sentence(ClientTrouble.problems(List.of(withoutKeys.apply(workload))), code);
-                Incident begun = new Incident(nowMillis, code.toString(), 0,
-                        plain.isEmpty() ? "the details name a key, and are shown only to root" : plain, sentence);
+                Incident begun = new Incident(nowMillis, code.toString(), 0, plain, sentence);
                 ongoing.put(code, begun);
                 log.add(begun);
             } else if (open != null && sentence.isEmpty()) {
