@@ -178,6 +178,7 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} top" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} members" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} transfer" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} limit" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} user" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} role" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} auth" ];    then _picocli_raftctl; return $?; fi
@@ -213,6 +214,9 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} members promote" ];    then _picocli_raftctl_members; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} members remove" ];    then _picocli_raftctl_members; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} members shrink" ];    then _picocli_raftctl_members; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} limit set" ];    then _picocli_raftctl_limit; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} limit remove" ];    then _picocli_raftctl_limit; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} limit list" ];    then _picocli_raftctl_limit; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} user add" ];    then _picocli_raftctl_user; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} user delete" ];    then _picocli_raftctl_user; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} user get" ];    then _picocli_raftctl_user; return $?; fi
@@ -264,127 +268,135 @@ function _complete_raftctl() {
   local cmds21=(top)
   local cmds22=(members)
   local cmds23=(transfer)
-  local cmds24=(user)
-  local cmds25=(role)
-  local cmds26=(auth)
-  local cmds27=(log)
-  local cmds28=(ready)
-  local cmds29=(record)
-  local cmds30=(replay)
-  local cmds31=(journey)
-  local cmds32=(snapshot)
-  local cmds33=(backup)
-  local cmds34=(bench)
-  local cmds35=(lab)
-  local cmds36=(dev)
-  local cmds37=(shell)
-  local cmds38=(completion)
-  local cmds39=(version)
-  local cmds40=(help)
-  local cmds41=(lease grant)
-  local cmds42=(lease keep-alive)
-  local cmds43=(lease keepalive)
-  local cmds44=(lease renew)
-  local cmds45=(lease ttl)
-  local cmds46=(lease timetolive)
-  local cmds47=(lease inspect)
-  local cmds48=(lease revoke)
-  local cmds49=(lease list)
-  local cmds50=(endpoint health)
-  local cmds51=(endpoint status)
-  local cmds52=(bundle open)
-  local cmds53=(members list)
-  local cmds54=(members add)
-  local cmds55=(members replace)
-  local cmds56=(members promote)
-  local cmds57=(members remove)
-  local cmds58=(members shrink)
-  local cmds59=(user add)
-  local cmds60=(user delete)
-  local cmds61=(user get)
-  local cmds62=(user list)
-  local cmds63=(user passwd)
-  local cmds64=(user grant-role)
-  local cmds65=(user revoke-role)
-  local cmds66=(role add)
-  local cmds67=(role delete)
-  local cmds68=(role get)
-  local cmds69=(role list)
-  local cmds70=(role grant-permission)
-  local cmds71=(role revoke-permission)
-  local cmds72=(auth enable)
-  local cmds73=(auth disable)
-  local cmds74=(auth status)
-  local cmds75=(record save)
-  local cmds76=(snapshot save)
-  local cmds77=(snapshot status)
-  local cmds78=(backup list)
-  local cmds79=(backup verify)
-  local cmds80=(bench put)
-  local cmds81=(bench get)
-  local cmds82=(lab run)
-  local cmds83=(lab learn)
+  local cmds24=(limit)
+  local cmds25=(user)
+  local cmds26=(role)
+  local cmds27=(auth)
+  local cmds28=(log)
+  local cmds29=(ready)
+  local cmds30=(record)
+  local cmds31=(replay)
+  local cmds32=(journey)
+  local cmds33=(snapshot)
+  local cmds34=(backup)
+  local cmds35=(bench)
+  local cmds36=(lab)
+  local cmds37=(dev)
+  local cmds38=(shell)
+  local cmds39=(completion)
+  local cmds40=(version)
+  local cmds41=(help)
+  local cmds42=(lease grant)
+  local cmds43=(lease keep-alive)
+  local cmds44=(lease keepalive)
+  local cmds45=(lease renew)
+  local cmds46=(lease ttl)
+  local cmds47=(lease timetolive)
+  local cmds48=(lease inspect)
+  local cmds49=(lease revoke)
+  local cmds50=(lease list)
+  local cmds51=(endpoint health)
+  local cmds52=(endpoint status)
+  local cmds53=(bundle open)
+  local cmds54=(members list)
+  local cmds55=(members add)
+  local cmds56=(members replace)
+  local cmds57=(members promote)
+  local cmds58=(members remove)
+  local cmds59=(members shrink)
+  local cmds60=(limit set)
+  local cmds61=(limit remove)
+  local cmds62=(limit list)
+  local cmds63=(user add)
+  local cmds64=(user delete)
+  local cmds65=(user get)
+  local cmds66=(user list)
+  local cmds67=(user passwd)
+  local cmds68=(user grant-role)
+  local cmds69=(user revoke-role)
+  local cmds70=(role add)
+  local cmds71=(role delete)
+  local cmds72=(role get)
+  local cmds73=(role list)
+  local cmds74=(role grant-permission)
+  local cmds75=(role revoke-permission)
+  local cmds76=(auth enable)
+  local cmds77=(auth disable)
+  local cmds78=(auth status)
+  local cmds79=(record save)
+  local cmds80=(snapshot save)
+  local cmds81=(snapshot status)
+  local cmds82=(backup list)
+  local cmds83=(backup verify)
+  local cmds84=(bench put)
+  local cmds85=(bench get)
+  local cmds86=(lab run)
+  local cmds87=(lab learn)
 
-  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
-  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_raftctl_lab_run; return $?; fi
-  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_raftctl_bench_get; return $?; fi
-  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_raftctl_bench_put; return $?; fi
-  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_raftctl_backup_verify; return $?; fi
-  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_raftctl_backup_list; return $?; fi
-  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_raftctl_snapshot_status; return $?; fi
-  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_raftctl_snapshot_save; return $?; fi
-  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_raftctl_record_save; return $?; fi
-  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_raftctl_auth_status; return $?; fi
-  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_raftctl_auth_disable; return $?; fi
-  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_raftctl_auth_enable; return $?; fi
-  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_raftctl_role_revokepermission; return $?; fi
-  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_raftctl_role_grantpermission; return $?; fi
-  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_raftctl_role_list; return $?; fi
-  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_raftctl_role_get; return $?; fi
-  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_raftctl_role_delete; return $?; fi
-  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_raftctl_role_add; return $?; fi
-  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_raftctl_user_revokerole; return $?; fi
-  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_raftctl_user_grantrole; return $?; fi
-  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_raftctl_user_passwd; return $?; fi
-  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_raftctl_user_list; return $?; fi
-  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_raftctl_user_get; return $?; fi
-  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_raftctl_user_delete; return $?; fi
-  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_raftctl_user_add; return $?; fi
-  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_raftctl_members_shrink; return $?; fi
-  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_raftctl_members_remove; return $?; fi
-  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_raftctl_members_promote; return $?; fi
-  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_raftctl_members_replace; return $?; fi
-  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_raftctl_members_add; return $?; fi
-  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_raftctl_members_list; return $?; fi
-  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_raftctl_bundle_open; return $?; fi
-  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_raftctl_endpoint_status; return $?; fi
-  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_raftctl_endpoint_health; return $?; fi
-  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_raftctl_lease_list; return $?; fi
-  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_raftctl_lease_revoke; return $?; fi
-  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_lease_inspect; return $?; fi
-  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_lease_timetolive; return $?; fi
-  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_lease_ttl; return $?; fi
-  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_lease_renew; return $?; fi
+  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
+  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_raftctl_lab_run; return $?; fi
+  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_raftctl_bench_get; return $?; fi
+  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_raftctl_bench_put; return $?; fi
+  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_raftctl_backup_verify; return $?; fi
+  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_raftctl_backup_list; return $?; fi
+  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_raftctl_snapshot_status; return $?; fi
+  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_raftctl_snapshot_save; return $?; fi
+  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_raftctl_record_save; return $?; fi
+  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_raftctl_auth_status; return $?; fi
+  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_raftctl_auth_disable; return $?; fi
+  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_raftctl_auth_enable; return $?; fi
+  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_raftctl_role_revokepermission; return $?; fi
+  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_raftctl_role_grantpermission; return $?; fi
+  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_raftctl_role_list; return $?; fi
+  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_raftctl_role_get; return $?; fi
+  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_raftctl_role_delete; return $?; fi
+  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_raftctl_role_add; return $?; fi
+  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_raftctl_user_revokerole; return $?; fi
+  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_raftctl_user_grantrole; return $?; fi
+  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_raftctl_user_passwd; return $?; fi
+  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_raftctl_user_list; return $?; fi
+  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_raftctl_user_get; return $?; fi
+  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_raftctl_user_delete; return $?; fi
+  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_raftctl_user_add; return $?; fi
+  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_raftctl_limit_list; return $?; fi
+  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_raftctl_limit_remove; return $?; fi
+  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_raftctl_limit_set; return $?; fi
+  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_raftctl_members_shrink; return $?; fi
+  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_raftctl_members_remove; return $?; fi
+  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_raftctl_members_promote; return $?; fi
+  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_raftctl_members_replace; return $?; fi
+  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_raftctl_members_add; return $?; fi
+  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_raftctl_members_list; return $?; fi
+  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_raftctl_bundle_open; return $?; fi
+  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_raftctl_endpoint_status; return $?; fi
+  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_raftctl_endpoint_health; return $?; fi
+  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_raftctl_lease_list; return $?; fi
+  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_raftctl_lease_revoke; return $?; fi
+  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_raftctl_lease_inspect; return $?; fi
+  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_lease_timetolive; return $?; fi
+  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_lease_ttl; return $?; fi
+  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_lease_renew; return $?; fi
+  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
   if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
-  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
-  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_lease_grant; return $?; fi
-  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_help; return $?; fi
-  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_raftctl_version; return $?; fi
-  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_completion; return $?; fi
-  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_shell; return $?; fi
-  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_dev; return $?; fi
-  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_raftctl_lab; return $?; fi
-  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_raftctl_bench; return $?; fi
-  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_raftctl_backup; return $?; fi
-  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_raftctl_snapshot; return $?; fi
-  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_raftctl_journey; return $?; fi
-  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_raftctl_replay; return $?; fi
-  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_raftctl_record; return $?; fi
-  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_raftctl_ready; return $?; fi
-  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_raftctl_log; return $?; fi
-  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_raftctl_auth; return $?; fi
-  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_raftctl_role; return $?; fi
-  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftctl_user; return $?; fi
+  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_lease_grant; return $?; fi
+  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_help; return $?; fi
+  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_version; return $?; fi
+  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_raftctl_completion; return $?; fi
+  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_shell; return $?; fi
+  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_dev; return $?; fi
+  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_lab; return $?; fi
+  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_raftctl_bench; return $?; fi
+  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_raftctl_backup; return $?; fi
+  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_raftctl_snapshot; return $?; fi
+  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_raftctl_journey; return $?; fi
+  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_raftctl_replay; return $?; fi
+  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_raftctl_record; return $?; fi
+  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_raftctl_ready; return $?; fi
+  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_raftctl_log; return $?; fi
+  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_raftctl_auth; return $?; fi
+  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_raftctl_role; return $?; fi
+  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_raftctl_user; return $?; fi
+  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftctl_limit; return $?; fi
   if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftctl_transfer; return $?; fi
   if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftctl_members; return $?; fi
   if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftctl_top; return $?; fi
@@ -420,7 +432,7 @@ function _picocli_raftctl() {
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
-  local commands="put get del ls du watch txn lease lock elect history revert compact export import status endpoint why watch-health clients bundle top members transfer user role auth log ready record replay journey snapshot backup bench lab dev shell completion version help"
+  local commands="put get del ls du watch txn lease lock elect history revert compact export import status endpoint why watch-health clients bundle top members transfer limit user role auth log ready record replay journey snapshot backup bench lab dev shell completion version help"
   local flag_opts="'--insecure-skip-tls-verify' '-V' '--version' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
@@ -1899,6 +1911,63 @@ function _picocli_raftctl_transfer() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
+  local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `limit` subcommand.
+function _picocli_raftctl_limit() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands="set remove list"
   local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
@@ -3971,6 +4040,204 @@ function _picocli_raftctl_members_shrink() {
     '--wait')
       return
       ;;
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `set` subcommand.
+function _picocli_raftctl_limit_set() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--client' '--agent' '--prefix' '--rate' '--watches' '--bytes' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--client')
+      return
+      ;;
+    '--agent')
+      return
+      ;;
+    '--prefix')
+      return
+      ;;
+    '--rate')
+      return
+      ;;
+    '--watches')
+      return
+      ;;
+    '--bytes')
+      return
+      ;;
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `remove` subcommand.
+function _picocli_raftctl_limit_remove() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--client' '--agent' '--prefix' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--client')
+      return
+      ;;
+    '--agent')
+      return
+      ;;
+    '--prefix')
+      return
+      ;;
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `list` subcommand.
+function _picocli_raftctl_limit_list() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
     '--cacert')
       return
       ;;

@@ -21,6 +21,7 @@ public enum ErrorCode {
     KEY_NOT_FOUND(404, "check the key, or list the keys with its prefix"),
     LEASE_NOT_FOUND(404, "grant a new lease"),
     MEMBER_NOT_FOUND(404, "list the members with 'raftctl members'"),
+    LIMIT_NOT_FOUND(404, "list the limits with 'raftctl limit list'"),
     JOURNEY_NOT_RECORDED(404, "choose an entry that 'raftctl log' lists, or ask another member"),
     METHOD_NOT_ALLOWED(405, "see docs/http-api.md for the methods"),
     REQUEST_TIMEOUT(408, "send the complete request before the timeout"),
@@ -44,6 +45,11 @@ public enum ErrorCode {
     NOT_IN_ARCHIVE(404, "choose a revision or time that 'raftctl backup list' shows"),
     UNSUPPORTED_MEDIA_TYPE(415, "set Content-Type to application/json, and send the body uncompressed"),
     HOST_NOT_ALLOWED(421, "use the member's client URL that 'raftctl members' shows, or its IP address"),
+
+    // Refusals by a limit that an operator has set.
+    RATE_LIMITED(429, "retry with back-off, or raise the limit with 'raftctl limit set'"),
+    TOO_MANY_WATCHES(429, "close unused watches, or raise the limit with 'raftctl limit set'"),
+    QUOTA_EXCEEDED(507, "delete keys, or raise the limit with 'raftctl limit set'"),
     // Errors caused by the state of the member or the cluster.
     INTERNAL(500, "look for the request id in the member's log, and report the bug"),
     OVERLOADED(503, "retry with back-off"),

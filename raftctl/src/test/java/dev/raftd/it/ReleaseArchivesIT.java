@@ -213,6 +213,24 @@ final class ReleaseArchivesIT {
     }
 
     @Test
+    void limitsAreKeptByTheDirectoryTheBackupAndARecovery() throws Exception {
+        Path archive = unpack("level-4");
+        String data = archive.resolve("m1").toString();
+        assertLimits(createCluster("restore", archive.resolve("backup.snap").toString()), archive.resolve("expected-backup.json"));
+        assertLimits(createCluster("recover", "apply", "--as-new-cluster", "--from", data, "--i-accept-two-clusters"),
+                archive.resolve("expected.json"));
+        start(1, Path.of(data), 23_610, 23_611);
+        assertLimits(members.getLast(), archive.resolve("expected.json"));
+    }
+
+    private static void assertLimits(Member member, Path expected) throws IOException, InterruptedException {
+        assertThat(keys(read(member))).extracting(kv -> kv.key().asUtf8()).containsExactly("jobs/a");
+        assertThat(member.awaitRead("/v1/limits", JsonNode.class)).isEqualTo(Member.JSON.readTree(expected.toFile()));
+        assertThat(member.put("jobs%2Fd", "refused", "d").body()).contains("quota_exceeded");
+        member.kill();
+    }
+
+    @Test
     void largeValuesAreReadWithAndWithoutTheIndexFile() throws Exception {
         Path archive = unpack("level-3-values");
         Path data = archive.resolve("m1");

@@ -174,7 +174,7 @@ final class UpgradeIT {
         restart(1, Dist.HOME);
         restart(2, Dist.HOME);
         lead(1);
-        assertThat(member(1).status().format()).isEqualTo(new StatusResponse.FormatStatus(2, 3));
+        assertThat(member(1).status().format()).isEqualTo(new StatusResponse.FormatStatus(2, 4));
         catchUpWithASnapshot(3, old);
         restart(2, old);
 
@@ -188,7 +188,7 @@ final class UpgradeIT {
 
         restart(2, Dist.HOME);
         await("the new level", () -> level(1) == 3 && level(2) == 3 && level(3) == 3);
-        assertThat(member(1).get("/metrics").body()).contains("raftd_format_level 3", "raftd_format_level_supported 3");
+        assertThat(member(1).get("/metrics").body()).contains("raftd_format_level 3", "raftd_format_level_supported 4");
         anOlderReleaseStopsAndLosesNothing(old);
         isWriting = false;
         writes.get();

@@ -59,6 +59,7 @@ public final class CommandTree implements CommandRunner {
         commands.put("top", TopCommand::new);
         commands.put("members", MembersCommand::new);
         commands.put("transfer", TransferCommand::new);
+        commands.put("limit", LimitsCommand::new);
         commands.put("user", UserCommand::new);
         commands.put("role", RoleCommand::new);
         commands.put("auth", AuthSwitchCommand::new);

@@ -27,7 +27,8 @@ final class FailureMapper {
     private static final Pattern PICOCLI_SEVERAL_OF = Pattern.compile("^Error: (.*) are mutually exclusive \\(specify only one\\)$");
 
     private static final Set<String> NOT_FOUND = Set.of(ErrorCode.KEY_NOT_FOUND.toString(), ErrorCode.LEASE_NOT_FOUND.toString(),
-            ErrorCode.MEMBER_NOT_FOUND.toString(), ErrorCode.USER_NOT_FOUND.toString(), ErrorCode.ROLE_NOT_FOUND.toString());
+            ErrorCode.MEMBER_NOT_FOUND.toString(), ErrorCode.USER_NOT_FOUND.toString(), ErrorCode.ROLE_NOT_FOUND.toString(),
+            ErrorCode.LIMIT_NOT_FOUND.toString());
 
     private final Session session;
     private final Invocation invocation;

@@ -6,6 +6,7 @@ import dev.raftd.server.kv.AuthCommand;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.Compare;
 import dev.raftd.server.kv.KeyRange;
+import dev.raftd.server.kv.LimitCommand;
 import dev.raftd.server.kv.Operation;
 import dev.raftd.server.kv.OperationResult;
 import dev.raftd.server.kv.RangeQuery;
@@ -127,8 +128,8 @@ public final class StoreModel {
             }
             case Command.CheckpointLeases checkpoint -> checkpoint.term() == term ? applied() : refused(StoreRefusal.LEASE_NOT_FOUND);
             case Command.OpenSession open -> applied();
-            // the model does not reject puts while an alarm is active
-            case Command.SetAlarm _,Command.Announce _,AuthCommand _ -> applied();
+            // the model does not reject puts while an alarm is active, or beyond a quota
+            case Command.SetAlarm _,Command.Announce _,AuthCommand _,LimitCommand _ -> applied();
         };
     }
 

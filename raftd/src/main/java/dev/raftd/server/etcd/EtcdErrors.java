@@ -99,12 +99,12 @@ final class EtcdErrors {
             case LEASE_EXISTS -> LEASE_EXISTS;
             case COMPACTED -> COMPACTED;
             case FUTURE_REVISION -> FUTURE_REVISION;
-            case STORE_FULL, INDEX_FULL, SPACE_ALARM -> SPACE_EXCEEDED;
+            case STORE_FULL, INDEX_FULL, SPACE_ALARM, PREFIX_QUOTA -> SPACE_EXCEEDED;
             case TOO_MANY_COMPARED -> TOO_MANY_COMPARED;
             case TOO_MANY_ALARMS -> TOO_MANY_ALARMS;
             case CORRUPT -> CORRUPT;
             case AUTH -> throw new IllegalStateException("the gate reports this refusal as a failure");
-            case REQUEST_ID_REUSED, SESSION_EXPIRED, SEQUENCE_TOO_OLD, TOO_MANY_IDEMPOTENCY_KEYS ->
+            case REQUEST_ID_REUSED, SESSION_EXPIRED, SEQUENCE_TOO_OLD, TOO_MANY_IDEMPOTENCY_KEYS, LIMIT_NOT_FOUND, TOO_MANY_LIMITS ->
                 throw new IllegalStateException("no etcd error for " + refusal);
         };
     }
@@ -119,11 +119,11 @@ final class EtcdErrors {
             // a request waits for a leader until its timeout, and etcd reports only the timeout
             case NO_LEADER, TIMEOUT, CHANGE_OUTCOME_UNKNOWN, REQUEST_TIMEOUT -> TIMED_OUT;
             case NO_QUORUM -> UNHEALTHY;
-            case OVERLOADED -> TOO_MANY_REQUESTS;
+            case OVERLOADED, RATE_LIMITED, TOO_MANY_WATCHES -> TOO_MANY_REQUESTS;
             case SHUTTING_DOWN -> failure.outcome() == Outcome.NOT_APPLIED ? GrpcStatus.STOPPED_BEFORE_START : STOPPED;
             case MEMBER_REMOVED -> STOPPED;
             case STATE_DIFFERS, CORRUPT_ALARM -> CORRUPT;
-            case NO_SPACE, STORE_FULL -> SPACE_EXCEEDED;
+            case NO_SPACE, STORE_FULL, QUOTA_EXCEEDED -> SPACE_EXCEEDED;
             case KEY_EMPTY -> KEY_NOT_PROVIDED;
             case VALUE_TOO_LARGE, BODY_TOO_LARGE -> REQUEST_TOO_LARGE;
             case MEMBER_NOT_FOUND -> MEMBER_NOT_FOUND;

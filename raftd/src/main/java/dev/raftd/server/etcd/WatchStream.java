@@ -3,6 +3,7 @@ package dev.raftd.server.etcd;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.server.gate.WatchGate;
 import dev.raftd.server.grpc.AuthStatuses;
 import dev.raftd.server.grpc.GrpcCall;
@@ -163,6 +164,9 @@ final class WatchStream implements GrpcHandler {
 
     private static String reason(Failure failure) {
         GrpcStatus status = EtcdErrors.of(failure);
+        if (failure.code() == ErrorCode.RATE_LIMITED || failure.code() == ErrorCode.TOO_MANY_WATCHES) {
+            return status.message() + "; " + failure.detail() + "; " + failure.code().next();
+        }
         return AuthStatuses.isRefusal(status) ? AuthStatuses.text(status) : "raftd: " + failure.detail();
     }
 

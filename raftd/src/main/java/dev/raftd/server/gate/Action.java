@@ -5,6 +5,7 @@ import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.KeyPermission;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.Lease;
+import dev.raftd.server.kv.LimitCommand;
 import dev.raftd.server.kv.Requirement;
 import dev.raftd.server.kv.Write;
 import java.util.List;
@@ -43,6 +44,7 @@ sealed interface Action {
                 case Command.SetAlarm _ -> "set_alarm";
                 case AuthCommand.Login _ -> "authenticate";
                 case AuthCommand _ -> "change_users";
+                case LimitCommand _ -> "change_limits";
                 case Command.ExpireLease _,Command.CheckpointLeases _,Command.Announce _ ->
                     throw new IllegalArgumentException("only members propose " + command);
             };
@@ -112,6 +114,8 @@ sealed interface Action {
         READ_OWN_USER(Access.IDENTITY),
         DIAGNOSE(Access.IDENTITY),
         READ_USERS(Access.ROOT),
+        READ_LIMITS(Access.ROOT),
+        CHANGE_LIMITS(Access.ROOT),
         CHANGE_MEMBERS(Access.ROOT),
         TRANSFER_LEADERSHIP(Access.ROOT),
         COMPACT(Access.ROOT),

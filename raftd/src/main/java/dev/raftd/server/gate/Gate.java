@@ -41,6 +41,8 @@ public final class Gate implements AutoCloseable {
     private final KeyGate keys;
     private final LeaseGate leases;
     private final MemberGate members;
+    private final LimitGate clientLimits;
+    private final Limiter limiter;
     private final WatchGate watches;
     private final MaintenanceGate maintenance;
     private final InspectionGate inspection;
@@ -79,6 +81,8 @@ public final class Gate implements AutoCloseable {
         keys = new KeyGate(guard, limits, pool, views, budgets.share(MemoryPlan.Share.SORTS));
         leases = new LeaseGate(guard, pool, views);
         members = new MemberGate(guard);
+        clientLimits = new LimitGate(guard);
+        limiter = guard.limiter();
         Budget watchBytes = budgets.share(MemoryPlan.Share.WATCHES);
         watches = new WatchGate(running, guard, new WatchMemory(watchBytes));
         space = new SpaceGate(config.id(), guard);
@@ -124,6 +128,10 @@ public final class Gate implements AutoCloseable {
 
     public MemberGate members() {
         return members;
+    }
+
+    public LimitGate clientLimits() {
+        return clientLimits;
     }
 
     public WatchGate watches() {
@@ -189,6 +197,7 @@ public final class Gate implements AutoCloseable {
     public void tick() {
         forwarder.tick();
         views.tick();
+        limiter.tick();
         accounts.tick();
         if (turns != null) {
             turns.tick();

@@ -29,6 +29,7 @@ final class Guard {
 
     private final Requests requests;
     private final Auditor auditor;
+    private final Limiter limiter;
     private final Meter meter;
     private final @Nullable WriteTurns turns;
 
@@ -38,6 +39,16 @@ final class Guard {
         this.turns = turns;
         this.requests = requests;
         this.auditor = auditor;
+        limiter = new Limiter(requests::limits, requests::store, System::nanoTime);
+    }
+
+    Limiter limiter() {
+        return limiter;
+    }
+
+    /// A request that the policy refuses must neither use up a limit nor reveal it.
+    private boolean mayBeLimited(Caller caller, Action action) {
+        return limiter.isActive() && Policy.check(caller, action, requests.auth()) == null;
     }
 
     Meter meter() {
@@ -95,6 +106,11 @@ final class Guard {
 
     /// Passes on a view whose own users and roles allow the action. The receiver must close it.
     void read(Caller caller, Action action, boolean serializable, Reply<?> reply, Consumer<StoreView> next) {
+        Failure limited = mayBeLimited(caller, action) ? limiter.admitRead(caller.client(), action) : null;
+        if (limited != null) {
+            reply.failed(limited);
+            return;
+        }
         requests.read(serializable, reply.after(view -> {
             if (allows(caller, action, view, reply)) {
                 next.accept(view);
@@ -114,6 +130,19 @@ final class Guard {
 
     /// Proposes a command. The store decides when it applies the command; the check here only keeps refused commands out of the log.
     void write(Caller caller, Command command, @Nullable RequestId requestId, Reply<CommandResult> reply) {
+        Reply<CommandResult> admitted = withinLimits(caller, command, reply);
+        if (admitted != null) {
+            writeAdmitted(caller, command, requestId, admitted);
+        }
+    }
+
+    /// See [Limiter#admitWrite].
+    private @Nullable Reply<CommandResult> withinLimits(Caller caller, Command command, Reply<CommandResult> reply) {
+        Action.Run action = new Action.Run(command);
+        return mayBeLimited(caller, action) ? limiter.admitWrite(caller.client(), action, reply) : reply;
+    }
+
+    private void writeAdmitted(Caller caller, Command command, @Nullable RequestId requestId, Reply<CommandResult> reply) {
         Action.Run action = new Action.Run(command);
         AuthState state = requests.auth();
         if (Policy.check(caller, action, state) == null) {
@@ -129,10 +158,14 @@ final class Guard {
             write(caller, command, requestId, reply);
             return;
         }
+        Reply<CommandResult> admitted = withinLimits(caller, command, reply);
+        if (admitted == null) {
+            return;
+        }
         turns.submit(caller.connection(), command instanceof Write write ? RequestLimits.sizeBytes(write) : 0,
-                turn -> write(caller, command, requestId, result -> {
+                turn -> writeAdmitted(caller, command, requestId, result -> {
                     turn.end(result instanceof Result.Ok<CommandResult>);
-                    reply.answer(result);
+                    admitted.answer(result);
                 }));
     }
 

@@ -1,5 +1,6 @@
 package dev.raftd.server.gate;
 
+import dev.raftd.api.ClientId;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.server.kv.AuthState;
 import dev.raftd.server.kv.KeyRange;
@@ -19,22 +20,23 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Watches. A caller first gets a [Permit] for a range, and can then watch that range or parts of it. Thread-safe.
 public final class WatchGate {
     /// The permission and the memory to watch a range. A watch reports nothing once its caller has lost the permission.
-    public final class Permit {
+    public final class Permit implements Limiter.LimitedWatch {
         private final Caller caller;
         private final KeyRange keys;
         private final WatchMemory.WatchReservation reservation;
         private volatile Consumer<Failure> onRevoked = _ -> {};
-        private final AtomicReference<Runnable> onRelease;
+        private final AtomicReference<Runnable> onRelease = new AtomicReference<>(() -> {});
         private volatile AuthState checked;
+        private volatile @Nullable Failure exceededLimit;
         /// Confined to tasks run by [#execute].
         private boolean revoked;
 
-        private Permit(Caller caller, KeyRange keys, WatchMemory.WatchReservation reservation, AuthState checked, Runnable onRelease) {
-            this.onRelease = new AtomicReference<>(onRelease);
+        private Permit(Caller caller, KeyRange keys, WatchMemory.WatchReservation reservation, AuthState checked) {
             this.caller = caller;
             this.keys = keys;
             this.reservation = reservation;
@@ -49,6 +51,30 @@ public final class WatchGate {
             if (isOlderThan(guard.auth())) {
                 watches.execute(this::holds);
             }
+            Failure exceeded = exceededLimit;
+            if (exceeded != null) {
+                end(exceeded);
+            }
+        }
+
+        @Override
+        public ClientId client() {
+            return caller.client();
+        }
+
+        @Override
+        public KeyRange keys() {
+            return keys;
+        }
+
+        @Override
+        public void end(Failure refusal) {
+            exceededLimit = refusal;
+            watches.execute(() -> {
+                if (permits.remove(this)) {
+                    onRevoked.accept(refusal);
+                }
+            });
         }
 
         @SuppressWarnings("ReferenceEquality") // every change creates a new state
@@ -87,6 +113,7 @@ public final class WatchGate {
         /// Returns the memory. Only the first call has an effect.
         public void release() {
             permits.remove(this);
+            guard.limiter().release(this);
             reservation.release();
             onRelease.getAndSet(() -> {}).run();
         }
@@ -160,9 +187,17 @@ public final class WatchGate {
             return new Result.Failed<>(refusal);
         }
         WatchMemory.WatchReservation reservation = memory.reserve(heldBytes);
-        return reservation == null
-                ? new Result.Failed<>(Failure.notApplied(ErrorCode.OVERLOADED, WatchMemory.REFUSAL))
-                : new Result.Ok<>(new Permit(caller, keys, reservation, state, call.endWatch(keys.from())));
+        if (reservation == null) {
+            return new Result.Failed<>(Failure.notApplied(ErrorCode.OVERLOADED, WatchMemory.REFUSAL));
+        }
+        Permit permit = new Permit(caller, keys, reservation, state);
+        Failure limited = guard.limiter().acquire(permit);
+        if (limited != null) {
+            permit.release();
+            return new Result.Failed<>(limited);
+        }
+        permit.onRelease.set(call.endWatch(keys.from()));
+        return new Result.Ok<>(permit);
     }
 
     /// Revokes the permits that have lost their permission, also those of idle watches.

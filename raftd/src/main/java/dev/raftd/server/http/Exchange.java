@@ -47,7 +47,7 @@ public final class Exchange {
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
     /// Errors that usually clear up within a second. Their responses contain Retry-After.
     private static final Set<ErrorCode> TEMPORARY = EnumSet.of(ErrorCode.OVERLOADED, ErrorCode.NO_LEADER, ErrorCode.LEADER_URL_UNKNOWN,
-            ErrorCode.LEADER_CHANGED, ErrorCode.SNAPSHOT_REPLACED);
+            ErrorCode.LEADER_CHANGED, ErrorCode.SNAPSHOT_REPLACED, ErrorCode.RATE_LIMITED);
     private static final ObjectWriter PROBLEMS = JsonBodies.writer(Problem.class);
 
     private final ClientConnection connection;

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 ///       kind 8 alarm         member(8 bytes) cause active
 ///       kind 9 checkpoint    term clockMillis count id(8 bytes)* count (id(8 bytes) grantIndex endMillis)*      since format 3
 ///       kinds 10 to 21       see [AuthCodec]                                                                    since format 3
+///       kind 22 set limit    limit                      see [LimitCodec]                                        since format 4
+///       kind 23 remove limit limit                                                                              since format 4
 ///
 /// The format is a [FormatLevel]. [LegacyCodec] reads format 1.
 ///
@@ -63,6 +65,8 @@ public final class CommandCodec {
     private static final int ANNOUNCE = 7;
     private static final int ALARM = 8;
     private static final int CHECKPOINT_LEASES = 9;
+    private static final int SET_LIMIT = 22;
+    private static final int REMOVE_LIMIT = 23;
     private static final int NO_REQUEST_ID = 0;
     private static final int IDEMPOTENCY_KEY = 1;
     private static final int SESSION = 2;
@@ -81,7 +85,7 @@ public final class CommandCodec {
         if (p.command() instanceof Command.Announce announce && announce.indexBytesMax() != 0) {
             return FormatLevel.INDEX_LIMITS;
         }
-        return p.usesAuth() ? FormatLevel.AUTH : firstFormat(kind(p.command()));
+        return Math.max(p.usesAuth() ? FormatLevel.AUTH : FormatLevel.BASE, firstFormat(kind(p.command())));
     }
 
     /// @param format see [FormatLevel#toWrite]
@@ -145,6 +149,8 @@ public final class CommandCodec {
             case Command.SetAlarm c -> ALARM;
             case Command.CheckpointLeases c -> CHECKPOINT_LEASES;
             case AuthCommand c -> AuthCodec.kind(c);
+            case LimitCommand.SetLimit c -> SET_LIMIT;
+            case LimitCommand.RemoveLimit c -> REMOVE_LIMIT;
         };
     }
 
@@ -155,6 +161,9 @@ public final class CommandCodec {
         }
         if (AuthCodec.isKind(kind)) {
             return FormatLevel.AUTH;
+        }
+        if (kind == SET_LIMIT || kind == REMOVE_LIMIT) {
+            return FormatLevel.LIMITS;
         }
         return kind == CHECKPOINT_LEASES ? FormatLevel.LEASE_CHECKPOINTS : Integer.MAX_VALUE;
     }
@@ -190,6 +199,8 @@ public final class CommandCodec {
             case Command.OpenSession c -> {}
             case Command.CheckpointLeases c -> writeCheckpoint(out, c);
             case AuthCommand c -> AuthCodec.encode(c, out);
+            case LimitCommand.SetLimit c -> LimitCodec.write(out, c.limit());
+            case LimitCommand.RemoveLimit c -> LimitCodec.write(out, c.selector());
             case Command.SetAlarm c -> {
                 out.writeFixed64NoTag(c.alarm().member());
                 out.writeUInt32NoTag(c.alarm().cause().ordinal());
@@ -308,6 +319,8 @@ public final class CommandCodec {
             case OPEN_SESSION -> new Command.OpenSession();
             case ANNOUNCE -> new Command.Announce(in.readUInt64(), utf8(in.readByteArray()), utf8(in.readByteArray()), in.readUInt64(),
                     format < FormatLevel.INDEX_LIMITS || in.isAtEnd() ? 0 : in.readUInt64());
+            case SET_LIMIT -> new LimitCommand.SetLimit(LimitCodec.read(in));
+            case REMOVE_LIMIT -> new LimitCommand.RemoveLimit(LimitCodec.read(in));
             default -> AuthCodec.decode(kind, in);
         };
     }

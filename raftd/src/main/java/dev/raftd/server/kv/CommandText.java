@@ -2,6 +2,7 @@ package dev.raftd.server.kv;
 
 import dev.raftd.api.AuthEntries;
 import dev.raftd.api.Bytes;
+import dev.raftd.api.Limit;
 import dev.raftd.raft.EntryFormatter;
 import dev.raftd.server.kv.CommandCodec.DecodedEntry;
 import java.util.Arrays;
@@ -59,7 +60,14 @@ public final class CommandText {
                     + Long.toUnsignedString(c.alarm().member());
             case Command.Announce c -> "announce " + Long.toUnsignedString(c.id()) + " " + c.clientUrls();
             case AuthCommand c -> authText(c);
+            case LimitCommand.SetLimit c -> limitText(c.limit());
+            case LimitCommand.RemoveLimit c -> "limit remove " + c.selector().subject();
         };
+    }
+
+    private static String limitText(Limit limit) {
+        return "limit set " + limit.subject() + (limit.rate() == null ? "" : " rate " + limit.rate())
+                + (limit.watches() == null ? "" : " watches " + limit.watches()) + (limit.bytes() == null ? "" : " bytes " + limit.bytes());
     }
 
     /// Never shows the hash of a password or token.
@@ -92,6 +100,7 @@ public final class CommandText {
             case Command.SetAlarm _ -> "alarm";
             case Command.Announce _ -> "announce";
             case AuthCommand _ -> "auth";
+            case LimitCommand _ -> "limit";
         };
     }
 

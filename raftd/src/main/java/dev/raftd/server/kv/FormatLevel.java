@@ -25,8 +25,13 @@ public final class FormatLevel {
     public static final int AUTH = 3;
     /// Adds the limit on the index to a member's announcement. The same level as [#LEASE_CHECKPOINTS].
     public static final int INDEX_LIMITS = 3;
+    /// Release 0.3.0: adds limits on clients and prefixes.
+    public static final int LIMITS = 4;
+    /// The highest level to which a cluster rises by itself. It reaches a higher one with the first command that needs it, so that a cluster
+    /// without such commands can still be rolled back.
+    public static final int AUTOMATIC_MAX = LEASE_CHECKPOINTS;
     /// The highest level that this release supports.
-    public static final int NEWEST = LEASE_CHECKPOINTS;
+    public static final int NEWEST = LIMITS;
 
     private FormatLevel() {}
 

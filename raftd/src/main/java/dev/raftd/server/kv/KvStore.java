@@ -2,6 +2,7 @@ package dev.raftd.server.kv;
 
 import dev.raftd.InvariantError;
 import dev.raftd.api.Bytes;
+import dev.raftd.api.Limit;
 import dev.raftd.raftpb.ConfChangeI;
 import dev.raftd.raftpb.ConfChangeSingle;
 import dev.raftd.raftpb.ConfChangeV2;
@@ -40,6 +41,8 @@ public final class KvStore {
     private final Sessions sessions;
     private final AuthTable auth;
     private volatile AuthState publishedAuth;
+    private final LimitTable limits;
+    private volatile List<Limit> publishedLimits;
     private Membership membership;
     private long appliedIndex;
     private long appliedTerm;
@@ -81,6 +84,8 @@ public final class KvStore {
             membership = Membership.of(view);
             auth = new AuthTable(contents, view);
             publishedAuth = auth.state();
+            limits = new LimitTable(contents, view);
+            publishedLimits = limits.settings();
             leaseCount = LeaseTable.count(view);
             readAlarms(view);
             level = FormatLevel.of(view);
@@ -166,6 +171,7 @@ public final class KvStore {
         versions.set(SystemTable.CONTENT, Bytes.EMPTY, Contents.id(content()));
         Position position = new Position(appliedIndex, appliedTerm, revision, hash, compacted);
         publishedAuth = auth.state();
+        publishedLimits = limits.settings();
         try (View view = versions.publish(position)) {
             return new StoreState(position, view.usage(), membership, leaseCount, hasSpaceAlarm, hasCorruptAlarm, level, auth.state());
         }
@@ -179,6 +185,11 @@ public final class KvStore {
     /// The last published users and roles, which are at least as new as those of any view. May be called on any thread.
     public AuthState auth() {
         return publishedAuth;
+    }
+
+    /// The last published limits, without the sizes of prefixes. Returns the same list until a limit changes. May be called on any thread.
+    public List<Limit> limits() {
+        return publishedLimits;
     }
 
     /// Number of open views.
@@ -369,7 +380,8 @@ public final class KvStore {
     WriteResult run(Entry e, Requester requester, Command proposed) {
         Command command = legacy == null ? proposed : legacy.effect(e, proposed);
         boolean isMaintenance = command instanceof Command.SetAlarm || command instanceof Command.Compact
-                || command instanceof Command.OpenSession || command instanceof Command.CheckpointLeases || command instanceof AuthCommand;
+                || command instanceof Command.OpenSession || command instanceof Command.CheckpointLeases || command instanceof AuthCommand
+                || command instanceof LimitCommand;
         if (hasCorruptAlarm && !isMaintenance) {
             return new WriteResult.WriteRefused(revision, StoreRefusal.CORRUPT);
         }
@@ -386,6 +398,7 @@ public final class KvStore {
             }
             case Command.SetAlarm alarm -> setAlarm(alarm);
             case AuthCommand change -> runAuth(e, change);
+            case LimitCommand change -> changeLimit(change);
             case Command.Announce a -> throw new InvariantError("an announcement cannot have a request id");
         };
     }
@@ -407,6 +420,11 @@ public final class KvStore {
             observer.loggedIn(e, login);
         }
         return new WriteResult.Applied(revision);
+    }
+
+    private WriteResult changeLimit(LimitCommand command) {
+        StoreRefusal refusal = limits.apply(command);
+        return refusal == null ? new WriteResult.Applied(revision) : new WriteResult.WriteRefused(revision, refusal);
     }
 
     private void readAlarms(View view) {
@@ -442,6 +460,11 @@ public final class KvStore {
             }
             WriteResult result = evaluation.run(write);
             resultBytesLeft = evaluation.bytesLeft();
+            // before the store's own quota, which may raise an alarm for all clients
+            Limit quota = limits.exceededBy(evaluation.changes(), view);
+            if (quota != null) {
+                return new WriteResult.WriteRefused(revision, StoreRefusal.PREFIX_QUOTA, null, quota);
+            }
             StoreRefusal noSpace = checkSpace(view, addedBytes(evaluation.changes()), addedOnDisk(evaluation.changes()));
             if (noSpace != null) {
                 return new WriteResult.WriteRefused(revision, noSpace);

@@ -20,6 +20,11 @@ public record Proposal(ProposalOrigin origin, Requester requester, @Nullable Req
         this(origin, Requester.ANONYMOUS, requestId, command);
     }
 
+    /// The lowest level that can hold a client's proposal.
+    public int levelNeeded() {
+        return command instanceof LimitCommand ? FormatLevel.LIMITS : usesAuth() ? FormatLevel.AUTH : FormatLevel.BASE;
+    }
+
     /// Whether the proposal can be encoded only at [FormatLevel#AUTH].
     public boolean usesAuth() {
         return command instanceof AuthCommand || !(requester instanceof Requester.Anonymous);

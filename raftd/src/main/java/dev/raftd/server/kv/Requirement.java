@@ -60,7 +60,7 @@ public sealed interface Requirement {
             case Command.RevokeLease revoke -> List.of(IDENTITY, new LeaseKeys(KeyPermission.Type.WRITE, revoke.id()));
             // only members propose the last three
             case AuthCommand.Login _,Command.ExpireLease _,Command.CheckpointLeases _,Command.Announce _ -> List.of();
-            case Command.Compact _,Command.SetAlarm _,AuthCommand _ -> List.of(ROOT);
+            case Command.Compact _,Command.SetAlarm _,AuthCommand _,LimitCommand _ -> List.of(ROOT);
         };
     }
 

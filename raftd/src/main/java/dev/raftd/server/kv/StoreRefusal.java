@@ -31,5 +31,10 @@ public enum StoreRefusal {
     /// See [WriteResult.WriteRefused#auth]. Never remembered for a [RequestId], so that the client can log in again and retry.
     AUTH,
     /// The index has reached the size that the heap of a member can hold.
-    INDEX_FULL
+    INDEX_FULL,
+    /// The write would grow a prefix beyond its quota; see [WriteResult.WriteRefused#quota].
+    PREFIX_QUOTA,
+    LIMIT_NOT_FOUND,
+    /// [LimitTable#LIMITS_MAX] limits are set.
+    TOO_MANY_LIMITS
 }

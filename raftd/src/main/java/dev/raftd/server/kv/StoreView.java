@@ -2,6 +2,7 @@ package dev.raftd.server.kv;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
+import dev.raftd.api.Limit;
 import dev.raftd.server.mvcc.KeySizes;
 import dev.raftd.server.mvcc.KeyVersion;
 import dev.raftd.server.mvcc.Usage;
@@ -223,6 +224,11 @@ public final class StoreView implements AutoCloseable {
     /// The alarms that stay active until a client clears them.
     public List<StoreAlarm> alarms() {
         return AlarmTable.all(view);
+    }
+
+    /// The limits on clients, and then those on prefixes.
+    public List<Limit> limits() {
+        return LimitTable.withSizes(view);
     }
 
     /// Returns null if the lease does not exist.

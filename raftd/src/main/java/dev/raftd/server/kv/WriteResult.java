@@ -1,5 +1,6 @@
 package dev.raftd.server.kv;
 
+import dev.raftd.api.Limit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +40,13 @@ public sealed interface WriteResult {
 
     /// The command changed nothing.
     ///
-    /// @param auth the details of [StoreRefusal#AUTH]; otherwise null
-    record WriteRefused(long revision, StoreRefusal refusal, @Nullable AuthRefusal auth) implements WriteResult {
+    /// @param auth  the details of [StoreRefusal#AUTH]; otherwise null
+    /// @param quota the details of [StoreRefusal#PREFIX_QUOTA], unless the result is a repeat; otherwise null
+    record WriteRefused(long revision, StoreRefusal refusal, @Nullable AuthRefusal auth, @Nullable Limit quota) implements WriteResult {
+        public WriteRefused(long revision, StoreRefusal refusal, @Nullable AuthRefusal auth) {
+            this(revision, refusal, auth, null);
+        }
+
         public WriteRefused(long revision, StoreRefusal refusal) {
             this(revision, refusal, null);
         }

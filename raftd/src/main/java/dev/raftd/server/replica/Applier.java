@@ -1,6 +1,7 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.Limit;
 import dev.raftd.api.StatusResponse.WatchStatus;
 import dev.raftd.raft.Logger;
 import dev.raftd.raft.RawNode;
@@ -161,6 +162,11 @@ final class Applier implements StoreObserver {
     /// The last published users and roles. Thread-safe.
     AuthState auth() {
         return store.auth();
+    }
+
+    /// See [KvStore#limits]. Thread-safe.
+    List<Limit> limits() {
+        return store.limits();
     }
 
     /// Continues a running compaction.

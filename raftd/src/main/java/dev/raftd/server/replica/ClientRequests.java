@@ -3,6 +3,7 @@ package dev.raftd.server.replica;
 import dev.raftd.MemberIds;
 import dev.raftd.api.ChangePreview;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Limit;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.node.Event;
@@ -96,9 +97,8 @@ final class ClientRequests implements Requests {
         Reply<CommandResult> withAlarm = result -> answer(result, requestId, reply);
         long receivedNanos = journeys.now();
         Proposal proposal = new Proposal(new ProposalOrigin(self, config.incarnation(), 0), requester, requestId, command);
-        boolean usesAuth = proposal.usesAuth();
-        int level = FormatLevel.toWrite(processor.view().store().level());
-        byte[] data = CommandCodec.encode(proposal, usesAuth ? Math.max(level, FormatLevel.AUTH) : level);
+        int level = proposal.levelNeeded();
+        byte[] data = CommandCodec.encode(proposal, Math.max(level, FormatLevel.toWrite(processor.view().store().level())));
         if (data.length > BASE_ENTRY_BYTES_MAX && processor.view().store().level() <= FormatLevel.BASE) {
             reply.failed(Failure.notApplied(ErrorCode.BODY_TOO_LARGE,
                     "the request has " + data.length + " bytes; the limit is " + BASE_ENTRY_BYTES_MAX + " until all members are upgraded"));
@@ -106,9 +106,7 @@ final class ClientRequests implements Requests {
         }
         Reply<CommandResult> admitted = limiter.admitWrite(data.length, timed(withAlarm));
         if (admitted != null) {
-            offer(new Event.LoopAction(usesAuth
-                    ? raft -> processor.writeAtAuthLevel(data, admitted, receivedNanos)
-                    : raft -> processor.write(data, admitted, receivedNanos), data.length), admitted);
+            offer(new Event.LoopAction(raft -> processor.writeAtLevel(level, data, admitted, receivedNanos), data.length), admitted);
         }
     }
 
@@ -297,6 +295,16 @@ final class ClientRequests implements Requests {
     @Override
     public AuthState auth() {
         return processor.auth();
+    }
+
+    @Override
+    public List<Limit> limits() {
+        return processor.limits();
+    }
+
+    @Override
+    public @Nullable Failure limitsUnsupportedReason() {
+        return processor.levels().unsupportedByLeader(processor.view().store(), leader());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Limit;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.server.kv.OperationResult;
@@ -10,6 +11,7 @@ import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Converts the result of a [dev.raftd.server.kv.KeyWrite] to the API's response.
 public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<CommandResult> {
@@ -49,6 +51,13 @@ public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<Command
         };
     }
 
+    private static String quotaDetail(@Nullable Limit quota) {
+        return quota == null
+                ? "the write exceeded the quota of a prefix"
+                : quota.subject() + " is limited to " + quota.bytes() + " bytes and has " + quota.usedBytes()
+                        + ", so the write does not fit";
+    }
+
     /// Converts a rejection by the store to an API error.
     public static Failure failure(WriteResult.WriteRefused refused) {
         return switch (refused.refusal()) {
@@ -64,6 +73,10 @@ public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<Command
                     "the index of the store has reached its limit in the heap of a member; " + INDEX_FULL_NEXT);
             case SPACE_ALARM -> Failure.notApplied(ErrorCode.STORE_FULL,
                     "the NOSPACE alarm is active; once there is space, clear it: etcdctl alarm disarm");
+            case PREFIX_QUOTA -> Failure.notApplied(ErrorCode.QUOTA_EXCEEDED, quotaDetail(refused.quota()));
+            case LIMIT_NOT_FOUND -> Failure.notApplied(ErrorCode.LIMIT_NOT_FOUND, "the client or prefix has no limit");
+            case TOO_MANY_LIMITS -> Failure.notApplied(ErrorCode.INVALID_ARGUMENT,
+                    "the cluster has 256 limits, which is the maximum; remove one with 'raftctl limit remove'");
             case REQUEST_ID_REUSED ->
                 Failure.notApplied(ErrorCode.INVALID_ARGUMENT, "the Idempotency-Key was already used for a different write");
             case SESSION_EXPIRED -> Failure.notApplied(ErrorCode.SESSION_EXPIRED, "the session does not exist or has expired");

@@ -1,17 +1,24 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.MemberIds;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.reply.Failure;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Knows the [FormatLevel] that each member supports, and decides how far a leader may raise the cluster's level.
 ///
 /// Members announce their level in the handshake and not in the log: release cf918151 must be able to read the log, and an entry would
-/// still claim support after its member was rolled back. Confined to the raft loop, except for [#announced] and [#listen].
+/// still claim support after its member was rolled back. Confined to the raft loop, except for [#announced], [#listen] and
+/// [#unsupportedByLeader].
 final class LevelNegotiation {
     private static final Logger LOG = LoggerFactory.getLogger(LevelNegotiation.class);
 
@@ -48,6 +55,38 @@ final class LevelNegotiation {
             }
         }
         return Math.max(agreed, FormatLevel.toWrite(store.level()));
+    }
+
+    /// Why a leader may not propose at [FormatLevel#LIMITS]; null if it may. The parameters are those of [#agreed].
+    @Nullable
+    Failure limitsObstacle(StoreState store, LongPredicate isActive) {
+        if (agreed(store, isActive) >= FormatLevel.LIMITS) {
+            return null;
+        }
+        List<String> reasons = new ArrayList<>();
+        for (long id : store.members().keySet()) {
+            int level = id == self ? supported : isActive.test(id) ? peers.getOrDefault(id, 0) : 0;
+            if (level < FormatLevel.LIMITS) {
+                reasons.add(reason(id, level));
+            }
+        }
+        return limitsRefusal(String.join(", and ", reasons));
+    }
+
+    /// Null unless the leader's handshake shows that it does not support limits.
+    @Nullable
+    Failure unsupportedByLeader(StoreState store, long leader) {
+        int level = peers.getOrDefault(leader, FormatLevel.LIMITS);
+        return Math.max(level, store.level()) >= FormatLevel.LIMITS ? null : limitsRefusal(reason(leader, level));
+    }
+
+    private static String reason(long member, int level) {
+        return MemberIds.member(member) + (level == 0 ? " is not running" : " supports only level " + level);
+    }
+
+    static Failure limitsRefusal(String reason) {
+        return Failure.notApplied(ErrorCode.UPGRADE_PENDING,
+                "the first limit needs format level " + FormatLevel.LIMITS + " on all members, but " + reason);
     }
 
     /// Reports a level that is new to this process.

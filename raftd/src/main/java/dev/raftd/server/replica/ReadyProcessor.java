@@ -3,6 +3,7 @@ package dev.raftd.server.replica;
 import dev.raftd.MemberIds;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
+import dev.raftd.api.Limit;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.StatusResponse.WatchStatus;
 import dev.raftd.node.Event;
@@ -87,6 +88,7 @@ final class ReadyProcessor implements ReadyHandler {
     private final PendingChanges changes;
     private final PendingTransfers transfers = new PendingTransfers();
     private final PendingUpgrades upgrades = new PendingUpgrades();
+    private final RequestedUpgrades requestedUpgrades = new RequestedUpgrades();
     private final LeaseClock leases;
     private final LevelNegotiation levels;
     private final LeaseKeeper leaseKeeper;
@@ -158,6 +160,11 @@ final class ReadyProcessor implements ReadyHandler {
         return applier.auth();
     }
 
+    /// Any thread.
+    List<Limit> limits() {
+        return applier.limits();
+    }
+
     /// The requester of this member's own commands. They are marked only while that is needed; one that crosses the enabling of
     /// authentication is rejected, and proposed again when it is next due. Any thread.
     Requester ownRequester() {
@@ -216,12 +223,14 @@ final class ReadyProcessor implements ReadyHandler {
         }
     }
 
-    /// Like [#write], for a command that needs [FormatLevel#AUTH].
-    void writeAtAuthLevel(byte[] data, Reply<CommandResult> reply, long receivedNanos) {
-        if (closed == null && view.store().level() < FormatLevel.AUTH) {
+    /// Like [#write], for a command that needs a [FormatLevel].
+    void writeAtLevel(int level, byte[] data, Reply<CommandResult> reply, long receivedNanos) {
+        if (closed != null || level <= Math.max(view.store().level(), FormatLevel.BASE)) {
+            write(data, reply, receivedNanos);
+        } else if (level <= FormatLevel.AUTOMATIC_MAX) {
             upgrades.add(() -> write(data, reply, receivedNanos), reply, deadline());
         } else {
-            write(data, reply, receivedNanos);
+            requestedUpgrades.add(() -> write(data, reply, receivedNanos), reply, tick + config.timing().electionTicks());
         }
     }
 
@@ -288,6 +297,7 @@ final class ReadyProcessor implements ReadyHandler {
         String detail = closedDetail(code, view);
         proposals.failAll(code, detail);
         upgrades.failAll(code, detail);
+        requestedUpgrades.failAll(code, detail);
         reads.failAll(code, detail);
         changes.failAll(code, detail);
         transfers.failAll(code, detail);
@@ -340,6 +350,9 @@ final class ReadyProcessor implements ReadyHandler {
         tick = now;
         proposals.ticked(now, view.leader());
         upgrades.ticked(now, view.store().level());
+        if (!requestedUpgrades.isEmpty()) {
+            requestedUpgrades.ticked(now, upkeep.limitsObstacle());
+        }
         reads.ticked(now, view.leader());
         if (diskFull) {
             reads.cannotCatchUp(Failure.notApplied(ErrorCode.NO_SPACE,

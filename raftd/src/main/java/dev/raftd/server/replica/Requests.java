@@ -1,6 +1,7 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.api.ChangePreview;
+import dev.raftd.api.Limit;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.api.WriteResponse;
@@ -56,6 +57,13 @@ public interface Requests {
 
     /// The last published users and roles, which are at least as new as those of any view.
     AuthState auth();
+
+    /// The last published limits on clients and prefixes. Returns the same list until one of them changes.
+    List<Limit> limits();
+
+    /// Null unless the leader is known to run without support for limits.
+    @Nullable
+    Failure limitsUnsupportedReason();
 
     /// Whether this member follows a leader, but has not applied the log up to its own first start. Its store may then be from before
     /// authentication was enabled.

@@ -1,10 +1,13 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.api.Alarm;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.MemberInfo;
 import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.reply.Failure;
+import org.jspecify.annotations.Nullable;
 
 /// Proposes the commands that keep the store up to date, and reports a full store. Confined to the raft loop.
 final class StoreUpkeep {
@@ -77,6 +80,25 @@ final class StoreUpkeep {
         }
     }
 
+    private boolean isActive(long member) {
+        return parts.inbox().isActive(member, processor.tick());
+    }
+
+    /// Why this member may not propose at [FormatLevel#LIMITS] now; null if it may.
+    @Nullable
+    Failure limitsObstacle() {
+        StoreState store = processor.view().store();
+        if (store.level() >= FormatLevel.LIMITS) {
+            return null;
+        }
+        if (!processor.view().leads() || applier.term() != processor.view().term()) {
+            return Failure.notApplied(ErrorCode.LEADER_CHANGED, "only an established leader can set the first limit");
+        }
+        return processor.changes().pending(store.appliedIndex()) != null
+                ? LevelNegotiation.limitsRefusal("a membership change is in progress")
+                : processor.levels().limitsObstacle(store, this::isActive);
+    }
+
     /// Announces this member's name, client URLs and storage limits, unless the store already contains them. A leader also announces itself
     /// to raise the format level, because any command at the new level does that.
     void announce() {
@@ -85,9 +107,10 @@ final class StoreUpkeep {
             return;
         }
         boolean mayRaise = processor.view().leads() && processor.changes().pending(processor.view().store().appliedIndex()) == null;
-        int level = mayRaise
-                ? processor.levels().agreed(processor.view().store(), id -> parts.inbox().isActive(id, processor.tick()))
-                : FormatLevel.toWrite(processor.view().store().level());
+        int current = FormatLevel.toWrite(processor.view().store().level());
+        int level = mayRaise && current < FormatLevel.AUTOMATIC_MAX
+                ? Math.min(processor.levels().agreed(processor.view().store(), this::isActive), FormatLevel.AUTOMATIC_MAX)
+                : current;
         String urls = config.clientUrls();
         MemberInfo me = processor.view().store().members().get(self);
         long quota = config.history().quotaBytes();

@@ -6,6 +6,7 @@ import dev.raftd.server.gate.Gate;
 import dev.raftd.server.http.Route;
 import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.net.ListenerRole;
+import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
 
 /// The routes of this package, and what a caller needs for each.
@@ -22,6 +23,7 @@ public final class RestRoutes {
         WatchEndpoint watches = new WatchEndpoint(gate, limits.times().progressMillis());
         LeaseEndpoint leases = new LeaseEndpoint(gate);
         MembersEndpoint members = new MembersEndpoint(gate);
+        LimitsEndpoint clientLimits = new LimitsEndpoint(gate);
         return List.of(
                 Route.get(KEY, "kv_get", Access.KEYS, kv::get),
                 Route.put(KEY, "kv_put", Access.KEYS, kv::put),
@@ -38,6 +40,9 @@ public final class RestRoutes {
                 Route.delete(LEASE, "lease_revoke", Access.KEYS, leases::revoke),
                 forwarded(Route.get(LEASE, "lease", Access.KEYS, leases::show)),
                 forwarded(Route.post(LEASE + "/" + Paths.KEEP_ALIVE, "lease_keep_alive", Access.KEYS, false, leases::keepAlive)),
+                Route.get(Paths.LIMITS, "limits", Access.ROOT, clientLimits::list),
+                forwarded(new Route(HttpMethod.PUT, Paths.LIMITS, "limit_set", Access.ROOT, Route.BodyKind.JSON, clientLimits::set)),
+                Route.delete(Paths.LIMITS, "limit_remove", Access.ROOT, clientLimits::remove),
                 Route.get(Paths.MEMBERS, "members", Access.IDENTITY, members::list),
                 forwarded(Route.post(Paths.MEMBERS, "member_add", Access.ROOT, true, members::add)),
                 forwarded(Route.delete(MEMBER, "member_remove", Access.ROOT, members::remove)),

@@ -9,6 +9,7 @@ import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.CommandCodec.DecodedEntry;
 import dev.raftd.server.kv.CommandCodec;
 import dev.raftd.server.kv.KeyRange;
+import dev.raftd.server.kv.LimitCommand;
 import dev.raftd.server.kv.Operation;
 import dev.raftd.server.kv.RangeQuery;
 import dev.raftd.server.kv.StoreView;
@@ -184,7 +185,7 @@ final class SimLeases {
                 ended(expire.id(), world.node(world.rules.logs.leader(e.term())).clockRate());
             }
             case Command.CheckpointLeases checkpoint -> checkpointed(checkpoint);
-            case AuthCommand _ -> {}
+            case AuthCommand _,LimitCommand _ -> {}
             case Command.Compact c -> {}
             case Command.OpenSession s -> {}
             case Command.SetAlarm a -> {}

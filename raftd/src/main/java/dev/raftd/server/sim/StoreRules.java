@@ -113,7 +113,7 @@ final class StoreRules {
             case REQUEST_ID_REUSED, SESSION_EXPIRED, SEQUENCE_TOO_OLD, TOO_MANY_IDEMPOTENCY_KEYS, AUTH -> false;
             case KEY_NOT_FOUND, LEASE_NOT_FOUND, LEASE_EXISTS, COMPACTED, FUTURE_REVISION, STORE_FULL, INDEX_FULL, TOO_MANY_COMPARED,
                     CORRUPT,
-                    SPACE_ALARM, TOO_MANY_ALARMS ->
+                    SPACE_ALARM, TOO_MANY_ALARMS, PREFIX_QUOTA, LIMIT_NOT_FOUND, TOO_MANY_LIMITS ->
                 true;
         };
     }

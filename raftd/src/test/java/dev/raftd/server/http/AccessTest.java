@@ -31,7 +31,8 @@ final class AccessTest extends UsersServerTest {
             "{\"id\":2,\"learner\":true,\"peerUrl\":\"http://127.0.0.1:1\"}",
             "member_replace", "{\"id\":2,\"peerUrl\":\"http://127.0.0.1:1\"}", "transfer", "{\"to\":2}");
     private static final Map<String, String> QUERIES = Map.of("kv_delete_prefix", "?prefix=a", "history", "?key=a", "authors", "?key=a",
-            "watch", "?key=a", "journey", "?index=1", "journey_cluster", "?index=1", "backup_revision", "?time=1", "backup_keys", "?revision=1");
+            "watch", "?key=a", "journey", "?index=1", "journey_cluster", "?index=1", "backup_revision", "?time=1", "backup_keys",
+            "?revision=1");
 
     /// Requests that pass validation, which comes before the check of permissions.
     private static final Map<String, String> GATEWAY_BODIES = Map.of("Txn", "{'compare':[{'key':'YQ=='}]}", "Watch",
@@ -254,7 +255,7 @@ final class AccessTest extends UsersServerTest {
     void thePeerPortServesOnlyTheForwardedCalls() {
         assertThat(server.routes()).filteredOn(route -> route.listeners().contains(ListenerRole.PEERS)).extracting(Route::name)
                 .containsExactlyInAnyOrder("lease", "lease_keep_alive", "member_add", "member_remove", "member_promote", "member_replace",
-                        "transfer", "why", "clients", "authors", "journey", "incidents", "live_frames");
+                        "transfer", "limit_set", "why", "clients", "authors", "journey", "incidents", "live_frames");
         assertThat(requests.services.methods().keySet()).filteredOn(path -> requests.services.methods().get(path).isForwarded())
                 .extracting(path -> path.substring(path.lastIndexOf('/') + 1))
                 .containsExactlyInAnyOrder("LeaseKeepAlive", "LeaseTimeToLive", "MemberAdd", "MemberRemove", "MemberPromote",

@@ -7,6 +7,7 @@ import dev.raftd.api.Evidence;
 import dev.raftd.api.IncidentsResponse;
 import dev.raftd.api.JourneyPart.JourneyStage;
 import dev.raftd.api.JourneyPart;
+import dev.raftd.api.Limit;
 import dev.raftd.api.LiveFrame.LiveMessage;
 import dev.raftd.api.LiveFrame.MessageTotal;
 import dev.raftd.api.LiveFrame.TermRun;
@@ -258,6 +259,16 @@ public final class FakeRequests implements Requests, Inspection {
         }
         watches.changed();
         return new CommandResult(written.index(), written.term(), written.result());
+    }
+
+    @Override
+    public List<Limit> limits() {
+        return store.limits();
+    }
+
+    @Override
+    public @Nullable Failure limitsUnsupportedReason() {
+        return null;
     }
 
     @Override

@@ -25,7 +25,8 @@ final class FormatLevelTest {
     private final StoreDriver driver = new StoreDriver();
 
     @ParameterizedTest
-    @CsvSource({"0, 1, command format 0", "4, 1, command format 4", "255, 1, command format 255", "1, 4, command kind 4 in format 1",
+    @CsvSource({"0, 1, command format 0", "5, 1, command format 5", "3, 22, command kind 22 in format 3", "255, 1, command format 255",
+            "1, 4, command kind 4 in format 1",
             "2, 0, command kind 0 in format 2", "2, 9, command kind 9 in format 2", "3, 200, command kind 200 in format 3"})
     void anUnknownFormatOrKindIsNeverSkipped(int format, int kind, String description) {
         byte[] data = CommandCodec.encode(new Proposal(new ProposalOrigin(1, 1, 1), null, put("k", "v")));
@@ -64,9 +65,9 @@ final class FormatLevelTest {
         snapshot[SNAPSHOT_FORMAT_OFFSET]++;
         StoreTally later = new StoreTally();
         later.add(snapshot);
-        assertThatThrownBy(later::requireKnownFormat).hasMessageContaining("format 5");
+        assertThatThrownBy(later::requireKnownFormat).hasMessageContaining("format 6");
         SnapshotDecoder decoder = new SnapshotDecoder();
-        assertThatThrownBy(() -> decoder.add(snapshot)).hasMessageContaining("unsupported snapshot format 5");
+        assertThatThrownBy(() -> decoder.add(snapshot)).hasMessageContaining("unsupported snapshot format 6");
         assertThat(decoder.isNewerFormat()).isTrue();
     }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Limit;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.raftpb.Entry;
@@ -13,8 +15,10 @@ import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.FormatLevel;
+import dev.raftd.server.kv.LimitCommand;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.membership.MemberChange;
+import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
 import dev.raftd.server.storage.SimDisks;
 import java.util.ArrayList;
@@ -61,8 +65,8 @@ final class LevelNegotiationTest {
         assertThat(formats).isNotEmpty().containsOnly(FormatLevel.BASE);
     }
 
-    private void awaitNewestLevel() {
-        cluster.until("the newest level", () -> cluster.store(1).level() == FormatLevel.NEWEST);
+    private void awaitAutomaticLevel() {
+        cluster.until("the automatic level", () -> cluster.store(1).level() == FormatLevel.AUTOMATIC_MAX);
     }
 
     private void change(MemberChange change) {
@@ -78,8 +82,8 @@ final class LevelNegotiationTest {
         List<Integer> reported = new ArrayList<>();
         cluster.replica(2).onLevel(reported::add);
         restart(3, ReplicaConfig.Features.DEFAULT);
-        awaitNewestLevel();
-        assertThat(reported).containsExactly(FormatLevel.NEWEST);
+        awaitAutomaticLevel();
+        assertThat(reported).containsExactly(FormatLevel.AUTOMATIC_MAX);
     }
 
     @Test
@@ -91,7 +95,7 @@ final class LevelNegotiationTest {
         for (long id = 1; id <= 3; id++) {
             restart(id, ReplicaConfig.Features.DEFAULT);
         }
-        awaitNewestLevel();
+        awaitAutomaticLevel();
         TestCluster.ok(cluster.<CommandResult>ask(reply -> cluster.replica(1).requests().write(large, null, reply)));
     }
 
@@ -121,7 +125,7 @@ final class LevelNegotiationTest {
         cluster.join(4);
         assertBaseLevel();
         change(new MemberChange.Remove(4));
-        awaitNewestLevel();
+        awaitAutomaticLevel();
     }
 
     @Test
@@ -129,10 +133,48 @@ final class LevelNegotiationTest {
         for (long id = 1; id <= 3; id++) {
             restart(id, ReplicaConfig.Features.DEFAULT);
         }
-        awaitNewestLevel();
+        awaitAutomaticLevel();
         restart(1, OLD);
         cluster.put(1, "k", "v");
-        assertThat(cluster.store(1).level()).isEqualTo(FormatLevel.NEWEST);
+        assertThat(cluster.store(1).level()).isEqualTo(FormatLevel.AUTOMATIC_MAX);
+    }
+
+    private Result<CommandResult> setLimit() {
+        Command command = new LimitCommand.SetLimit(Limit.ofPrefix(Bytes.utf8("jobs/")).allowing(null, null, 0L));
+        return cluster.ask(reply -> cluster.replica(cluster.leader()).requests().write(command, null, reply));
+    }
+
+    private void assertLimitRefused(String reason) {
+        assertThat(setLimit()).isEqualTo(new Result.Failed<>(
+                Failure.notApplied(ErrorCode.UPGRADE_PENDING, "the first limit needs format level 4 on all members, but " + reason)));
+        assertThat(formats).doesNotContain(FormatLevel.LIMITS);
+    }
+
+    @Test
+    void theFirstLimitRaisesTheLevelOnceAllMembersSupportIt() {
+        restart(1, ReplicaConfig.Features.DEFAULT);
+        restart(2, ReplicaConfig.Features.DEFAULT);
+        restart(3, new ReplicaConfig.Features(FormatLevel.AUTOMATIC_MAX, 5_000));
+        assertLimitRefused("member 3 supports only level 3");
+        TestCluster.ok(cluster.<TransferResponse>ask(reply -> cluster.replica(cluster.leader()).requests().transfer(3, reply)));
+        cluster.tick(ELECTION_TICKS);
+        assertThat(cluster.replica(1).requests().limitsUnsupportedReason().detail()).endsWith("member 3 supports only level 3");
+
+        restart(3, ReplicaConfig.Features.DEFAULT);
+        assertThat(cluster.store(1).level()).isEqualTo(FormatLevel.AUTOMATIC_MAX);
+        long stopped = cluster.follower();
+        cluster.kill(stopped);
+        cluster.tick(5 * ELECTION_TICKS);
+        assertLimitRefused("member " + stopped + " is not running");
+
+        cluster.start(stopped);
+        cluster.tick(5 * ELECTION_TICKS);
+        TestCluster.ok(setLimit());
+        cluster.until("the limit on a follower", () -> cluster.replica(stopped).requests().limits().size() == 1);
+        assertThat(cluster.store(stopped).level()).isEqualTo(FormatLevel.LIMITS);
+        cluster.kill(stopped);
+        cluster.tick(5 * ELECTION_TICKS);
+        TestCluster.ok(setLimit());
     }
 
     @Test

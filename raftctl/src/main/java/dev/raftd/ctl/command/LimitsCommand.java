@@ -1,0 +1,137 @@
+package dev.raftd.ctl.command;
+
+import dev.raftd.api.Bytes;
+import dev.raftd.api.Limit;
+import dev.raftd.ctl.client.LimitClient;
+import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.command.CommandTree.Configured;
+import dev.raftd.ctl.view.LimitView;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+@Command(name = "limit", description = {"Lists limits on clients and prefixes. Subcommands set and remove them.",
+        "Limits never block lease renewals or administration."}, synopsisSubcommandLabel = "[COMMAND]")
+final class LimitsCommand implements Callable<Integer>, Configured {
+    private final Invocation invocation;
+
+    LimitsCommand(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    @Override
+    public void configure(CommandLine self) {
+        self.addSubcommand("set", new SetOne(invocation));
+        self.addSubcommand("remove", new RemoveOne(invocation));
+        self.addSubcommand("list", new ListAll(invocation));
+    }
+
+    @Override
+    public Integer call() throws CommandException, RequestException {
+        return invocation.show(new LimitClient(invocation.cluster()).list(), LimitView::all);
+    }
+
+    private static void requireValid(@Nullable String fault, String command) throws CommandException {
+        if (fault != null) {
+            throw CommandException.usage("usage", fault, "see 'raftctl limit " + command + " --help'");
+        }
+    }
+
+    private static final class Selector {
+        @Option(names = "--client", paramLabel = "NAME", description = "User, certificate name or address, as 'raftctl clients' shows it.")
+        private @Nullable String client;
+
+        @Option(names = "--agent", paramLabel = "TEXT", description = "Only the client's requests whose user agent starts with this text.")
+        private @Nullable String agent;
+
+        @Option(names = "--prefix", paramLabel = "PREFIX", description = "Keys that start with this prefix, for all clients together.")
+        private @Nullable String prefix;
+
+        Limit limit() {
+            return new Limit(client, agent, prefix == null ? null : Bytes.utf8(prefix), null, null, null, null);
+        }
+    }
+
+    static final class ByteCountConverter implements ITypeConverter<Long> {
+        private static final Pattern SIZE = Pattern.compile("(\\d{1,18}) ?(?:B|([KMGT])iB)?");
+
+        @Override
+        public Long convert(String text) {
+            Matcher size = SIZE.matcher(text);
+            if (!size.matches()) {
+                throw new TypeConversionException("'" + text + "' is not a size such as 512B, 64KiB, 64MiB or 2GiB");
+            }
+            int shift = size.group(2) == null ? 0 : 10 * (1 + "KMGT".indexOf(size.group(2)));
+            long number = Long.parseLong(size.group(1));
+            if (number > Long.MAX_VALUE >> shift) {
+                throw new TypeConversionException("'" + text + "' is too large; the maximum is 2^63-1 bytes");
+            }
+            return number << shift;
+        }
+    }
+
+    @Command(name = "list", description = "Lists limits on clients and prefixes.")
+    private record ListAll(Invocation invocation) implements Callable<Integer> {
+        @Override
+        public Integer call() throws CommandException, RequestException {
+            return new LimitsCommand(invocation).call();
+        }
+    }
+
+    @Command(name = "set", description = {"Limits a client or a prefix, and lists all limits.",
+            "Numbers that are not given keep their value; 0 allows nothing.",
+            "After the first limit, members cannot be rolled back to a release before 0.3.0."})
+    private static final class SetOne implements Callable<Integer> {
+        private final Invocation invocation;
+
+        @Mixin
+        private Selector selector = new Selector();
+
+        @Option(names = "--rate", paramLabel = "N", description = "Requests per second on each member.")
+        private @Nullable Long rate;
+
+        @Option(names = "--watches", paramLabel = "N", description = "Open watches on each member. Ends the watches above this number.")
+        private @Nullable Long watches;
+
+        @Option(names = "--bytes", paramLabel = "SIZE", converter = ByteCountConverter.class, description = "Size of a prefix's keys, "
+                + "or the data that a client may add per hour through each member, such as 64MiB.")
+        private @Nullable Long bytes;
+
+        SetOne(Invocation invocation) {
+            this.invocation = invocation;
+        }
+
+        @Override
+        public Integer call() throws CommandException, RequestException {
+            Limit limit = selector.limit().allowing(rate, watches, bytes);
+            requireValid(limit.fault(), "set");
+            return invocation.show(new LimitClient(invocation.cluster()).set(limit), LimitView::all);
+        }
+    }
+
+    @Command(name = "remove", description = "Removes the limit on a client or a prefix, and lists the others.")
+    private static final class RemoveOne implements Callable<Integer> {
+        private final Invocation invocation;
+
+        @Mixin
+        private Selector selector = new Selector();
+
+        RemoveOne(Invocation invocation) {
+            this.invocation = invocation;
+        }
+
+        @Override
+        public Integer call() throws CommandException, RequestException {
+            Limit limit = selector.limit();
+            requireValid(limit.selectorFault(), "remove");
+            return invocation.show(new LimitClient(invocation.cluster()).remove(limit), LimitView::all);
+        }
+    }
+}

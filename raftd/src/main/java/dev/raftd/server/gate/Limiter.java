@@ -1,0 +1,253 @@
+package dev.raftd.server.gate;
+
+import dev.raftd.api.ClientId;
+import dev.raftd.api.Limit;
+import dev.raftd.api.Outcome;
+import dev.raftd.server.kv.Command;
+import dev.raftd.server.kv.KeyRange;
+import dev.raftd.server.kv.Requirement;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.kv.Write;
+import dev.raftd.server.kv.WriteGrowth;
+import dev.raftd.server.kv.WriteResult;
+import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.reply.Failure;
+import dev.raftd.server.reply.Reply;
+import dev.raftd.server.reply.Result;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Enforces the limits that operators set, for the requests that this member receives. Only reads, writes and watches of keys, and grants of
+/// leases count. So a limit never ends a lease, and an operator can always remove it. Thread-safe; a request that no limit covers takes
+/// no lock.
+final class Limiter {
+    /// An open watch.
+    interface LimitedWatch {
+        ClientId client();
+
+        KeyRange keys();
+
+        /// Ends a watch that exceeds a new limit. Must not block.
+        void end(Failure refusal);
+    }
+
+    /// @param settings the list from which the uses were built
+    private record ActiveLimits(List<Limit> settings, List<LimitUse> uses) {}
+
+    private final Supplier<List<Limit>> settings;
+    private final Supplier<StoreView> store;
+    private final LongSupplier nanoTime;
+    /// All watches, because a limit also applies to those that were opened before it.
+    private final Set<LimitedWatch> open = ConcurrentHashMap.newKeySet();
+    private volatile ActiveLimits active = new ActiveLimits(List.of(), List.of());
+
+    /// @param settings returns the same list until a limit changes
+    Limiter(Supplier<List<Limit>> settings, Supplier<StoreView> store, LongSupplier nanoTime) {
+        this.settings = settings;
+        this.store = store;
+        this.nanoTime = nanoTime;
+    }
+
+    /// Applies a changed limit to the open watches, even if no request arrives.
+    void tick() {
+        var _ = uses();
+    }
+
+    /// Whether any limit is set.
+    boolean isActive() {
+        return !uses().isEmpty();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // every change creates a new list
+    private List<LimitUse> uses() {
+        ActiveLimits current = active;
+        return current.settings == settings.get() ? current.uses : reload();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // every change creates a new list
+    private synchronized List<LimitUse> reload() {
+        List<Limit> wanted = settings.get();
+        ActiveLimits before = active;
+        if (before.settings == wanted) {
+            return before.uses;
+        }
+        Map<Limit, LimitUse> known = new HashMap<>();
+        before.uses.forEach(use -> known.put(use.selector(), use));
+        List<LimitUse> uses = new ArrayList<>();
+        List<LimitUse> changed = new ArrayList<>();
+        for (Limit limit : wanted) {
+            LimitUse use = known.computeIfAbsent(limit.selector(), _ -> new LimitUse(limit, nanoTime.getAsLong()));
+            use.change(limit);
+            uses.add(use);
+            if (!before.settings.contains(limit)) {
+                changed.add(use);
+            }
+        }
+        // publish first: a watch that opens or closes from now on sees the new limits, and waits for the count
+        active = new ActiveLimits(wanted, List.copyOf(uses));
+        changed.forEach(this::recountWatches);
+        return uses;
+    }
+
+    /// Ends the watches beyond the limit. Otherwise, a client that leaked watches would keep their memory from the others.
+    private void recountWatches(LimitUse use) {
+        use.watches.clear();
+        if (!use.limitsWatches()) {
+            return;
+        }
+        Failure refusal = null;
+        for (LimitedWatch watch : List.copyOf(open)) {
+            if (use.covers(watch.client(), List.of(watch.keys()))) {
+                refusal = refusal != null ? refusal : use.checkWatches();
+                if (refusal == null) {
+                    use.watches.add(watch);
+                } else {
+                    release(watch);
+                    watch.end(refusal);
+                }
+            }
+        }
+    }
+
+    private List<LimitUse> covering(ClientId client, List<KeyRange> ranges) {
+        return uses().stream().filter(use -> use.covers(client, ranges)).toList();
+    }
+
+    private List<LimitUse> covering(ClientId client, Action action) {
+        boolean counts = action instanceof Action.ReadKeys
+                || (action instanceof Action.Run(Command command) && (command instanceof Write || command instanceof Command.GrantLease));
+        if (!counts) {
+            return List.of();
+        }
+        List<KeyRange> ranges = new ArrayList<>();
+        for (Requirement requirement : action.requirements()) {
+            if (requirement instanceof Requirement.Keys named) {
+                ranges.add(named.keys());
+            }
+        }
+        return covering(client, ranges);
+    }
+
+    /// Counts a read, or returns why it is refused.
+    @Nullable
+    Failure admitRead(ClientId client, Action action) {
+        List<LimitUse> uses = covering(client, action);
+        return uses.isEmpty() ? null : admit(uses, 0);
+    }
+
+    /// Counts a command.
+    ///
+    /// @return the reply for the command's result; null if the command is refused and `reply` has failed
+    @Nullable
+    Reply<CommandResult> admitWrite(ClientId client, Action.Run action, Reply<CommandResult> reply) {
+        List<LimitUse> uses = covering(client, action);
+        if (uses.isEmpty()) {
+            return reply;
+        }
+        WriteGrowth growth = growth(action.command(), uses);
+        // reserved before the write, so that concurrent writes cannot exceed the quota together
+        long reserved = growth == null ? 0 : Math.max(0, growth.max());
+        Failure refusal = admit(uses, reserved);
+        if (refusal != null) {
+            reply.failed(refusal);
+            return null;
+        }
+        return growth == null ? reply : result -> {
+            countGrowth(uses, grown(growth, result) - reserved);
+            reply.answer(result);
+        };
+    }
+
+    /// Returns null if no limit needs the estimate.
+    private @Nullable WriteGrowth growth(Command command, List<LimitUse> uses) {
+        if (!(command instanceof Write write) || !limitsGrowth(uses)) {
+            return null;
+        }
+        try (StoreView view = store.get()) {
+            return WriteGrowth.of(write, view);
+        }
+    }
+
+    private synchronized boolean limitsGrowth(List<LimitUse> uses) {
+        return uses.stream().anyMatch(LimitUse::limitsGrowth);
+    }
+
+    private static long grown(WriteGrowth growth, Result<CommandResult> result) {
+        return switch (result) {
+            case Result.Failed<CommandResult>(Failure failure) -> failure.outcome() == Outcome.NOT_APPLIED ? 0 : Math.max(0, growth.max());
+            case Result.Ok<CommandResult>(CommandResult done) -> switch (done.result()) {
+                case WriteResult.Applied applied -> applied.succeeded() ? growth.ifSucceeded() : growth.otherwise();
+                case WriteResult.DeferredRead deferred -> deferred.write().compares().isEmpty() ? growth.ifSucceeded() : growth.max();
+                case WriteResult.AppliedBefore _,WriteResult.WriteRefused _ -> 0;
+            };
+        };
+    }
+
+    private synchronized void countGrowth(List<LimitUse> uses, long bytes) {
+        uses.forEach(use -> use.countGrowth(bytes));
+    }
+
+    /// A request that one limit refuses uses nothing of the others.
+    private synchronized @Nullable Failure admit(List<LimitUse> uses, long growthBytes) {
+        long now = nanoTime.getAsLong();
+        for (LimitUse use : uses) {
+            Failure refusal = use.checkRate(now);
+            refusal = refusal != null ? refusal : use.checkGrowth(growthBytes, now);
+            if (refusal != null) {
+                return refusal;
+            }
+        }
+        for (LimitUse use : uses) {
+            use.countRequest();
+            use.countGrowth(growthBytes);
+        }
+        return null;
+    }
+
+    /// Counts a new watch until [#release], or returns why it is refused.
+    @Nullable
+    Failure acquire(LimitedWatch watch) {
+        if (!isActive()) {
+            open.add(watch);
+            if (!isActive()) {
+                return null;
+            }
+        }
+        return acquireWithLimits(watch);
+    }
+
+    private synchronized @Nullable Failure acquireWithLimits(LimitedWatch watch) {
+        // a limit that was set at the same time may have counted the watch already
+        release(watch);
+        List<LimitUse> uses = covering(watch.client(), List.of(watch.keys()));
+        for (LimitUse use : uses) {
+            Failure refusal = use.checkWatches();
+            if (refusal != null) {
+                return refusal;
+            }
+        }
+        Failure refusal = admit(uses, 0);
+        if (refusal == null) {
+            open.add(watch);
+            uses.stream().filter(LimitUse::limitsWatches).forEach(use -> use.watches.add(watch));
+        }
+        return refusal;
+    }
+
+    /// May be called more than once.
+    void release(LimitedWatch watch) {
+        open.remove(watch);
+        if (!active.uses.isEmpty()) {
+            synchronized (this) {
+                active.uses.forEach(use -> use.watches.remove(watch));
+            }
+        }
+    }
+}

@@ -1,0 +1,187 @@
+package dev.raftd.server.gate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.api.Bytes;
+import dev.raftd.api.ClientId;
+import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Limit;
+import dev.raftd.raftpb.Entry;
+import dev.raftd.raftpb.EntryType;
+import dev.raftd.server.kv.ApplyResult;
+import dev.raftd.server.kv.Command;
+import dev.raftd.server.kv.CommandCodec;
+import dev.raftd.server.kv.KeyRange;
+import dev.raftd.server.kv.KvStore;
+import dev.raftd.server.kv.LimitCommand;
+import dev.raftd.server.kv.Proposal;
+import dev.raftd.server.kv.ProposalOrigin;
+import dev.raftd.server.kv.Write;
+import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.reply.Failure;
+import dev.raftd.server.reply.Reply;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+final class LimiterTest {
+    private static final ClientId BATCH = new ClientId("10.0.0.7", "loader/1.2");
+    private static final ClientId OTHER = new ClientId("10.0.0.7", "etcdctl");
+    private static final Limit OF_BATCH = Limit.ofClient("10.0.0.7", "loader");
+    private static final Limit OF_JOBS = Limit.ofPrefix(Bytes.utf8("jobs/"));
+
+    private final KvStore store = new KvStore();
+    private long nowNanos;
+    private final Limiter limiter = new Limiter(store::limits, store::view, () -> nowNanos);
+    private final List<Failure> ended = new ArrayList<>();
+
+    private final class TestWatch implements Limiter.LimitedWatch {
+        private final ClientId client;
+
+        TestWatch(ClientId client) {
+            this.client = client;
+        }
+
+        @Override
+        public ClientId client() {
+            return client;
+        }
+
+        @Override
+        public KeyRange keys() {
+            return KeyRange.of(Bytes.utf8("jobs/1"));
+        }
+
+        @Override
+        public void end(Failure refusal) {
+            ended.add(refusal);
+        }
+    }
+
+    private CommandResult apply(Command command) {
+        long index = store.appliedIndex() + 1;
+        byte[] data = CommandCodec.encode(new Proposal(new ProposalOrigin(1, 1, index), null, command));
+        ApplyResult.AppliedWrite applied = (ApplyResult.AppliedWrite) store.apply(new Entry(1, index, EntryType.NORMAL, data));
+        store.publish();
+        return new CommandResult(index, 1, applied.result());
+    }
+
+    private void set(Limit limit) {
+        apply(new LimitCommand.SetLimit(limit));
+    }
+
+    /// How many of 100 reads pass.
+    private long reads(ClientId client, String prefix) {
+        Action action = new Action.ReadKeys(KeyRange.prefix(Bytes.utf8(prefix)));
+        return IntStream.range(0, 100).filter(_ -> limiter.admitRead(client, action) == null).count();
+    }
+
+    private @Nullable Reply<CommandResult> admit(Command command) {
+        return limiter.admitWrite(BATCH, new Action.Run(command), _ -> {});
+    }
+
+    private boolean write(Command command) {
+        Reply<CommandResult> admitted = admit(command);
+        if (admitted != null) {
+            admitted.ok(apply(command));
+        }
+        return admitted != null;
+    }
+
+    private static Write put(String key) {
+        return Write.put(Bytes.utf8(key), Bytes.of(new byte[1_000]));
+    }
+
+    @Test
+    void aRateAllowsABurstOfOneSecond() {
+        assertThat(reads(BATCH, "k")).isEqualTo(100);
+        set(OF_BATCH.allowing(10L, null, null));
+        assertThat(reads(BATCH, "k")).isEqualTo(10);
+        assertThat(reads(OTHER, "k")).isEqualTo(100);
+        nowNanos += Duration.ofMillis(350).toNanos();
+        assertThat(reads(BATCH, "k")).isEqualTo(3);
+        set(OF_JOBS.allowing(1L, null, null));
+        assertThat(reads(BATCH, "k")).as("after another limit has changed").isZero();
+        nowNanos += Duration.ofHours(1).toNanos();
+        assertThat(reads(BATCH, "k")).isEqualTo(10);
+        apply(new LimitCommand.RemoveLimit(OF_BATCH));
+        assertThat(reads(BATCH, "k")).isEqualTo(100);
+    }
+
+    @Test
+    void aRefusedRequestUsesNothingOfAnotherLimit() {
+        set(OF_BATCH.allowing(2L, null, null));
+        set(OF_JOBS.allowing(10L, null, null));
+        assertThat(reads(BATCH, "jobs/a")).isEqualTo(2);
+        assertThat(reads(OTHER, "jobs/")).isEqualTo(8);
+        assertThat(reads(OTHER, "j")).as("a range that starts outside the prefix").isEqualTo(100);
+    }
+
+    @Test
+    void onlyKeysAndNewLeasesAreLimited() {
+        set(OF_BATCH.allowing(0L, null, null));
+        assertThat(Stream.of(put("k"), new Command.GrantLease(1, 60))).noneMatch(this::write);
+        assertThat(Stream.of(new Command.RevokeLease(1), new Command.Compact(1), new Command.OpenSession())).allMatch(this::write);
+        assertThat(Action.Administration.values()).allMatch(action -> limiter.admitRead(BATCH, action) == null);
+        assertThat(write(new LimitCommand.RemoveLimit(OF_BATCH))).isTrue();
+    }
+
+    @Test
+    void aClientMayGrowTheDataByItsQuotaInEachHour() {
+        set(OF_BATCH.allowing(null, null, 2_500L));
+        assertThat(Stream.of("a", "b", "c", "a").map(key -> write(put(key)))).containsExactly(true, true, false, true);
+        assertThat(write(Write.delete(Bytes.utf8("a")))).isTrue();
+        assertThat(Stream.of("c", "d").map(key -> write(put(key)))).containsExactly(true, false);
+        nowNanos += Duration.ofMinutes(59).toNanos();
+        assertThat(write(put("d"))).isFalse();
+        nowNanos += Duration.ofMinutes(1).toNanos();
+        assertThat(Stream.of("d", "e", "f").map(key -> write(put(key)))).containsExactly(true, true, false);
+        assertThat(store.openViews()).isZero();
+    }
+
+    @Test
+    void aWriteHoldsItsBytesUntilItIsKnownNotToBeApplied() {
+        set(OF_BATCH.allowing(null, null, 1_500L));
+        assertThat(write(put("a").ifRevision(Bytes.utf8("a"), 99))).isTrue();
+        Reply<CommandResult> pending = admit(put("a"));
+        assertThat(admit(put("b"))).isNull();
+        pending.failed(Failure.overloaded());
+        admit(put("b")).failed(Failure.unknown(ErrorCode.TIMEOUT, "late"));
+        assertThat(admit(put("c"))).isNull();
+    }
+
+    @Test
+    void aClosedWatchMakesRoomForOneMore() {
+        set(OF_JOBS.allowing(null, 2L, null));
+        TestWatch first = new TestWatch(BATCH);
+        assertThat(limiter.acquire(first)).isNull();
+        assertThat(limiter.acquire(new TestWatch(OTHER))).isNull();
+        assertThat(limiter.acquire(new TestWatch(OTHER)))
+                .isEqualTo(Failure.notApplied(ErrorCode.TOO_MANY_WATCHES, "prefix \"jobs/\" is limited to 2 watches on each member"));
+        limiter.release(first);
+        limiter.release(first);
+        assertThat(limiter.acquire(new TestWatch(OTHER))).isNull();
+        assertThat(limiter.acquire(new TestWatch(OTHER))).isNotNull();
+        assertThat(ended).isEmpty();
+    }
+
+    @Test
+    void aNewLimitEndsTheWatchesAboveIt() {
+        for (int i = 0; i < 10; i++) {
+            assertThat(limiter.acquire(new TestWatch(BATCH))).isNull();
+            assertThat(limiter.acquire(new TestWatch(OTHER))).isNull();
+        }
+        set(OF_BATCH.allowing(null, 4L, null));
+        assertThat(limiter.acquire(new TestWatch(BATCH))).isNotNull();
+        assertThat(ended).hasSize(6).allMatch(refusal -> refusal.code() == ErrorCode.TOO_MANY_WATCHES);
+
+        set(OF_BATCH.allowing(null, 5L, null));
+        assertThat(limiter.acquire(new TestWatch(BATCH))).isNull();
+        assertThat(limiter.acquire(new TestWatch(BATCH))).isNotNull();
+        assertThat(ended).hasSize(6);
+    }
+}
