@@ -36,9 +36,13 @@ public record ClientFinding(CauseCode code, @Nullable ClientId client, @Nullable
 
     /// The options of `raftctl limit` that select a client.
     static String selector(ClientId client) {
-        // the version may change with the client's next start
-        String product = client.agent().split("[/ ]", -1)[0];
+        String product = product(client);
         return "--client " + word(Bytes.utf8(client.name()), "NAME") + (product.isEmpty() ? "" : " --agent " + word(Bytes.utf8(product), "AGENT"));
+    }
+
+    /// The start of the user agent, without the version, which may change with the client's next start.
+    static String product(ClientId client) {
+        return client.agent().split("[/ ]", -1)[0];
     }
 
     /// A client's text as an argument of a command that the operator may paste. Text that a shell could interpret becomes the placeholder.

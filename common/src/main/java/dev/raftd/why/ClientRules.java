@@ -49,6 +49,7 @@ final class ClientRules {
     /// Statuses below 500 that say nothing against the client.
     private static final Set<ErrorCode> BLAMELESS = EnumSet.of(ErrorCode.MEMBER_REMOVED, ErrorCode.OVERLOADED,
             ErrorCode.TOO_MANY_CONNECTIONS);
+    private static final Set<ErrorCode> LIMITED = EnumSet.of(ErrorCode.RATE_LIMITED, ErrorCode.TOO_MANY_WATCHES, ErrorCode.QUOTA_EXCEEDED);
 
     private final List<Workload> workloads;
     private final ClientsResponse recent;
@@ -101,7 +102,7 @@ final class ClientRules {
         long reads = load.requests() - load.writes() - load.errors();
         double bytesPerSecond = recent.perSecond(load.readBytes());
         long largeBytes = bytesPerSecond >= HEAVY_BYTES_PER_SECOND ? LARGE_RESPONSE_BYTES / 16 : LARGE_RESPONSE_BYTES;
-        return reads >= LARGE_RESPONSES_MIN && load.readBytes() / reads >= largeBytes;
+        return reads >= LARGE_RESPONSES_MIN && bytesPerSecond >= LARGE_RESPONSE_BYTES && load.readBytes() / reads >= largeBytes;
     }
 
     private @Nullable ClientFinding largeReads(ClientLoad row) {
@@ -121,13 +122,14 @@ final class ClientRules {
         int memoryPercent = workloads.stream().filter(member -> watchesOf(member, row.client()) >= WATCHES_MIN)
                 .mapToInt(Workload::watchMemoryPercent).max().orElse(0);
         boolean isMost = 2 * row.openWatches() > recent.openWatches();
-        if (!isMost || (row.openWatches() < LEAKED_MIN && memoryPercent < 50)) {
+        boolean hasGrown = row.openWatches() >= LEAKED_MIN && 2 * lastHour(row).watches() >= row.openWatches();
+        if (!isMost || !(hasGrown || memoryPercent >= 50)) {
             return null;
         }
         return finding(CauseCode.WATCH_LEAK, row, row.watchedPrefix(),
                 " holds " + row.openWatches() + " watches" + at(" on ", row.watchedPrefix()) + ", "
                         + 100 * row.openWatches() / recent.openWatches() + " % of all",
-                "restart that client, and make it cancel the watches that it no longer needs; to protect the others: "
+                "restart that client, and make it cancel the watches that it no longer needs; or close its surplus watches by force: "
                         + limit(row.client(), "--watches " + Math.min(1_000, row.openWatches() / 10)),
                 "watches use " + memoryPercent + " % of their memory on the fullest of its members; at 100 %, new watches are refused",
                 "it opened " + row.load().watches() + " watches in the last " + period());
@@ -160,18 +162,38 @@ final class ClientRules {
 
     private @Nullable ClientFinding refusals(ClientLoad row) {
         Load load = row.load();
-        ErrorCode error = Stream.of(ErrorCode.values()).filter(code -> code.toString().equals(row.lastError())).findFirst().orElse(null);
-        if (error == null || error.httpStatus() >= 500 || BLAMELESS.contains(error) || !isRefused(load, 1)) {
+        ErrorCode error = lastError(row);
+        if (error == null || error.httpStatus() >= 500 || BLAMELESS.contains(error) || LIMITED.contains(error) || !isRefused(load, 1)) {
             return null;
         }
-        boolean persists = isRefused(load, REFUSALS_MIN) || hour.clients().stream()
-                .anyMatch(longer -> longer.client().equals(row.client()) && isRefused(longer.load(), REFUSALS_PER_HOUR_MIN));
+        boolean persists = isRefused(load, REFUSALS_MIN) || isRefused(lastHour(row), REFUSALS_PER_HOUR_MIN);
         return !persists
                 ? null
                 : finding(CauseCode.REQUESTS_REFUSED, row, row.prefix(),
-                        " is refused with " + QuotedText.line(error.toString()) + ": " + load.errors() + " of its " + load.requests()
+                        " is refused with " + error + ": " + load.errors() + " of its " + load.requests()
                                 + " requests" + at(" on ", row.prefix()) + " failed, " + share(load),
                         nextAfterRefusal(error), "these are the requests of the last " + period());
+    }
+
+    /// The clients that an operator's limit holds back. That is what the limit is for, so these are no problems.
+    List<ClientFinding> limited() {
+        return each(row -> {
+            ErrorCode error = lastError(row);
+            return error == null || !LIMITED.contains(error) || row.load().errors() < REFUSALS_MIN
+                    ? null
+                    : finding(CauseCode.REQUESTS_REFUSED, row, row.prefix(),
+                            " is held back by a limit (" + error + "): " + row.load().errors() + " of its " + row.load().requests() + " requests"
+                                    + at(" on ", row.prefix()) + " failed, " + share(row.load()),
+                            "nothing, if that is intended; 'raftctl limit list' shows the limits", "these are the requests of the last " + period());
+        }).toList();
+    }
+
+    private static @Nullable ErrorCode lastError(ClientLoad row) {
+        return Stream.of(ErrorCode.values()).filter(code -> code.toString().equals(row.lastError())).findFirst().orElse(null);
+    }
+
+    private Load lastHour(ClientLoad row) {
+        return hour.clients().stream().filter(longer -> longer.client().equals(row.client())).map(ClientLoad::load).findFirst().orElse(Load.NONE);
     }
 
     private static boolean isRefused(Load load, int errorsMin) {
@@ -195,8 +217,11 @@ final class ClientRules {
         return prefix == null || prefix.isEmpty() ? "" : preposition + ClientFinding.name(prefix);
     }
 
-    private static String limit(ClientId client, String option) {
-        return "raftctl limit set " + ClientFinding.selector(client) + " " + option;
+    private String limit(ClientId client, String option) {
+        boolean coversOthers = hour.clients().stream().map(ClientLoad::client).anyMatch(
+                other -> !other.equals(client) && other.name().equals(client.name()) && other.agent().startsWith(ClientFinding.product(client)));
+        return "'raftctl limit set " + ClientFinding.selector(client) + " " + option + "'"
+                + (coversOthers ? ", which also limits other clients with that name" : "");
     }
 
     /// The power of ten below a fifth of the client's rate.

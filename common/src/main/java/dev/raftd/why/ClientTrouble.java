@@ -32,6 +32,7 @@ public final class ClientTrouble {
             Cause full = problems.removeFirst();
             known.replaceAll(cause -> cause.code() == CauseCode.STORE_FULL ? full : cause);
         }
+        new ClientRules(workloads).limited().forEach(finding -> known.add(finding.cause()));
         return diagnosis.withCauses(diagnosis.healthy(), known.stream().distinct().toList()).withProblems(problems,
                 code -> code.compareTo(CauseCode.STORE_FILLING) < 0 || code == CauseCode.CPU_STARVED || code == CauseCode.SLOW_NETWORK);
     }

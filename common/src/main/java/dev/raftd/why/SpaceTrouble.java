@@ -137,7 +137,7 @@ final class SpaceTrouble {
         String step;
         if (trend.oldBytes() > liveBytes) {
             step = "discard the old versions, which frees " + size(trend.oldBytes()) + ": 'raftctl compact " + trend.revision()
-                    + "'; 'raftctl du" + word + "' shows where they are";
+                    + "' (lists in progress and lagging watches must then start again); 'raftctl du" + word + "' shows where they are";
         } else if (blamed == null) {
             step = "delete keys that are not needed ('raftctl du' shows the largest prefixes)";
         } else {

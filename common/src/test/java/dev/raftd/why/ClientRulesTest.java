@@ -33,7 +33,7 @@ final class ClientRulesTest {
     }
 
     private static ClientLoad watcher(long watches) {
-        return new ClientLoad(SUSPECT, Load.NONE, watches, null, null, PREFIX);
+        return new ClientLoad(SUSPECT, new Load(Load.NONE.calls(), 0, 0, watches, 0), watches, null, null, PREFIX);
     }
 
     private static ClientLoad refused(long requests, long errors, String code) {
@@ -68,7 +68,7 @@ final class ClientRulesTest {
         ClientFinding flood = only(CauseCode.WRITE_FLOOD, workload(suspect(writes(80_000, 256, 30))), workload(NEIGHBOUR));
         assertThat(flood.sentence()).isEqualTo("client \"10.0.0.7\" (importer/1.2 grpc-go/1.72) sends 8000 writes per second to "
                 + "\"/registry/events/web/\" (events in namespace web), 100 % of the load");
-        assertThat(flood.next()).endsWith("raftctl limit set --client 10.0.0.7 --agent importer --rate 1000");
+        assertThat(flood.next()).endsWith("raftctl limit set --client 10.0.0.7 --agent importer --rate 1000'");
     }
 
     @Test
@@ -98,6 +98,7 @@ final class ClientRulesTest {
     void repeatedLargeRangeIsFoundButASingleOneIsNot() {
         assertThat(only(CauseCode.HEAVY_READS, workload(suspect(reads(30, 20 << 20, 300)), NEIGHBOUR)).sentence())
                 .contains("reads 60 MiB per second from \"/registry/events/web/\"");
+        assertThat(problems(workload(suspect(reads(3, 5 << 20, 50))))).isEmpty();
         assertThat(problems(workload(suspect(reads(1, 500 << 20, 3_000)), NEIGHBOUR))).isEmpty();
     }
 
@@ -107,6 +108,33 @@ final class ClientRulesTest {
         only(CauseCode.WATCH_LEAK, workload(counts(List.of(), watcher(5_000)), 80, 0));
         assertThat(only(CauseCode.WATCH_LEAK, workload(watcher(45_000)), workload(watcher(40_000))).sentence())
                 .contains("holds 85000 watches on \"/registry/events/web/\"");
+    }
+
+    @Test
+    void manyWatchesThatDoNotGrowAreNoLeak() {
+        assertThat(problems(workload(new ClientLoad(SUSPECT, Load.NONE, 20_000, null, null, PREFIX)))).isEmpty();
+    }
+
+    @Test
+    void adviceSaysIfItWouldLimitOthers() {
+        ClientLoad sibling = new ClientLoad(new ClientId(SUSPECT.name(), "importer/2.0"), writes(10, 10, 1), 0, null, null, null);
+        assertThat(only(CauseCode.WRITE_FLOOD, workload(suspect(writes(80_000, 256, 30)), sibling)).next())
+                .endsWith("which also limits other clients with that name");
+    }
+
+    @Test
+    void workingLimitIsListedButLeavesTheClusterHealthy() {
+        for (String code : List.of("rate_limited", "too_many_watches", "quota_exceeded")) {
+            Diagnosis diagnosis = diagnose(new EvidenceBuilder(1), workload(refused(50, 50, code)));
+            assertThat(diagnosis.healthy()).isTrue();
+            assertThat(diagnosis.causes().getLast().sentence()).contains("importer", "is held back by a limit (" + code + ")");
+        }
+    }
+
+    private static Diagnosis diagnose(EvidenceBuilder leader, Workload workload) {
+        return Why.diagnose(new ClusterEvidence(
+                List.of(leader.evidence().withUsage(workload), new EvidenceBuilder(2).evidence(), new EvidenceBuilder(3).evidence()), List.of()),
+                new Why.WhyQuestion.Newest());
     }
 
     @Test
@@ -155,7 +183,7 @@ final class ClientRulesTest {
         ClientFinding flood = problems(workload(new ClientLoad(hostile, writes(80_000, 256, 100), 0, Bytes.utf8("a\r/"), null, null)))
                 .getFirst();
         assertThat(flood.sentence()).startsWith("client \"x\\x1b[2J\\n\"").contains("\"a\\r/\"");
-        assertThat(flood.next()).endsWith("--client NAME --agent AGENT --rate 1000");
+        assertThat(flood.next()).endsWith("--client NAME --agent AGENT --rate 1000'");
     }
 
     @Test

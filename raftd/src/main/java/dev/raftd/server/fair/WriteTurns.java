@@ -16,6 +16,8 @@ public final class WriteTurns {
     static final int FREE_WRITES = 2;
     /// A connection is light if it becomes idle without having had more writes pending.
     static final int LIGHT_WRITES_MAX = 4;
+    /// A connection is also light if another has this many times as many writes pending.
+    private static final int LIGHT_DIVISOR = 16;
     /// How long a light connection is expected to write again.
     static final long PROTECTION_NANOS = 5_000_000_000L;
     /// After this time, or above this number, held writes go to the replica, whose own limits and deadlines then apply.
@@ -63,6 +65,10 @@ public final class WriteTurns {
         Flow(long connection) {
             this.connection = connection;
         }
+
+        int pending() {
+            return running + held.size();
+        }
     }
 
     private final LongSupplier nanoTime;
@@ -72,6 +78,7 @@ public final class WriteTurns {
     private final SequencedSet<Flow> waiting = new LinkedHashSet<>();
     /// Writes whose turn has come. One thread at a time starts them, outside the lock.
     private final Queue<Turn> due = new ArrayDeque<>();
+    private @Nullable Flow longest;
     private boolean isStarting;
     private long usedPlaces;
     private int held;
@@ -98,7 +105,10 @@ public final class WriteTurns {
         synchronized (this) {
             Flow flow = flows.computeIfAbsent(connection, Flow::new);
             turn = new Turn(flow, 1 + (int) (sizeBytes / BYTES_PER_PLACE), start, nowNanos);
-            flow.pendingMax = Math.max(flow.pendingMax, flow.running + flow.held.size() + 1);
+            flow.pendingMax = Math.max(flow.pendingMax, flow.pending() + 1);
+            if (longest == null || flow.pending() > longest.pending()) {
+                longest = flow;
+            }
             startsNow = flow.held.isEmpty() && flow.unstarted == 0
                     && (isFree(flow, nowNanos) || waiting.isEmpty() && usedPlaces < window.places());
             if (startsNow) {
@@ -165,13 +175,19 @@ public final class WriteTurns {
         if (wasCommitted) {
             window.committed(nowNanos - turn.sinceNanos, turn.places, held > 0, nowNanos);
         }
-        if (flow.running == 0 && flow.held.isEmpty()) {
+        if (flow.pending() == 0) {
             flows.remove(flow.connection);
-            if (flow.pendingMax <= LIGHT_WRITES_MAX) {
-                protect(flow.connection, nowNanos);
-            }
+        }
+        if (isLight(flow)) {
+            protect(flow.connection, nowNanos);
         }
         return releaseAllowed(flow, nowNanos);
+    }
+
+    /// A connection that sends at a steady rate is never idle while a backlog delays it, so it is also compared with the longest backlog.
+    private boolean isLight(Flow flow) {
+        boolean isIdle = flow.pending() == 0;
+        return (isIdle && flow.pendingMax <= LIGHT_WRITES_MAX) || (longest != null && flow.pendingMax <= longest.pending() / LIGHT_DIVISOR);
     }
 
     private void protect(long connection, long nowNanos) {

@@ -8,6 +8,9 @@ final class WriteWindow {
     /// The change for each answered write. A whole window of answers changes the window by a quarter.
     private static final double STEP = 0.25;
     private static final long SLACK_NANOS = 250_000;
+    /// What the fastest write takes beyond this is spent waiting for disks. A write that arrives during a sync waits that long once more,
+    /// however small the window is.
+    private static final long SYNC_NANOS_MIN = 1_000_000;
     /// The fastest write is forgotten after one to two of these, in case the cluster has become slower.
     private static final long EPOCH_NANOS = 60_000_000_000L;
 
@@ -33,7 +36,8 @@ final class WriteWindow {
         }
         fastestNanos = Math.min(fastestNanos, tookNanos);
         if (wasFull) {
-            boolean isFast = tookNanos <= 1.5 * (double) Math.min(fastestNanos, fastestBeforeNanos) + SLACK_NANOS;
+            double baseNanos = (double) Math.min(fastestNanos, fastestBeforeNanos);
+            boolean isFast = tookNanos <= 1.5 * baseNanos + Math.max(SLACK_NANOS, baseNanos - SYNC_NANOS_MIN);
             places = Math.clamp(places + (isFast ? STEP : -STEP) * writePlaces, PLACES_MIN, PLACES_MAX);
         }
     }

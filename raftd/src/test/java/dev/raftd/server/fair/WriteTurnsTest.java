@@ -99,6 +99,23 @@ final class WriteTurnsTest {
     }
 
     @Test
+    void windowGrowsOnASlowDiskWhereWritesWaitForTheRunningSync() {
+        writeAlone(NEIGHBOUR, 10 * MILLI);
+        submit(FLOOD, 9_000, 100);
+        IntStream.range(0, 20).forEach(_ -> commit(21 * MILLI));
+        assertThat(log).hasSizeGreaterThan(300);
+    }
+
+    @Test
+    void steadyConnectionThatIsNeverIdleIsProtectedFromAMuchLongerBacklog() {
+        submit(NEIGHBOUR, 8, 100);
+        submit(FLOOD, 500, 100);
+        log.remove().end(true);
+        submit(FLOOD, 100, 100);
+        assertThat(turns.held()).isEqualTo(100);
+    }
+
+    @Test
     void protectionEnds() {
         writeAlone(NEIGHBOUR, MILLI);
         nowNanos += WriteTurns.PROTECTION_NANOS;
