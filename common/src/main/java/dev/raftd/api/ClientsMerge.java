@@ -44,9 +44,11 @@ public final class ClientsMerge {
                 prefixes.size() > ROWS_MAX ? prefixes.get(ROWS_MAX).load().weight() : 0);
         Stream<ClientLoad> watchers = clients.stream().skip(ROWS_MAX).filter(row -> row.openWatches() > 0)
                 .sorted(Comparator.comparingLong(ClientLoad::openWatches).reversed()).limit(EXTRA_ROWS_MAX);
-        return new ClientsResponse(parts.stream().flatMap(part -> part.members().stream()).distinct().sorted(Long::compareUnsigned).toList(),
+        return new ClientsResponse(
+                parts.stream().flatMap(part -> part.members().stream()).distinct().sorted(Long::compareUnsigned).toList(),
                 missing, coveredMillis, total(parts, ClientsResponse::total), sum(parts, ClientsResponse::openWatches),
-                sum(parts, ClientsResponse::weightError) + droppedWeight, Stream.concat(clients.stream().limit(ROWS_MAX), watchers).toList(),
+                sum(parts, ClientsResponse::weightError) + droppedWeight,
+                Stream.concat(clients.stream().limit(ROWS_MAX), watchers).toList(),
                 prefixes.stream().limit(ROWS_MAX).toList(), hotKeys.stream().limit(EXTRA_ROWS_MAX).toList());
     }
 

@@ -28,7 +28,9 @@ public record KubernetesKey(String resource, @Nullable String namespace, @Nullab
         if (parts.size() <= resourceParts) {
             return null;
         }
-        String resource = hasGroup ? parts.get(1) + "." + first : isService && parts.get(1).equals("endpoints") ? "endpoints" : resource(first);
+        String resource = hasGroup
+                ? parts.get(1) + "." + first
+                : isService && parts.get(1).equals("endpoints") ? "endpoints" : resource(first);
         List<String> rest = parts.subList(resourceParts, parts.size());
         return new KubernetesKey(resource, rest.size() > 1 ? rest.getFirst() : null, rest.getLast().isEmpty() ? null : rest.getLast());
     }

@@ -99,7 +99,7 @@ public final class QuotedText {
             if ((next & 0xc0) != 0x80) {
                 return INVALID;
             }
-            codePoint = codePoint << 6 | next & 0x3f;
+            codePoint = codePoint << 6 | (next & 0x3f);
         }
         boolean surrogate = codePoint >= 0xd800 && codePoint <= 0xdfff;
         return surrogate || codePoint > 0x10ffff || utf8Length(codePoint) != length ? INVALID : codePoint;

@@ -37,7 +37,8 @@ public record ClientFinding(CauseCode code, @Nullable ClientId client, @Nullable
     /// The options of `raftctl limit` that select a client.
     static String selector(ClientId client) {
         String product = product(client);
-        return "--client " + word(Bytes.utf8(client.name()), "NAME") + (product.isEmpty() ? "" : " --agent " + word(Bytes.utf8(product), "AGENT"));
+        return "--client " + word(Bytes.utf8(client.name()), "NAME")
+                + (product.isEmpty() ? "" : " --agent " + word(Bytes.utf8(product), "AGENT"));
     }
 
     /// The start of the user agent, without the version, which may change with the client's next start.

@@ -7,7 +7,6 @@ import dev.raftd.api.ClientsResponse.ClientLoad;
 import dev.raftd.api.ClientsResponse;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Load;
-import dev.raftd.api.QuotedText;
 import dev.raftd.api.Workload;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -182,9 +181,11 @@ final class ClientRules {
             return error == null || !LIMITED.contains(error) || row.load().errors() < REFUSALS_MIN
                     ? null
                     : finding(CauseCode.REQUESTS_REFUSED, row, row.prefix(),
-                            " is held back by a limit (" + error + "): " + row.load().errors() + " of its " + row.load().requests() + " requests"
+                            " is held back by a limit (" + error + "): " + row.load().errors() + " of its " + row.load().requests()
+                                    + " requests"
                                     + at(" on ", row.prefix()) + " failed, " + share(row.load()),
-                            "nothing, if that is intended; 'raftctl limit list' shows the limits", "these are the requests of the last " + period());
+                            "nothing, if that is intended; 'raftctl limit list' shows the limits",
+                            "these are the requests of the last " + period());
         }).toList();
     }
 
@@ -193,7 +194,8 @@ final class ClientRules {
     }
 
     private Load lastHour(ClientLoad row) {
-        return hour.clients().stream().filter(longer -> longer.client().equals(row.client())).map(ClientLoad::load).findFirst().orElse(Load.NONE);
+        return hour.clients().stream().filter(longer -> longer.client().equals(row.client())).map(ClientLoad::load).findFirst()
+                .orElse(Load.NONE);
     }
 
     private static boolean isRefused(Load load, int errorsMin) {
@@ -219,7 +221,8 @@ final class ClientRules {
 
     private String limit(ClientId client, String option) {
         boolean coversOthers = hour.clients().stream().map(ClientLoad::client).anyMatch(
-                other -> !other.equals(client) && other.name().equals(client.name()) && other.agent().startsWith(ClientFinding.product(client)));
+                other -> !other.equals(client) && other.name().equals(client.name())
+                        && other.agent().startsWith(ClientFinding.product(client)));
         return "'raftctl limit set " + ClientFinding.selector(client) + " " + option + "'"
                 + (coversOthers ? ", which also limits other clients with that name" : "");
     }

@@ -133,7 +133,8 @@ final class ClientRulesTest {
 
     private static Diagnosis diagnose(EvidenceBuilder leader, Workload workload) {
         return Why.diagnose(new ClusterEvidence(
-                List.of(leader.evidence().withUsage(workload), new EvidenceBuilder(2).evidence(), new EvidenceBuilder(3).evidence()), List.of()),
+                List.of(leader.evidence().withUsage(workload), new EvidenceBuilder(2).evidence(), new EvidenceBuilder(3).evidence()),
+                List.of()),
                 new Why.WhyQuestion.Newest());
     }
 
@@ -190,9 +191,7 @@ final class ClientRulesTest {
     void clientComesBeforeTheMemoryThatItUses() {
         EvidenceBuilder leader = new EvidenceBuilder(1);
         leader.cpu = new Evidence.Cpu(0, 0, 0, 4_000, 0, 0, 0, 90);
-        Diagnosis diagnosis = Why
-                .diagnose(new ClusterEvidence(List.of(leader.evidence().withUsage(workload(suspect(reads(30, 20 << 20, 300)))),
-                        new EvidenceBuilder(2).evidence(), new EvidenceBuilder(3).evidence()), List.of()), new Why.WhyQuestion.Newest());
+        Diagnosis diagnosis = diagnose(leader, workload(suspect(reads(30, 20 << 20, 300))));
         assertThat(diagnosis.causes()).extracting(Cause::code).startsWith(CauseCode.HEAVY_READS).contains(CauseCode.MEMORY_SHORT);
         assertThat(diagnosis.healthy()).isFalse();
     }

@@ -56,7 +56,8 @@ public record Caller(String address, ListenerRole listener, boolean isForwarded,
     /// @param offered the credential in the request or its connection
     public Caller forRequest(Function<String, @Nullable String> header, Credential offered) {
         if (listener != ListenerRole.PEERS) {
-            return new Caller(address, listener, isForwarded || header.apply(FORWARDED_BY) != null, offered, agent(header.apply("user-agent")),
+            return new Caller(address, listener, isForwarded || header.apply(FORWARDED_BY) != null, offered,
+                    agent(header.apply("user-agent")),
                     connection);
         }
         String named = header.apply(ADDRESS);

@@ -93,7 +93,8 @@ public final class WorkloadGate {
 
     private static Workload restricted(Workload all, Predicate<KeyRange> mayRead) {
         SpaceTrend space = all.space();
-        return new Workload(all.clients().masked(prefixes(mayRead), keys(mayRead)), all.hour().masked(prefixes(mayRead), keys(mayRead)), all.watchMemoryPercent(),
+        return new Workload(all.clients().masked(prefixes(mayRead), keys(mayRead)), all.hour().masked(prefixes(mayRead), keys(mayRead)),
+                all.watchMemoryPercent(),
                 all.leasesWithoutKeys(), space == null ? null : space.restricted(prefixes(mayRead)));
     }
 

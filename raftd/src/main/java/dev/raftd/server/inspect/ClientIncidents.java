@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Records the beginning and the end of each kind of trouble that this member's own clients cause. One thread calls [#sample].
 final class ClientIncidents {
-    static final Set<CauseCode> CODES = EnumSet.of(CauseCode.STORE_FULL, CauseCode.STORE_FILLING, CauseCode.WRITE_FLOOD, CauseCode.HEAVY_READS,
+    static final Set<CauseCode> CODES = EnumSet.of(CauseCode.STORE_FULL, CauseCode.STORE_FILLING, CauseCode.WRITE_FLOOD,
+            CauseCode.HEAVY_READS,
             CauseCode.WATCH_LEAK, CauseCode.LEASE_LEAK, CauseCode.LEASES_EXPIRED, CauseCode.HOT_KEY, CauseCode.REQUESTS_REFUSED);
     /// Keeps many clients with the same trouble from filling the history.
     private static final int SUBJECTS_MAX = 16;
