@@ -110,7 +110,7 @@ public final class WriteTurns {
                 longest = flow;
             }
             startsNow = flow.held.isEmpty() && flow.unstarted == 0
-                    && (isFree(flow, nowNanos) || waiting.isEmpty() && usedPlaces < window.places());
+                    && (isFree(flow, nowNanos) || (waiting.isEmpty() && usedPlaces < window.places()));
             if (startsNow) {
                 run(turn, nowNanos);
             } else {
