@@ -3,6 +3,7 @@ package dev.raftd.server.etcd;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
 import dev.raftd.server.gate.Access;
+import dev.raftd.server.gate.Caller;
 import dev.raftd.server.gate.Gate;
 import dev.raftd.server.gate.WatchGate;
 import dev.raftd.server.grpc.GrpcCall;
@@ -78,7 +79,9 @@ final class ElectionService {
             throws GrpcException {
         KeyRange key = KeyRange.of(OwnerQueue.clientKey(leader.getKey()));
         Compare elected = new Compare(key, Compare.Relation.EQUAL, new Compare.CreateRevision(leader.getRev()));
-        queue.write(call, new Write(List.of(elected), List.of(operation), List.of()), result -> answer.answer(KvService.applied(result)));
+        Caller caller = operation instanceof Operation.Delete ? call.caller().exemptFromRate() : call.caller();
+        queue.write(call, caller, new Write(List.of(elected), List.of(operation), List.of()),
+                result -> answer.answer(KvService.applied(result)));
     }
 
     private void proclaim(EtcdApi.ProclaimRequest request, GrpcCall call) {
@@ -169,13 +172,14 @@ final class ElectionService {
 
         private void readLeader() {
             stop();
-            gate.keys().read(call.caller(), OwnerQueue.queueKeys(name), OwnerQueue.owner(name), true, CallReply.of(call, view -> {
-                try (view) {
-                    List<KeyValue> first = view.range(OwnerQueue.owner(name)).kvs();
-                    long revision = view.revision();
-                    watches.execute(() -> follow(first.isEmpty() ? null : first.getFirst(), revision));
-                }
-            }));
+            gate.keys().read(call.caller().exemptFromRate(), OwnerQueue.queueKeys(name), OwnerQueue.owner(name), true,
+                    CallReply.of(call, view -> {
+                        try (view) {
+                            List<KeyValue> first = view.range(OwnerQueue.owner(name)).kvs();
+                            long revision = view.revision();
+                            watches.execute(() -> follow(first.isEmpty() ? null : first.getFirst(), revision));
+                        }
+                    }));
         }
 
         private void follow(@Nullable KeyValue found, long revision) {

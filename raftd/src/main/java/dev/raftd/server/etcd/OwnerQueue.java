@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.KeyValue;
+import dev.raftd.server.gate.Caller;
 import dev.raftd.server.gate.Gate;
 import dev.raftd.server.gate.KeyView;
 import dev.raftd.server.gate.WatchGate;
@@ -78,7 +79,7 @@ record OwnerQueue(Gate gate) {
         } else if (lease != 0) {
             queued.create(lease, value);
         } else {
-            gate.leases().grant(call.caller(), 0, TTL_SECONDS, CallReply.of(call, grant -> {
+            gate.leases().grant(call.caller().exemptFromRate(), 0, TTL_SECONDS, CallReply.of(call, grant -> {
                 KvService.applied(grant.done().result());
                 queued.create(grant.id(), value);
             }));
@@ -93,10 +94,16 @@ record OwnerQueue(Gate gate) {
                 List.of(new Operation.Put(key.from(), value, lease, false)), List.of(owner(name).keysOnly(), RangeQuery.of(key)));
     }
 
-    /// Runs a write of a lock or an election.
+    /// Runs a write that joins or leaves a queue. A rate counts only the start of a waiting call, so that a client neither loses its place
+    /// nor has to keep a lock.
     void write(GrpcCall call, Write write, CallReply.ValueReply<WriteResult> answer) {
+        write(call, call.caller().exemptFromRate(), write, answer);
+    }
+
+    /// Runs a write of a lock or an election.
+    void write(GrpcCall call, Caller caller, Write write, CallReply.ValueReply<WriteResult> answer) {
         Reply<CommandResult> reply = CallReply.of(call, done -> answer.answer(done.result()));
-        gate.keys().writeAndCollect(call.caller(), write, null, result -> {
+        gate.keys().writeAndCollect(caller, write, null, result -> {
             if (result instanceof Result.Failed<CommandResult>(Failure failure) && failure.code() == ErrorCode.BODY_TOO_LARGE) {
                 call.end(withoutCode(EtcdErrors.REQUEST_TOO_LARGE).status());
             } else {
@@ -202,7 +209,7 @@ record OwnerQueue(Gate gate) {
                     }
                 }
             });
-            gate.keys().read(call.caller(), queueKeys(name), RangeQuery.of(KeyRange.of(key)), false, result -> {
+            gate.keys().read(call.caller().exemptFromRate(), queueKeys(name), RangeQuery.of(KeyRange.of(key)), false, result -> {
                 if (result instanceof Result.Failed<KeyView>) {
                     // Delete the key before reporting the failure; otherwise the deletion could remove the key that a retry creates.
                     // As in etcd, that is still possible if the deletion times out and is applied later.

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// @param isForwarded whether another member forwarded the request; if so, it is not forwarded again
 /// @param agent       the user agent, in printable ASCII; empty for none
 /// @param connection  tells the connections of this process apart, also those of a Unix socket
-public record Caller(String address, ListenerRole listener, boolean isForwarded, Credential credential, String agent, long connection) {
+/// @param usesRate    whether a limit on the request rate counts the call
+public record Caller(String address, ListenerRole listener, boolean isForwarded, Credential credential, String agent, long connection,
+        boolean usesRate) {
     private static final String FORWARDED_BY = Paths.FORWARDED_BY.toLowerCase(Locale.ROOT);
     private static final String ADDRESS = "raftd-caller-address";
     private static final String USER = "raftd-caller-user";
@@ -28,6 +30,10 @@ public record Caller(String address, ListenerRole listener, boolean isForwarded,
     private static final String AGENT = "raftd-caller-agent";
     private static final int NAME_LENGTH_MAX = 100;
     private static final AtomicLong CONNECTIONS = new AtomicLong();
+
+    public Caller(String address, ListenerRole listener, boolean isForwarded, Credential credential, String agent, long connection) {
+        this(address, listener, isForwarded, credential, agent, connection, true);
+    }
 
     /// A caller without a user agent.
     public Caller(String address, ListenerRole listener, boolean isForwarded, Credential credential) {
@@ -87,7 +93,12 @@ public record Caller(String address, ListenerRole listener, boolean isForwarded,
     }
 
     public Caller with(Credential other) {
-        return other.equals(credential) ? this : new Caller(address, listener, isForwarded, other, agent, connection);
+        return other.equals(credential) ? this : new Caller(address, listener, isForwarded, other, agent, connection, usesRate);
+    }
+
+    /// The caller of a step that no rate may refuse: it continues a request that was counted, or it releases a lock.
+    public Caller exemptFromRate() {
+        return new Caller(address, listener, isForwarded, credential, agent, connection, false);
     }
 
     /// Null unless the caller has proved a name.

@@ -39,7 +39,7 @@ final class Guard {
         this.turns = turns;
         this.requests = requests;
         this.auditor = auditor;
-        limiter = new Limiter(requests::limits, requests::store, System::nanoTime);
+        limiter = new Limiter(requests::limits, requests::store, System::nanoTime, Thread::startVirtualThread);
     }
 
     Limiter limiter() {
@@ -106,7 +106,7 @@ final class Guard {
 
     /// Passes on a view whose own users and roles allow the action. The receiver must close it.
     void read(Caller caller, Action action, boolean serializable, Reply<?> reply, Consumer<StoreView> next) {
-        Failure limited = mayBeLimited(caller, action) ? limiter.admitRead(caller.client(), action) : null;
+        Failure limited = caller.usesRate() && mayBeLimited(caller, action) ? limiter.admitRead(caller.client(), action) : null;
         if (limited != null) {
             reply.failed(limited);
             return;
@@ -139,7 +139,7 @@ final class Guard {
     /// See [Limiter#admitWrite].
     private @Nullable Reply<CommandResult> withinLimits(Caller caller, Command command, Reply<CommandResult> reply) {
         Action.Run action = new Action.Run(command);
-        return mayBeLimited(caller, action) ? limiter.admitWrite(caller.client(), action, reply) : reply;
+        return mayBeLimited(caller, action) ? limiter.admitWrite(caller.client(), action, caller.usesRate(), reply) : reply;
     }
 
     private void writeAdmitted(Caller caller, Command command, @Nullable RequestId requestId, Reply<CommandResult> reply) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,18 +42,24 @@ final class Limiter {
     /// @param settings the list from which the uses were built
     private record ActiveLimits(List<Limit> settings, List<LimitUse> uses) {}
 
+    /// This many watches are counted in less than a millisecond, so a new limit on them is exact from its first request.
+    private static final int COUNTED_INLINE_MAX = 500;
+
     private final Supplier<List<Limit>> settings;
     private final Supplier<StoreView> store;
     private final LongSupplier nanoTime;
+    private final Executor background;
     /// All watches, because a limit also applies to those that were opened before it.
     private final Set<LimitedWatch> open = ConcurrentHashMap.newKeySet();
     private volatile ActiveLimits active = new ActiveLimits(List.of(), List.of());
 
-    /// @param settings returns the same list until a limit changes
-    Limiter(Supplier<List<Limit>> settings, Supplier<StoreView> store, LongSupplier nanoTime) {
+    /// @param settings   returns the same list until a limit changes
+    /// @param background counts many open watches for a new limit
+    Limiter(Supplier<List<Limit>> settings, Supplier<StoreView> store, LongSupplier nanoTime, Executor background) {
         this.settings = settings;
         this.store = store;
         this.nanoTime = nanoTime;
+        this.background = background;
     }
 
     /// Applies a changed limit to the open watches, even if no request arrives.
@@ -86,34 +93,42 @@ final class Limiter {
             LimitUse use = known.computeIfAbsent(limit.selector(), _ -> new LimitUse(limit, nanoTime.getAsLong()));
             use.change(limit);
             uses.add(use);
-            if (!before.settings.contains(limit)) {
+            if (limit.watches() != null && !before.settings.contains(limit)) {
                 changed.add(use);
             }
         }
-        // publish first: a watch that opens or closes from now on sees the new limits, and waits for the count
+        // publish first, so that a watch that opens or closes during the count sees the new limits
         active = new ActiveLimits(wanted, List.copyOf(uses));
-        changed.forEach(this::recountWatches);
+        if (!changed.isEmpty()) {
+            Executor counter = open.size() <= COUNTED_INLINE_MAX ? Runnable::run : background;
+            counter.execute(() -> changed.forEach(this::recountWatches));
+        }
         return uses;
     }
 
-    /// Ends the watches beyond the limit. Otherwise, a client that leaked watches would keep their memory from the others.
+    /// Ends the watches beyond the limit. Otherwise, a client that leaked watches would keep their memory from the others. Takes the lock
+    /// for one watch at a time, because the raft loop needs it too.
     private void recountWatches(LimitUse use) {
-        use.watches.clear();
-        if (!use.limitsWatches()) {
-            return;
-        }
-        Failure refusal = null;
-        for (LimitedWatch watch : List.copyOf(open)) {
-            if (use.covers(watch.client(), List.of(watch.keys()))) {
-                refusal = refusal != null ? refusal : use.checkWatches();
-                if (refusal == null) {
-                    use.watches.add(watch);
-                } else {
-                    release(watch);
-                    watch.end(refusal);
-                }
+        for (LimitedWatch watch : open) {
+            Failure refusal = use.covers(watch.client(), List.of(watch.keys())) ? recount(use, watch) : null;
+            if (refusal != null) {
+                watch.end(refusal);
             }
         }
+    }
+
+    private synchronized @Nullable Failure recount(LimitUse use, LimitedWatch watch) {
+        if (!open.contains(watch) || !active.uses.contains(use)) {
+            return null;
+        }
+        use.watches.remove(watch);
+        Failure refusal = use.checkWatches();
+        if (refusal != null) {
+            release(watch);
+        } else if (use.limitsWatches()) {
+            use.watches.add(watch);
+        }
+        return refusal;
     }
 
     private List<LimitUse> covering(ClientId client, List<KeyRange> ranges) {
@@ -139,14 +154,15 @@ final class Limiter {
     @Nullable
     Failure admitRead(ClientId client, Action action) {
         List<LimitUse> uses = covering(client, action);
-        return uses.isEmpty() ? null : admit(uses, 0);
+        return uses.isEmpty() ? null : admit(uses, true, 0);
     }
 
     /// Counts a command.
     ///
+    /// @param usesRate false if only quotas apply
     /// @return the reply for the command's result; null if the command is refused and `reply` has failed
     @Nullable
-    Reply<CommandResult> admitWrite(ClientId client, Action.Run action, Reply<CommandResult> reply) {
+    Reply<CommandResult> admitWrite(ClientId client, Action.Run action, boolean usesRate, Reply<CommandResult> reply) {
         List<LimitUse> uses = covering(client, action);
         if (uses.isEmpty()) {
             return reply;
@@ -154,7 +170,7 @@ final class Limiter {
         WriteGrowth growth = growth(action.command(), uses);
         // reserved before the write, so that concurrent writes cannot exceed the quota together
         long reserved = growth == null ? 0 : Math.max(0, growth.max());
-        Failure refusal = admit(uses, reserved);
+        Failure refusal = admit(uses, usesRate, reserved);
         if (refusal != null) {
             reply.failed(refusal);
             return null;
@@ -195,17 +211,19 @@ final class Limiter {
     }
 
     /// A request that one limit refuses uses nothing of the others.
-    private synchronized @Nullable Failure admit(List<LimitUse> uses, long growthBytes) {
+    private synchronized @Nullable Failure admit(List<LimitUse> uses, boolean usesRate, long growthBytes) {
         long now = nanoTime.getAsLong();
         for (LimitUse use : uses) {
-            Failure refusal = use.checkRate(now);
+            Failure refusal = usesRate ? use.checkRate(now) : null;
             refusal = refusal != null ? refusal : use.checkGrowth(growthBytes, now);
             if (refusal != null) {
                 return refusal;
             }
         }
         for (LimitUse use : uses) {
-            use.countRequest();
+            if (usesRate) {
+                use.countRequest();
+            }
             use.countGrowth(growthBytes);
         }
         return null;
@@ -233,7 +251,7 @@ final class Limiter {
                 return refusal;
             }
         }
-        Failure refusal = admit(uses, 0);
+        Failure refusal = admit(uses, true, 0);
         if (refusal == null) {
             open.add(watch);
             uses.stream().filter(LimitUse::limitsWatches).forEach(use -> use.watches.add(watch));

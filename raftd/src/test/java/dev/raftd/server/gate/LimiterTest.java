@@ -36,7 +36,9 @@ final class LimiterTest {
 
     private final KvStore store = new KvStore();
     private long nowNanos;
-    private final Limiter limiter = new Limiter(store::limits, store::view, () -> nowNanos);
+    private boolean endedUnderLock;
+    private final List<Runnable> background = new ArrayList<>();
+    private final Limiter limiter = new Limiter(store::limits, store::view, () -> nowNanos, background::add);
     private final List<Failure> ended = new ArrayList<>();
 
     private final class TestWatch implements Limiter.LimitedWatch {
@@ -59,6 +61,7 @@ final class LimiterTest {
         @Override
         public void end(Failure refusal) {
             ended.add(refusal);
+            endedUnderLock |= Thread.holdsLock(limiter);
         }
     }
 
@@ -81,7 +84,7 @@ final class LimiterTest {
     }
 
     private @Nullable Reply<CommandResult> admit(Command command) {
-        return limiter.admitWrite(BATCH, new Action.Run(command), _ -> {});
+        return limiter.admitWrite(BATCH, new Action.Run(command), true, _ -> {});
     }
 
     private boolean write(Command command) {
@@ -167,6 +170,30 @@ final class LimiterTest {
         assertThat(limiter.acquire(new TestWatch(OTHER))).isNull();
         assertThat(limiter.acquire(new TestWatch(OTHER))).isNotNull();
         assertThat(ended).isEmpty();
+    }
+
+    @Test
+    void manyWatchesAreEndedInTheBackgroundWithoutTheLock() {
+        List<TestWatch> watches = Stream.generate(() -> new TestWatch(BATCH)).limit(2_000).toList();
+        watches.forEach(limiter::acquire);
+        set(OF_BATCH.allowing(null, 100L, null));
+        limiter.tick();
+        assertThat(ended).isEmpty();
+
+        watches.subList(0, 400).forEach(limiter::release);
+        background.forEach(Runnable::run);
+        assertThat(ended).hasSize(1_500);
+        assertThat(endedUnderLock).isFalse();
+        assertThat(limiter.acquire(new TestWatch(BATCH))).isNotNull();
+    }
+
+    @Test
+    void aLowerLimitEndsTheDifference() {
+        set(OF_BATCH.allowing(null, 5L, null));
+        Stream.generate(() -> new TestWatch(BATCH)).limit(5).forEach(limiter::acquire);
+        set(OF_BATCH.allowing(null, 2L, null));
+        limiter.tick();
+        assertThat(ended).hasSize(3);
     }
 
     @Test

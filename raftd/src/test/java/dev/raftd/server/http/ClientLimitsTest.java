@@ -42,6 +42,18 @@ final class ClientLimitsTest extends UsersServerTest {
     }
 
     @Test
+    void aLockCostsOneRequestAndCanAlwaysBeReleased() throws IOException {
+        set("{'client':'alice','rate':1}");
+        RawClient.Response locked = as(alice, "POST /v3/lock/lock", "{'name':'" + base64("app/lock") + "'}");
+        assertThat(locked.status()).as(locked.body()).isEqualTo(200);
+
+        set("{'client':'alice','rate':0}");
+        assertThat(v3(alice, "lock/lock", "{'name':'" + base64("app/other") + "'}")).endsWith("etcdserver: too many requests");
+        assertThat(v3(alice, "lock/unlock", "{'key':'" + json(locked).get("key").asText() + "'}")).isEqualTo(OK);
+        assertThat(json(as(root, "GET /v1/kv?prefix=app/")).get("kvs")).isEmpty();
+    }
+
+    @Test
     void rootCanRemoveItsOwnLimit() throws IOException {
         set("{'client':'root','rate':0,'watches':0,'bytes':0}");
         assertThat(range("token", root)).isEqualTo(TOO_MANY_REQUESTS);
