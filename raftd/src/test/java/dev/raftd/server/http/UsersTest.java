@@ -280,8 +280,12 @@ final class UsersTest extends UsersServerTest {
         for (String path : List.of("/v1/status", "/v1/why")) {
             String complete = as(root, "GET " + path).body();
             assertThat(complete).contains("secret*");
-            assertThat(as(guest, "GET " + path).body()).isEqualTo(complete.replace("secret*", ""));
+            assertThat(withoutPeriods(as(guest, "GET " + path).body())).isEqualTo(withoutPeriods(complete.replace("secret*", "")));
         }
+    }
+
+    private static String withoutPeriods(String evidence) {
+        return evidence.replaceAll("\"coveredMillis\":[0-9]+", "");
     }
 
     @Test
