@@ -333,6 +333,11 @@ final class TlsPortTest extends ServerTest {
             ByteBuffer.wrap(record).put(i % 2 == 0 ? new byte[]{0x16} : new byte[]{0x16, 3, 3, 0, (byte) 200, 1, 0, 0, (byte) 196});
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), securePort)) {
                 socket.getOutputStream().write(record);
+                if (i % 2 == 1) {
+                    // the member does not parse the hello of a client that has closed its side already
+                    socket.setSoTimeout(RawClient.WAIT_MILLIS);
+                    assertThat(socket.getInputStream().read()).as("the type of an alert").isEqualTo(0x15);
+                }
                 assertThat(answerToEnd(socket)).as("at most an alert").hasSizeLessThanOrEqualTo(7);
             }
         }
