@@ -19,7 +19,8 @@ public record IncidentsResponse(long id, List<Incident> incidents, List<LoadSamp
     ///                 the most urgent cause found by a leader, or by a member without a leader
     /// @param member   the member concerned, 0 for the whole cluster
     /// @param detail   a description; at the end of a problem, it starts with `ended after`
-    /// @param detailWithKeys the description with the prefixes and keys that it concerns; only in a member's own records
+    /// @param detailWithKeys the description with the prefixes and keys that it concerns; null if there are none, or they are hidden. `detail`
+    ///                       never has them, because earlier releases of raftctl copy it into bundles
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Incident(long atMillis, String code, long member, String detail, @Nullable String detailWithKeys) {
         private static final String ENDED_PREFIX = "ended after ";

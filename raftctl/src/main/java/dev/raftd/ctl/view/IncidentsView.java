@@ -78,7 +78,7 @@ public final class IncidentsView {
         Map<String, String> ongoing = new HashMap<>();
         for (ObservedIncident n : all) {
             String key = n.observer + " " + n.subject();
-            String detail = n.incident.detail();
+            String detail = n.incident.shown(true).detail();
             if (n.incident.endsProblem()) {
                 detail += ": " + Objects.requireNonNullElse(ongoing.remove(key), "a problem that began before this period");
             } else {

@@ -35,7 +35,7 @@ class ClientsCommandTest {
         member.on("GET /v1/clients?window=minute", UsageSamples.clients());
         assertThat(ctl.run("clients").out()).isEqualTo("""
                 last 60 s on members 1 and 2: 1001 requests/s, 12 errors, 85000 open watches
-                member 3 did not answer; its requests are missing
+                member 3 did not answer, or runs an earlier release; its requests are missing
                 counts are approximate: a share may be up to 2 percentage points too low
 
                 CLIENT                     SHARE  REQ/S  WRITES/S      IN/S    OUT/S    MEAN

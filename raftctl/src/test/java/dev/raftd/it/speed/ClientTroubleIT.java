@@ -72,7 +72,7 @@ final class ClientTroubleIT {
 
     private static List<String> details(String code, String query) throws Exception {
         return troubled.get(Paths.INCIDENTS + query, IncidentsResponse.class).incidents().stream()
-                .filter(incident -> incident.code().equals(code)).map(IncidentsResponse.Incident::detail).toList();
+                .filter(incident -> incident.code().equals(code)).map(incident -> incident.shown(true).detail()).toList();
     }
 
     @Test

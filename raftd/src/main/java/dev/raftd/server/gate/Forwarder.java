@@ -42,6 +42,8 @@ public final class Forwarder {
     private final long timeoutMillis;
     private final Budget bytes;
     private final Budget connections;
+    /// Apart from [#connections], so that a flood of forwarded calls does not make the other members look silent.
+    private final Budget queries;
     /// The repeatable calls that wait for a leader's response. A leader that hangs keeps its connections open until the timeout.
     private final Map<Forward, Long> sentTo = new ConcurrentHashMap<>();
     private final Queue<Forward> retries = new ConcurrentLinkedQueue<>();
@@ -54,6 +56,7 @@ public final class Forwarder {
         this.timeoutMillis = timeoutMillis;
         this.bytes = bytes;
         this.connections = connections;
+        queries = new Budget(connections.max());
     }
 
     /// Serves a call here if this member leads, otherwise at the leader. Must be called on the event loop.
@@ -70,7 +73,7 @@ public final class Forwarder {
     /// @return null if too many requests to other members are in progress
     public @Nullable CompletableFuture<ForwardingClient.PeerResponse> toMember(Caller caller, String peerUrl,
             ForwardingClient.PeerRequest request, long memberTimeoutMillis) {
-        Budget.Claim connection = connections.tryClaim(1);
+        Budget.Claim connection = queries.tryClaim(1);
         return connection == null
                 ? null
                 : client.send(peerUrl, request, caller.forwardingHeaders(self), memberTimeoutMillis)

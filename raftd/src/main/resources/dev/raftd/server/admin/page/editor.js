@@ -19,6 +19,8 @@ export class Editor {
         this.#onWritten = onWritten;
         byId('new-key').addEventListener('click', () => this.edit(null));
         byId('editor-cancel').addEventListener('click', () => this.#dialog.close());
+        // The result of a write that is under way must be seen.
+        this.#dialog.addEventListener('cancel', event => byId('editor-cancel').disabled && event.preventDefault());
         byId('editor-form').addEventListener('submit', event => {
             event.preventDefault();
             if (this.#pending) {
@@ -90,9 +92,9 @@ export class Editor {
 
     async #write() {
         const {key, step} = this.#pending;
-        byId('editor-submit').disabled = true;
+        byId('editor-submit').disabled = byId('editor-cancel').disabled = true;
         const {body, problem} = await call('/v1/txn', {if: [{key: toApi(key), modRevision: this.#kv?.modRevision ?? 0}], then: [step]});
-        byId('editor-submit').disabled = false;
+        byId('editor-submit').disabled = byId('editor-cancel').disabled = false;
         if (body?.succeeded) {
             this.#dialog.close();
             this.#onWritten(key);

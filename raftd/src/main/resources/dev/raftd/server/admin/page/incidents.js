@@ -30,20 +30,21 @@ export class Incidents {
 
     async #refresh() {
         const since = Date.now() - PERIOD_MILLIS;
-        const {body} = await call(`/v1/incidents/cluster?since=${since}`);
+        const {body, problem} = await call(`/v1/incidents/cluster?since=${since}`);
         for (const {id, incidents, samples} of body?.members ?? []) {
             this.#samples.set(id, samples);
             this.#reports.set(id, incidents);
         }
-        this.#draw(since);
+        const missing = body?.missing.length > 0 ? `No current report from member ${body.missing.join(', ')}.` : '';
+        this.#draw(since, problem ? `${capitalized(problem.detail)}.` : missing);
         this.#charts.draw([...this.#samples.values()]);
     }
 
-    #draw(since) {
+    #draw(since, gap) {
         const rows = merged([...this.#reports].flatMap(([id, incidents]) => withDurations(id, incidents)))
             .filter(incident => incident.at >= since);
         const shortened = `The last ${ROWS_MAX} of ${rows.length}. To see all of them, run 'raftctl history'.`;
-        text(byId('incidents-hint'), rows.length === 0 ? 'None.' : rows.length > ROWS_MAX ? shortened : '');
+        text(byId('incidents-hint'), gap || (rows.length === 0 ? 'None.' : rows.length > ROWS_MAX ? shortened : ''));
         this.#list.replaceChildren(...rows.slice(0, ROWS_MAX).map(row));
         byId('peak-list').replaceChildren(...peaks(this.#samples, since));
     }
@@ -73,7 +74,7 @@ function peaks(samplesByMember, since) {
 function withDurations(reporter, records) {
     const incidents = [];
     let open = new Map();
-    for (const {atMillis, code, member, detail} of records) {
+    for (const {atMillis, code, member, detail, detailWithKeys} of records) {
         const key = `${code} ${member}`;
         const end = END.exec(detail);
         if (end) {
@@ -89,8 +90,8 @@ function withDurations(reporter, records) {
             open.forEach(incident => incident.duration = `lasted until member ${reporter} restarted`);
             open = new Map();
         }
-        const incident = {key, code, at: atMillis, detail: detail.replaceAll('this member', `member ${reporter}`), reporters: [reporter],
-            duration: null};
+        const incident = {key, code, at: atMillis, detail: detailWithKeys ?? detail.replaceAll('this member', `member ${reporter}`),
+            reporters: [reporter], duration: null};
         incidents.push(incident);
         if (!MOMENTARY.has(code)) {
             incident.duration = 'ongoing';

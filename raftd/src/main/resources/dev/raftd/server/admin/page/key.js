@@ -20,10 +20,14 @@ async function read(key) {
     // A URL cannot hold every key. A transaction can, but it needs a majority.
     const fitsUrl = key.length <= PATH_BYTES_MAX && key !== '.' && key !== '..';
     const {body, problem} = await (fitsUrl ? call(`/v1/kv/${toUrl(key)}?serializable`) : call('/v1/txn', {then: [{get: toApi(key)}]}));
-    if (!body) {
-        return problem.code === 'key_not_found' ? {kv: null} : {problem};
+    if (!body && problem.code !== 'key_not_found') {
+        return {problem};
     }
-    const kv = body.kv ?? body.results[0].kvs[0];
+    let kv = body?.kv ?? body?.results[0].kvs[0];
+    if (fitsUrl && (!kv || fromApi(kv.key) !== key)) {
+        // A proxy may merge the slashes of a path, but leaves the query alone.
+        kv = (await call(`/v1/kv?prefix=${toUrl(key)}&limit=1&serializable`)).body?.kvs.find(first => fromApi(first.key) === key);
+    }
     return {kv: kv ? {...kv, key, value: fromApi(kv.value), lease: kv.lease === '0' ? null : BigInt.asUintN(64, BigInt(kv.lease)).toString(16)} : null};
 }
 
@@ -34,6 +38,8 @@ export class KeyPanel {
     #kv = null;
     #changes = [];
     #authors = new Map();
+    /** The key's revision when its changes were last requested, and that time. */
+    #listed = {revision: null, at: 0};
     /** The older change that the user chose; null for the current version. */
     #older = null;
     #drawnValue = null;
@@ -91,7 +97,10 @@ export class KeyPanel {
         if (key !== this.#key) {
             return;
         }
-        const isChanged = kv?.modRevision !== this.#kv?.modRevision || this.#changes.length === 0;
+        // A long history can have megabytes, so it does not follow every change.
+        const isDue = this.#changes.length < REVISIONS_MAX || Date.now() >= this.#listed.at + REFRESH_MILLIS;
+        const isChanged = (isDue && kv?.modRevision !== this.#listed.revision) || this.#changes.length === 0;
+        this.#listed = isChanged ? {revision: kv?.modRevision, at: Date.now()} : this.#listed;
         this.#kv = kv;
         const note = problem ? `${capitalized(problem.detail)}.` : kv ? '' : 'This key does not exist.';
         this.#draw(note);
