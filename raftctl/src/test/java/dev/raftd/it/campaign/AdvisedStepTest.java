@@ -14,7 +14,7 @@ class AdvisedStepTest {
             CauseCode.PEERS_DIFFER, CauseCode.ALARM);
     /// Only special cases of a cause advise these steps, or a second cause does.
     private static final Set<AdvisedStep> SPECIAL = Set.of(AdvisedStep.START_AGAIN, AdvisedStep.REMOVE_NEW_MEMBER,
-            AdvisedStep.CORRECT_ENDPOINTS, AdvisedStep.DISARM_ALARM);
+            AdvisedStep.CORRECT_ENDPOINTS, AdvisedStep.DISARM_ALARM, AdvisedStep.ADD_BANDWIDTH, AdvisedStep.CHECK_PROXY);
 
     @Test
     void everyFaultHasAStepUnlessItIsTolerated() {

@@ -7,6 +7,7 @@ import dev.raftd.api.Workload;
 import dev.raftd.why.CauseCode;
 import dev.raftd.why.ClientFinding;
 import dev.raftd.why.ClientTrouble;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Records the beginning and the end of each kind of trouble that this member's own clients cause. One thread calls [#sample].
@@ -44,6 +46,12 @@ final class ClientIncidents {
 
     boolean isOngoing(CauseCode code) {
         return ongoing.containsKey(code);
+    }
+
+    /// The trouble that began before a time and has not ended, oldest first.
+    Stream<Incident> ongoingSinceBefore(long millis) {
+        return ongoing.values().stream().map(Episode::incident).filter(incident -> incident.atMillis() < millis)
+                .sorted(Comparator.comparingLong(Incident::atMillis));
     }
 
     void sample(Workload workload, UnaryOperator<Workload> withoutKeys, long nowMillis) {

@@ -34,6 +34,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Implements [Inspection]. Thread-safe: reads the core on the raft loop and the disk in the background.
@@ -167,7 +168,8 @@ public final class Inspector implements Inspection {
 
     @Override
     public IncidentsResponse incidents(long sinceMillis) {
-        return new IncidentsResponse(self.id(), incidents.since(sinceMillis), samples.since(sinceMillis));
+        List<Incident> all = Stream.concat(clientIncidents.ongoingSinceBefore(sinceMillis), incidents.since(sinceMillis).stream()).toList();
+        return new IncidentsResponse(self.id(), all, samples.since(sinceMillis));
     }
 
     private void runOnLoop(Consumer<RawNode> read, Reply<?> reply) {

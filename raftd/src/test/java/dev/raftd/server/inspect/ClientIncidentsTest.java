@@ -42,6 +42,15 @@ final class ClientIncidentsTest {
     }
 
     @Test
+    void troubleThatBeganEarlierIsReportedUntilItEnds() {
+        refuse("alice");
+        assertThat(incidents.ongoingSinceBefore(1_000)).isEmpty();
+        assertThat(incidents.ongoingSinceBefore(5_000)).containsExactlyElementsOf(log.since(0));
+        refuse();
+        assertThat(incidents.ongoingSinceBefore(5_000)).isEmpty();
+    }
+
+    @Test
     void prefixIsOnlyInTheDescriptionWithKeys() {
         refuse("alice");
         Incident incident = log.since(0).getFirst();
