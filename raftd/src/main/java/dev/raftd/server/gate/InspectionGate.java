@@ -40,7 +40,8 @@ public final class InspectionGate {
         boolean showsKeys = withKeys && Policy.check(caller, Action.Administration.INSPECT, guard.auth()) == null;
         guard.run(caller, Action.Administration.DIAGNOSE, reply, requests -> {
             IncidentsResponse all = requests.inspection().incidents(sinceMillis);
-            reply.ok(new IncidentsResponse(all.id(), all.incidents().stream().map(incident -> showsKeys ? incident : incident.shown(false)).toList(),
+            reply.ok(new IncidentsResponse(all.id(),
+                    all.incidents().stream().map(incident -> showsKeys ? incident : incident.shown(false)).toList(),
                     all.samples()));
         });
     }
