@@ -61,7 +61,8 @@ final class ClientRules {
     }
 
     List<ClientFinding> problems() {
-        return Stream.of(each(this::flood), each(this::largeReads), each(this::watchLeak), leaseLeak().stream(), hotKey().stream(),
+        return Stream.of(each(row -> isLimited(row) ? null : flood(row)), each(row -> isLimited(row) ? null : largeReads(row)),
+                each(this::watchLeak), leaseLeak().stream(), hotKey().stream(),
                 each(this::refusals)).flatMap(findings -> findings).toList();
     }
 
@@ -170,23 +171,27 @@ final class ClientRules {
                 ? null
                 : finding(CauseCode.REQUESTS_REFUSED, row, row.prefix(),
                         " is refused with " + error + ": " + load.errors() + " of its " + load.requests()
-                                + " requests" + at(" on ", row.prefix()) + " failed, " + share(load),
+                                + " requests" + at(" on ", row.prefix()) + " failed; it has " + share(load),
                         nextAfterRefusal(error), "these are the requests of the last " + period());
     }
 
     /// The clients that an operator's limit holds back. That is what the limit is for, so these are no problems.
     List<ClientFinding> limited() {
         return each(row -> {
-            ErrorCode error = lastError(row);
-            return error == null || !LIMITED.contains(error) || row.load().errors() < REFUSALS_MIN
+            return !isLimited(row)
                     ? null
                     : finding(CauseCode.REQUESTS_REFUSED, row, row.prefix(),
-                            " is held back by a limit (" + error + "): " + row.load().errors() + " of its " + row.load().requests()
+                            " is held back by a limit (" + row.lastError() + "): " + row.load().errors() + " of its "
+                                    + row.load().requests()
                                     + " requests"
-                                    + at(" on ", row.prefix()) + " failed, " + share(row.load()),
+                                    + at(" on ", row.prefix()) + " failed; it has " + share(row.load()),
                             "nothing, if that is intended; 'raftctl limit list' shows the limits",
                             "these are the requests of the last " + period());
         }).toList();
+    }
+
+    private static boolean isLimited(ClientLoad row) {
+        return LIMITED.contains(lastError(row)) && row.load().errors() >= REFUSALS_MIN;
     }
 
     private static @Nullable ErrorCode lastError(ClientLoad row) {

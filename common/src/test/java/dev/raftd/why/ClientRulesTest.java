@@ -131,6 +131,12 @@ final class ClientRulesTest {
         }
     }
 
+    @Test
+    void floodThatHasMetItsLimitGetsNoFurtherAdvice() {
+        Load load = writes(80_000, 256, 100).plus(refused(50, 50, "rate_limited").load());
+        assertThat(problems(workload(new ClientLoad(SUSPECT, load, 0, PREFIX, "rate_limited", null)))).isEmpty();
+    }
+
     private static Diagnosis diagnose(EvidenceBuilder leader, Workload workload) {
         return Why.diagnose(new ClusterEvidence(
                 List.of(leader.evidence().withUsage(workload), new EvidenceBuilder(2).evidence(), new EvidenceBuilder(3).evidence()),

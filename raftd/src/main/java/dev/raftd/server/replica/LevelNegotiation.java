@@ -51,10 +51,14 @@ final class LevelNegotiation {
         int agreed = supported;
         for (long id : store.members().keySet()) {
             if (id != self) {
-                agreed = Math.min(agreed, isActive.test(id) ? peers.getOrDefault(id, 0) : 0);
+                agreed = Math.min(agreed, levelOfPeer(id, isActive));
             }
         }
         return Math.max(agreed, FormatLevel.toWrite(store.level()));
+    }
+
+    private int levelOfPeer(long id, LongPredicate isActive) {
+        return isActive.test(id) ? peers.getOrDefault(id, 0) : 0;
     }
 
     /// Why a leader may not propose at [FormatLevel#LIMITS]; null if it may. The parameters are those of [#agreed].
@@ -65,7 +69,7 @@ final class LevelNegotiation {
         }
         List<String> reasons = new ArrayList<>();
         for (long id : store.members().keySet()) {
-            int level = id == self ? supported : isActive.test(id) ? peers.getOrDefault(id, 0) : 0;
+            int level = id == self ? supported : levelOfPeer(id, isActive);
             if (level < FormatLevel.LIMITS) {
                 reasons.add(reason(id, level));
             }

@@ -207,9 +207,10 @@ class FiringAlertsTest {
                 new AlertFault("RaftdHeavyReads", site -> load(site, new Load.Calls(5, 0, 900_000, 0, 0), 100 << 20, null)),
                 new AlertFault("RaftdHotKey", site -> load(site, new Load.Calls(400, 400, 900_000, 0, 300), 0, null)),
                 new AlertFault("RaftdRequestsRefused", site -> load(site, new Load.Calls(9, 9, 900, 9, 0), 0, ErrorCode.PERMISSION_DENIED)),
-                new AlertFault("RaftdWatchLeak", site -> clients(site,
-                        accounts -> Collections.nCopies(20_000, Bytes.utf8("k")).forEach(key -> accounts.watches().opened(CLIENT, key)), 0,
-                        null)),
+                new AlertFault("RaftdWatchLeak", site -> clients(site, accounts -> {
+                    Collections.nCopies(20_000, Bytes.utf8("k")).forEach(key -> accounts.watches().opened(CLIENT, key));
+                    accounts.add(CLIENT, null, new Load(new Load.Calls(20_000, 0, 0, 0, 0), 0, 0, 20_000, 0), null);
+                }, 0, null)),
                 new AlertFault("RaftdLeaseLeak", site -> clients(site,
                         accounts -> accounts.add(CLIENT, null, new Load(new Load.Calls(20_000, 20_000, 0, 0, 0), 0, 0, 0, 20_000), null),
                         20_000, null)),
