@@ -29,7 +29,7 @@ final class ClientRules {
     /// The mean number of pending requests of a flood, where a large request counts as several. The first applies if it has no neighbours.
     private static final int BACKLOG_ALONE = 200;
     private static final int BACKLOG = 32;
-    /// A backlog that clears faster than this delays nobody.
+    /// If requests take less time than this, their backlog does not delay other clients.
     private static final long BACKLOG_MICROS_MIN = 3_000;
     private static final int BYTES_PER_PLACE = 16 << 10;
     /// Larger than the pages of a well-behaved client.

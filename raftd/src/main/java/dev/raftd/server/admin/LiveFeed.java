@@ -90,7 +90,7 @@ final class LiveFeed {
         });
     }
 
-    /// Passes on the recorded frames that follow a frame; only the newest one if that frame is unknown.
+    /// Sends the recorded frames that follow a frame; only the newest one if that frame is unknown.
     void framesAfter(long seq, Consumer<List<LiveFrame>> receiver) {
         execute(() -> {
             unaskedPeriods = 0;
