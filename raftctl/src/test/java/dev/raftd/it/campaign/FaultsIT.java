@@ -3,6 +3,7 @@ package dev.raftd.it.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.raftd.api.MembersResponse;
 import dev.raftd.api.Paths;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.it.Dist;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Injects each fault of the campaign alone and checks how raftd reacts. Tests whose fault this machine does not support are skipped with
 /// the reason. All tests share one cluster of three members.
@@ -403,6 +406,31 @@ final class FaultsIT {
         Host joined = cluster.hosts().getLast();
         cluster.awaitServing(joined, name + "-again");
         assertReadable(joined, keys);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("full")
+    void newMemberExitsOnAFullDiskAndJoinsOnceThereIsSpace(boolean onlyCallsFail) throws Exception {
+        Host joining = cluster.newHost();
+        cluster.add(joining);
+        try {
+            Fault.ActiveFault activeFault = begin(onlyCallsFail ? MemberFaults.FULL_CALLS : MemberFaults.FULL_DISK, joining);
+            String learner = "{\"id\":" + joining.id + ",\"peerUrl\":\"" + joining.location.advertisedPeerUrl() + "\",\"learner\":true}";
+            cluster.await(joining + " to be added", () -> {
+                cluster.send(member -> member.post(Paths.MEMBERS, learner));
+                MembersResponse members = cluster.membersOrNull();
+                return members != null && members.members().stream().anyMatch(member -> member.id() == joining.id);
+            });
+            joining.startFully();
+            assertThat(joining.exit()).as(joining::output).isEqualTo(new Host.Exit(MemberFaults.EXIT_IO_ERROR, true));
+            assertThat(joining.output()).contains("raftd: no_space: ");
+            end(activeFault);
+            joining.start();
+            cluster.awaitServing(joining, name + "-" + joining.id);
+        } finally {
+            assertThat(MembershipNemesis.remove(cluster, joining)).isTrue();
+        }
     }
 
     /// Injects a fault, or skips the test where that is not supported.

@@ -42,6 +42,7 @@ final class Host implements AutoCloseable {
     private final Network network;
     private boolean isKilled;
     private boolean leaving;
+    private boolean lacksSpace;
     private boolean paused;
     private volatile long exitNanos = Long.MAX_VALUE;
     private boolean isRemoved;
@@ -99,6 +100,9 @@ final class Host implements AutoCloseable {
         }
         if (leaving) {
             expectExit(EXIT_REMOVED);
+        }
+        if (lacksSpace) {
+            expectExitOfFirstStart();
         }
         network.memberStarts(id);
         exitNanos = Long.MAX_VALUE;
@@ -192,6 +196,23 @@ final class Host implements AutoCloseable {
     /// Accepts this exit status from now on.
     void expectExit(int status) {
         expectedExits.add(new ExpectedExit(status, Long.MAX_VALUE));
+    }
+
+    /// Tells the host that a fault leaves its disk without space, or that this fault has ended.
+    void lacksSpace(boolean now) {
+        lacksSpace = now;
+        if (now) {
+            expectExitOfFirstStart();
+        } else {
+            stopExpectingExits();
+        }
+    }
+
+    /// A member survives a full disk, unless it has never been ready: then it cannot complete its data directory.
+    private void expectExitOfFirstStart() {
+        if (!output().contains(" ready: ")) {
+            expectExit(MemberFaults.EXIT_IO_ERROR);
+        }
     }
 
     /// Accepts the statuses of [#expectExit] only for [#GRACE_NANOS] more.

@@ -54,16 +54,17 @@ final class MemberFaults {
     static final Fault SHORT_WRITES = diskFault("short writes", Impact.EXCLUSIVE, 0,
             random -> new DiskFault(DiskFault.Kind.SHORT_WRITES, 0));
 
-    static final Fault FULL_CALLS = diskFault("ENOSPC on write", Impact.MEMBER, 0, random -> new DiskFault(DiskFault.Kind.FULL, 0));
+    static final Fault FULL_CALLS = mayFailTheFirstStart(
+            diskFault("ENOSPC on write", Impact.MEMBER, 0, random -> new DiskFault(DiskFault.Kind.FULL, 0)));
 
     static final Fault UNREADABLE = diskFault("EIO on read", Impact.MEMBER, EXIT_IO_ERROR,
             random -> new DiskFault(DiskFault.Kind.UNREADABLE, 0));
 
-    static final Fault FULL_DISK = new Fault("full disk", Impact.MEMBER, 500, 5000, host -> whyNotFillable(host.volume),
-            (cluster, host, random) -> {
+    static final Fault FULL_DISK = mayFailTheFirstStart(
+            new Fault("full disk", Impact.MEMBER, 500, 5000, host -> whyNotFillable(host.volume), (cluster, host, random) -> {
                 host.volume.fill();
                 return InjectedFault.of(host.volume::free);
-            });
+            }));
 
     static final Fault POWER_CUT = new Fault("power cut", Impact.MEMBER, 100, 2000, MemberFaults::whyNoPowerCut,
             (cluster, host, random) -> {
@@ -103,6 +104,18 @@ final class MemberFaults {
                     return new InjectedFault(fault.argument() == 0 ? "" : Integer.toString(fault.argument()), () -> {
                         host.disk(DiskFault.NONE);
                         host.stopExpectingExits();
+                    });
+                });
+    }
+
+    private static Fault mayFailTheFirstStart(Fault noSpace) {
+        return new Fault(noSpace.name(), noSpace.impact(), noSpace.millisMin(), noSpace.millisMax(), noSpace.check(),
+                (cluster, host, random) -> {
+                    host.lacksSpace(true);
+                    InjectedFault injected = noSpace.injector().inject(cluster, host, random);
+                    return new InjectedFault(injected.detail(), () -> {
+                        injected.activeFault().end();
+                        host.lacksSpace(false);
                     });
                 });
     }
