@@ -13,6 +13,7 @@ import dev.raftd.server.storage.SnapshotStore;
 import dev.raftd.server.storage.StorageException;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,8 @@ import org.slf4j.LoggerFactory;
 ///                    ── background ──> older files deleted ── loop ──> done
 ///
 /// A routine snapshot is paced, so that it does not delay writes. The pauses end as soon as a backup, a new member or a full disk needs a
-/// snapshot. They also end if the log grows quickly, because a running snapshot keeps compacted versions in memory.
+/// snapshot. They also end if the log grows quickly, because a running snapshot keeps compacted versions in memory. If the store
+/// shrinks to half of what a running snapshot covers, that snapshot is cancelled, so that a small one can replace the large files sooner.
 ///
 /// The two newest snapshots are kept, together with the log since the older one, so that a damaged newest snapshot causes no loss. If there
 /// is no disk space for a snapshot, it is retried after one second, then two, up to once a minute. Confined to the raft loop, except for
@@ -69,6 +71,8 @@ final class Compactor {
     private long coveredBytes;
     private boolean running;
     private long runningMillis;
+    /// Size of the store in the current or most recent snapshot.
+    private long begunBytes;
     /// The last snapshot that this member wrote. The store's places refer to it while the older files are still being deleted.
     private long writtenIndex;
     /// The pacer of the current or most recent snapshot.
@@ -129,6 +133,9 @@ final class Compactor {
         millisUntilRetry -= tickMillis;
         millisSinceLast += tickMillis;
         runningMillis = running ? runningMillis + tickMillis : 0;
+        if (running && SpaceReturn.hasShrunk(begunBytes, view.store().usage().bytes())) {
+            lastPacer.cancel();
+        }
         if (isRoomNeeded) {
             makeRoom(view, term);
         } else if (keepOnRetry > 0 && millisUntilRetry <= 0) {
@@ -253,6 +260,7 @@ final class Compactor {
         millisSinceLast = 0;
         coveredBytes = logBytes;
         StoreView store = view.reader().get();
+        begunBytes = store.usage().bytes();
         SnapshotMetadata metadata = new SnapshotMetadata(view.conf(), store.appliedIndex(), term);
         Relocation relocation = files.relocate(metadata);
         // the entries that are retained for slow members can be much larger than a store that has shrunk
@@ -278,6 +286,9 @@ final class Compactor {
                 counters.snapshotsTaken.increment();
                 onLoop.accept(() -> space.snapshotTaken(storeBytes));
             })));
+        } catch (CancellationException e) {
+            LOG.info("cancelled the snapshot of index {}, because the store has shrunk", metadata.index());
+            onLoop.accept(() -> running = false);
         } catch (StorageException e) {
             if (e.code() != StorageException.StorageFault.NO_SPACE) {
                 onFailure.accept(e);

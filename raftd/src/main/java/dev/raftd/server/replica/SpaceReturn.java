@@ -34,6 +34,10 @@ final class SpaceReturn {
 
     /// Whether the store has shrunk to half of what the files hold.
     boolean isDue(long storeBytes) {
-        return Math.max(olderPeakBytes, peakBytes) - storeBytes >= Math.max(GAIN_BYTES_MIN, storeBytes);
+        return hasShrunk(Math.max(olderPeakBytes, peakBytes), storeBytes);
+    }
+
+    static boolean hasShrunk(long earlierBytes, long storeBytes) {
+        return earlierBytes - storeBytes >= Math.max(GAIN_BYTES_MIN, storeBytes);
     }
 }

@@ -14,6 +14,7 @@ public final class Pacer {
     private final Runnable pause;
     private final BooleanSupplier isUrgent;
     private volatile boolean isStopped;
+    private volatile boolean isCancelled;
 
     /// @param expectedBytes approximate size of the file
     /// @param pause         blocks for the time between two steps
@@ -36,6 +37,15 @@ public final class Pacer {
     /// Lets the remaining work run at full speed.
     public void stopPacing() {
         isStopped = true;
+    }
+
+    /// Makes a snapshot that is still being written or verified delete its file, and throw [java.util.concurrent.CancellationException].
+    public void cancel() {
+        isCancelled = true;
+    }
+
+    boolean isCancelled() {
+        return isCancelled;
     }
 
     boolean isPacing() {

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -463,6 +464,7 @@ public final class SnapshotStore {
         ///
         /// @return the position after them
         long write(ByteBuffer bytes, long offset) throws IOException {
+            stopIfCancelled();
             if (offset - syncedOffset >= pacer.stepBytes()) {
                 file.sync();
                 syncedOffset = offset;
@@ -476,6 +478,14 @@ public final class SnapshotStore {
                     throw e;
                 }
                 return DiskIo.write(file, bytes, offset + bytes.position() - start);
+            }
+        }
+
+        private void stopIfCancelled() {
+            if (pacer.isCancelled()) {
+                shrink(file, pacer);
+                close();
+                throw new CancellationException("the snapshot in " + disk.path(name) + " is no longer needed");
             }
         }
 
@@ -513,6 +523,7 @@ public final class SnapshotStore {
             SnapshotCursor cursor = new SnapshotCursor(file, clusterId);
             long bytesSincePause = 0;
             for (ByteBuffer chunk = cursor.next(); chunk != null; chunk = cursor.next()) {
+                stopIfCancelled();
                 bytesSincePause += chunk.remaining();
                 if (bytesSincePause >= pacer.largeStepBytes()) {
                     bytesSincePause = 0;

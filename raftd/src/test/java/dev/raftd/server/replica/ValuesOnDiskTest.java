@@ -347,6 +347,27 @@ class ValuesOnDiskTest {
     }
 
     @Test
+    void aRunningSnapshotOfDeletedKeysIsCancelled() {
+        start(1, 69_000_000, 0, 0);
+        cluster.delays = task -> task.getClass().getNestHost() == Compactor.class;
+        put(0, 70, 1_000_000);
+        assertThat(cluster.delayed).hasSize(1);
+        deleteAllAndCompact();
+        put(0, 2, 1_000);
+        cluster.tick(1);
+        cluster.delays = _ -> false;
+        cluster.delayed.remove().run();
+        assertThat(snapshots(1)).isZero();
+        assertThat(SimDisks.usedBytes(cluster.nodes.get(1L).disk)).as("no unfinished file is left").isLessThan(100_000_000);
+        cluster.until("the space is back", () -> usedBytes() < 2_000_000);
+        assertValues(1, 2, 1_000);
+        cluster.kill(1);
+        cluster.start(1);
+        cluster.leader();
+        assertValues(1, 2, 1_000);
+    }
+
+    @Test
     void aLongLogIsReleasedInSeveralTurnsOfTheLogWriter() {
         start(1, NEVER, 0, 0);
         put(0, 70, 1_000_000);
