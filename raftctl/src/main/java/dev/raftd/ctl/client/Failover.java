@@ -1,0 +1,239 @@
+package dev.raftd.ctl.client;
+
+import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Outcome;
+import dev.raftd.api.Problem;
+import dev.raftd.ctl.client.ApiRequest.Safety;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Sends each request to the endpoint that answered last. If that fails or is slow, tries the others in turn, as long as a retry is safe
+/// and may help.
+final class Failover {
+    /// Errors after which another member may still serve the request.
+    private static final Set<String> RETRIABLE_ERRORS = Stream
+            .of(ErrorCode.NO_LEADER, ErrorCode.LEADER_URL_UNKNOWN, ErrorCode.LEADER_UNREACHABLE, ErrorCode.NO_QUORUM,
+                    ErrorCode.LEADER_CHANGED, ErrorCode.SHUTTING_DOWN,
+                    ErrorCode.MEMBER_REMOVED, ErrorCode.STATE_DIFFERS, ErrorCode.NO_SPACE, ErrorCode.TOO_MANY_CONNECTIONS,
+                    ErrorCode.TIMEOUT)
+            .map(ErrorCode::toString).collect(Collectors.toUnmodifiableSet());
+
+    private final MemberConnections transport;
+    private final List<Endpoint> endpoints;
+    /// Time within which all endpoints are tried; null for the request's time limit.
+    private final @Nullable Duration hedgeWindow;
+    /// Index of the endpoint that answered last.
+    private final AtomicInteger preferred;
+
+    Failover(MemberConnections transport, List<Endpoint> endpoints) {
+        this(transport, endpoints, null, new AtomicInteger());
+    }
+
+    private Failover(MemberConnections transport, List<Endpoint> endpoints, @Nullable Duration hedgeWindow, AtomicInteger preferred) {
+        if (endpoints.isEmpty()) {
+            throw new IllegalArgumentException("no endpoints");
+        }
+        this.transport = transport;
+        this.endpoints = List.copyOf(endpoints);
+        this.hedgeWindow = hedgeWindow;
+        this.preferred = preferred;
+    }
+
+    /// See [Cluster#hedgingWithin].
+    Failover hedgingWithin(Duration window) {
+        return new Failover(transport, endpoints, window, preferred);
+    }
+
+    List<Endpoint> endpoints() {
+        return endpoints;
+    }
+
+    /// The endpoint that gets the next request.
+    Endpoint connected() {
+        return endpoints.get(preferred.get());
+    }
+
+    interface StreamOpener<T> {
+        T open(Endpoint endpoint) throws IOException, RequestException;
+    }
+
+    /// Opens a stream or a download at the first endpoint that accepts it.
+    ///
+    /// @param timeout the opener's time limit, for the error message
+    <T> T open(StreamOpener<T> request, Duration timeout) throws RequestException {
+        Failures failures = new Failures();
+        int first = preferred.get();
+        for (int i = 0; i < endpoints.size(); i++) {
+            int position = (first + i) % endpoints.size();
+            try {
+                T opened = request.open(endpoints.get(position));
+                preferred.set(position);
+                return opened;
+            } catch (TlsException e) {
+                failures.addTlsFailure(endpoints.get(position), e.reason(), e.next());
+            } catch (IOException e) {
+                failures.add(endpoints.get(position), FailureReasons.of(e, timeout));
+            } catch (RequestException e) {
+                if (e.kind() != RequestException.RequestFailure.REFUSED) {
+                    throw e;
+                }
+                failures.addRefusal(endpoints.get(position), e.problem(), Safety.READ);
+            }
+        }
+        throw failures.toException(Safety.READ);
+    }
+
+    <T> T send(ApiRequest<T> request, Duration timeLimit) throws RequestException {
+        long deadlineNanos = System.nanoTime() + timeLimit.toNanos();
+        if (request.safety() == Safety.WRITE || endpoints.size() == 1) {
+            return sendInTurn(request, deadlineNanos);
+        }
+        ParallelRequests<EndpointAttempt<T>> attempts = new ParallelRequests<>();
+        try {
+            return sendHedged(request, deadlineNanos, attempts);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw RequestException.interrupted(request.safety() != Safety.READ);
+        } finally {
+            attempts.cancel();
+        }
+    }
+
+    /// Tries the next endpoint only after the previous one has failed.
+    private <T> T sendInTurn(ApiRequest<T> request, long deadlineNanos) throws RequestException {
+        Failures failures = new Failures();
+        int first = preferred.get();
+        for (int i = 0; i < endpoints.size(); i++) {
+            int position = (first + i) % endpoints.size();
+            long leftNanos = deadlineNanos - System.nanoTime();
+            if (leftNanos <= 0) {
+                break;
+            }
+            Attempt<T> attempt = transport.attempt(endpoints.get(position), request, Duration.ofNanos(leftNanos));
+            if (attempt instanceof Attempt.Answered<T>(T answer)) {
+                preferred.set(position);
+                return answer;
+            }
+            failures.add(endpoints.get(position), attempt, request.safety());
+        }
+        throw failures.toException(request.safety());
+    }
+
+    private record EndpointAttempt<T>(int position, Attempt<T> attempt) {}
+
+    /// Also tries the next endpoint when an attempt has used its share of the time. The slow attempt continues until the deadline, because
+    /// a member without a leader waits for an election before it answers `no_leader`.
+    private <T> T sendHedged(ApiRequest<T> request, long deadlineNanos, ParallelRequests<EndpointAttempt<T>> attempts)
+            throws RequestException, InterruptedException {
+        Failures failures = new Failures();
+        int first = preferred.get();
+        for (int i = 0;; i++) {
+            long leftNanos = deadlineNanos - System.nanoTime();
+            EndpointAttempt<T> done;
+            if (i < endpoints.size() && leftNanos > 0) {
+                int position = (first + i) % endpoints.size();
+                attempts.start(() -> new EndpointAttempt<>(position,
+                        transport.attempt(endpoints.get(position), request, Duration.ofNanos(leftNanos))));
+                long shareNanos = leftNanos / (endpoints.size() - i);
+                done = hedgeWindow == null
+                        ? attempts.poll(shareNanos)
+                        : transport.clock().await(hedgeWindow.dividedBy(endpoints.size()), attempts::poll);
+            } else if (attempts.hasPending()) {
+                done = attempts.take();
+            } else {
+                throw failures.toException(request.safety());
+            }
+            if (done == null) {
+                continue;
+            }
+            if (done.attempt instanceof Attempt.Answered<T>(T answer)) {
+                preferred.set(done.position);
+                return answer;
+            }
+            failures.hasRunningAttempt = attempts.hasPending();
+            failures.add(endpoints.get(done.position), done.attempt, request.safety());
+        }
+    }
+
+    /// Collects the failures of the endpoints tried so far.
+    private static final class Failures {
+        private final StringBuilder reasons = new StringBuilder();
+        private boolean hasLostAttempt;
+        private boolean hasRunningAttempt;
+        /// The last error with an unknown outcome; if there is none, the first error.
+        private @Nullable Problem refusal;
+        /// The next step after the first failed handshake.
+        private @Nullable String tlsNext;
+
+        /// @throws RequestException if no other endpoint should be tried
+        <T> void add(Endpoint endpoint, Attempt<T> attempt, Safety safety) throws RequestException {
+            switch (attempt) {
+                case Attempt.Answered<T> _ -> throw new IllegalArgumentException("an answer is not a failure");
+                case Attempt.RefusedRequest<T>(Problem problem) -> addRefusal(endpoint, problem, safety);
+                case Attempt.Cancelled<T>(boolean sent) ->
+                    throw RequestException.interrupted((sent || mayBeApplied()) && safety != Safety.READ);
+                case Attempt.NotSent<T>(String reason) -> add(endpoint, reason);
+                case Attempt.TlsFailed<T>(String reason, String next) -> addTlsFailure(endpoint, reason, next);
+                case Attempt.Lost<T>(String reason) -> {
+                    hasLostAttempt = true;
+                    add(endpoint, reason);
+                    if (safety == Safety.WRITE) {
+                        throw outcomeUnknown(safety);
+                    }
+                }
+            }
+        }
+
+        /// Whether another attempt may have been applied, or may still be applied.
+        private boolean mayBeApplied() {
+            return hasLostAttempt || hasRunningAttempt || (refusal != null && refusal.outcome() == Outcome.UNKNOWN);
+        }
+
+        void add(Endpoint endpoint, String reason) {
+            reasons.append(reasons.isEmpty() ? "" : ", ").append(endpoint).append(": ").append(reason);
+        }
+
+        void addTlsFailure(Endpoint endpoint, String reason, String next) {
+            add(endpoint, reason);
+            tlsNext = tlsNext == null ? next : tlsNext;
+        }
+
+        private void addRefusal(Endpoint endpoint, Problem problem, Safety safety) throws RequestException {
+            boolean unknown = problem.outcome() == Outcome.UNKNOWN;
+            add(endpoint, problem.code());
+            if (!RETRIABLE_ERRORS.contains(problem.code()) || (unknown && safety == Safety.WRITE)) {
+                throw mayBeApplied() && !Attempt.RefusedRequest.settlesEarlierAttempts(problem) && safety != Safety.READ
+                        ? outcomeUnknown(safety)
+                        : RequestException.refused(problem);
+            }
+            // An unknown outcome is more important than the other failures.
+            if (refusal == null || unknown) {
+                refusal = problem;
+            }
+        }
+
+        RequestException toException(Safety safety) {
+            if (hasLostAttempt && safety != Safety.READ) {
+                return outcomeUnknown(safety);
+            }
+            return refusal != null ? RequestException.refused(refusal) : unreachable();
+        }
+
+        private RequestException outcomeUnknown(Safety safety) {
+            return RequestException.outcomeUnknown("the request was sent, but its outcome is unknown: " + reasons,
+                    safety == Safety.WRITE ? ErrorCode.CHANGE_OUTCOME_UNKNOWN.next() : "read before you write again");
+        }
+
+        RequestException unreachable() {
+            return tlsNext == null
+                    ? RequestException.unreachable("no endpoint answered: " + reasons)
+                    : RequestException.tlsFailed(reasons.toString(), tlsNext);
+        }
+    }
+}
