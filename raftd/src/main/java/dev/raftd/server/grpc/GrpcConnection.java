@@ -147,7 +147,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
             // a member that shuts down may refuse all calls of a client at once
             encoderEnforceMaxRstFramesPerWindow(RESETS_PER_WINDOW_MAX, RESET_WINDOW_SECONDS);
             // keep error messages out of the HPACK dynamic table: the client chooses its size and could fill it with its own input
-            headerSensitivityDetector((name, value) -> GrpcStream.GRPC_MESSAGE.contentEquals(name));
+            headerSensitivityDetector((name, value) -> GrpcHeaders.GRPC_MESSAGE.contentEquals(name));
             encoderEnforceMaxQueuedControlFrames(CONTROL_FRAMES_QUEUED_MAX);
             gracefulShutdownTimeoutMillis(server.config().limits().times().drainMillis());
         }
@@ -395,7 +395,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
         public void onHeadersRead(ChannelHandlerContext c, int id, Http2Headers headers, int padding, boolean last) {
             Http2Stream stream = connection().stream(id);
             GrpcStream call = stream.getProperty(callKey);
-            if (call == null && (stream.getProperty(httpKey) != null || !GrpcStream.isGrpc(headers))) {
+            if (call == null && (stream.getProperty(httpKey) != null || !GrpcHeaders.isGrpc(headers))) {
                 onHttpHeaders(stream, headers, last);
                 return;
             }

@@ -67,6 +67,10 @@ public record GrpcStatus(GrpcCode code, String message, boolean isUnstarted) {
             this.label = label;
         }
 
+        int wireNumber() {
+            return ordinal();
+        }
+
         /// The code's name in etcd's metrics.
         String label() {
             return label;

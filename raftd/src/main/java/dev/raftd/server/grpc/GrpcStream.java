@@ -24,14 +24,9 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
-import io.netty.util.AsciiString;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -42,22 +37,9 @@ import org.slf4j.LoggerFactory;
 /// One gRPC call on its HTTP/2 stream. Confined to the event loop, except for the methods of [GrpcCall].
 final class GrpcStream implements GrpcCall {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcStream.class);
-    private static final AsciiString CONTENT_TYPE = AsciiString.cached("content-type");
-    private static final AsciiString GRPC = AsciiString.cached("application/grpc");
-    private static final AsciiString GRPC_STATUS = AsciiString.cached("grpc-status");
-    static final AsciiString GRPC_MESSAGE = AsciiString.cached("grpc-message");
-    private static final AsciiString GRPC_ENCODING = AsciiString.cached("grpc-encoding");
-    private static final AsciiString GRPC_ACCEPT_ENCODING = AsciiString.cached("grpc-accept-encoding");
-    private static final AsciiString GRPC_TIMEOUT = AsciiString.cached("grpc-timeout");
-    private static final AsciiString IDENTITY = AsciiString.cached("identity");
-    private static final AsciiString GZIP = AsciiString.cached("gzip");
-    private static final Http2Headers HEAD = ReadOnlyHttp2Headers.serverHeaders(false, AsciiString.cached("200"), CONTENT_TYPE, GRPC);
-    private static final Http2Headers OK_TRAILERS = ReadOnlyHttp2Headers.trailers(false, GRPC_STATUS, AsciiString.cached("0"));
     private static final int PREFIX_BYTES = 5;
     /// A call keeps this much of its headers, and of a request that is not served yet, without counting it towards a shared limit.
     private static final int UNCOUNTED_BYTES_MAX = 1 << 10;
-    /// Approximate memory of a header without its name and value.
-    private static final int HEADER_BYTES = 48;
     /// Approximate memory of an unread message without its payload.
     private static final int MESSAGE_BYTES = 256;
 
@@ -104,11 +86,6 @@ final class GrpcStream implements GrpcCall {
         path = headers.path() == null ? "" : headers.path().toString();
     }
 
-    static boolean isGrpc(Http2Headers headers) {
-        CharSequence type = headers.get(CONTENT_TYPE);
-        return type != null && AsciiString.regionMatchesAscii(type, true, 0, GRPC, 0, GRPC.length());
-    }
-
     /// @param last whether the request ends with its headers
     void open(boolean last) {
         requestComplete = last;
@@ -117,12 +94,8 @@ final class GrpcStream implements GrpcCall {
             return;
         }
         try {
-            CharSequence encoding = headers.get(GRPC_ENCODING);
-            if (AsciiString.contentEquals(encoding, GZIP)) {
+            if (GrpcHeaders.usesGzip(headers)) {
                 reader.useGzip();
-            } else if (encoding != null && !AsciiString.contentEquals(encoding, IDENTITY)) {
-                throw new GrpcException(GrpcStatus.GrpcCode.UNIMPLEMENTED,
-                        "grpc: Decompressor is not installed for grpc-encoding \"" + encoding + "\"");
             }
             if (server.draining().get()) {
                 throw new GrpcException(GrpcStatus.STOPPED_BEFORE_START);
@@ -178,26 +151,7 @@ final class GrpcStream implements GrpcCall {
 
     /// Drops the headers that exceed [#UNCOUNTED_BYTES_MAX], because the call may stay open for a long time.
     void trimHeaders() {
-        int bytes = 0;
-        for (Map.Entry<CharSequence, CharSequence> header : headers) {
-            bytes += sizeBytes(header);
-        }
-        if (bytes <= UNCOUNTED_BYTES_MAX) {
-            return;
-        }
-        Http2Headers kept = new DefaultHttp2Headers(false);
-        int left = UNCOUNTED_BYTES_MAX;
-        for (Map.Entry<CharSequence, CharSequence> header : headers) {
-            if (sizeBytes(header) <= left) {
-                left -= sizeBytes(header);
-                kept.add(header.getKey(), header.getValue());
-            }
-        }
-        headers = kept;
-    }
-
-    private static int sizeBytes(Map.Entry<CharSequence, CharSequence> header) {
-        return HEADER_BYTES + header.getKey().length() + header.getValue().length();
+        headers = GrpcHeaders.trimmed(headers, UNCOUNTED_BYTES_MAX);
     }
 
     private void reject(String status) {
@@ -206,28 +160,10 @@ final class GrpcStream implements GrpcCall {
     }
 
     private void scheduleDeadline() throws GrpcException {
-        CharSequence timeout = headers.get(GRPC_TIMEOUT);
+        CharSequence timeout = headers.get(GrpcHeaders.GRPC_TIMEOUT);
         if (timeout != null) {
-            deadline = connection.context().executor().schedule(this::expire, nanos(timeout), TimeUnit.NANOSECONDS);
+            deadline = connection.context().executor().schedule(this::expire, GrpcHeaders.nanos(timeout), TimeUnit.NANOSECONDS);
         }
-    }
-
-    /// Parses the header `grpc-timeout`: up to eight digits and a unit.
-    static long nanos(CharSequence timeout) throws GrpcException {
-        int digits = timeout.length() - 1;
-        TimeUnit unit = digits < 1 || digits > 8 ? null : switch (timeout.charAt(digits)) {
-            case 'H' -> TimeUnit.HOURS;
-            case 'M' -> TimeUnit.MINUTES;
-            case 'S' -> TimeUnit.SECONDS;
-            case 'm' -> TimeUnit.MILLISECONDS;
-            case 'u' -> TimeUnit.MICROSECONDS;
-            case 'n' -> TimeUnit.NANOSECONDS;
-            default -> null;
-        };
-        if (unit == null || !timeout.chars().limit(digits).allMatch(c -> c >= '0' && c <= '9')) {
-            throw new GrpcException(GrpcStatus.GrpcCode.INTERNAL, "malformed grpc-timeout: \"" + timeout + "\"");
-        }
-        return unit.toNanos(Long.parseLong(timeout, 0, digits, 10));
     }
 
     private void expire() {
@@ -592,7 +528,7 @@ final class GrpcStream implements GrpcCall {
     private ChannelFuture writeData(ByteBuf data) {
         if (!headSent) {
             headSent = true;
-            write(HEAD, false);
+            write(GrpcHeaders.HEAD, false);
         }
         ChannelHandlerContext ctx = connection.context();
         ReadProgress progress = connection.unreadResponses().progress();
@@ -628,18 +564,8 @@ final class GrpcStream implements GrpcCall {
             if (!isRetried) {
                 LOG.info("reset the incomplete response of {} to {}: {}", path, caller.address(), status.message());
             }
-        } else if (status.code() == GrpcStatus.GrpcCode.OK && headSent) {
-            write(OK_TRAILERS, true);
         } else {
-            Http2Headers trailers = headSent ? new DefaultHttp2Headers() : new DefaultHttp2Headers().status("200").set(CONTENT_TYPE, GRPC);
-            trailers.setInt(GRPC_STATUS, status.code().ordinal());
-            if (!status.message().isEmpty()) {
-                trailers.set(GRPC_MESSAGE, percentEncoded(status.message()));
-            }
-            if (status.code() == GrpcStatus.GrpcCode.UNIMPLEMENTED) {
-                trailers.set(GRPC_ACCEPT_ENCODING, "gzip,identity");
-            }
-            write(trailers, true);
+            write(GrpcHeaders.trailers(status, headSent), true);
         }
         handler = null;
         markEnded(status.code());
@@ -685,18 +611,5 @@ final class GrpcStream implements GrpcCall {
                 connection.flush(ctx);
             });
         }
-    }
-
-    /// Encodes a status message as gRPC requires: printable ASCII stays as it is, and all other UTF-8 bytes become `%XX`.
-    static String percentEncoded(String message) {
-        StringBuilder s = new StringBuilder(message.length());
-        for (byte b : message.getBytes(StandardCharsets.UTF_8)) {
-            if (b >= ' ' && b <= '~' && b != '%') {
-                s.append((char) b);
-            } else {
-                s.append('%').append(String.format(Locale.ROOT, "%02X", b & 0xFF));
-            }
-        }
-        return s.toString();
     }
 }
