@@ -4,8 +4,6 @@ import dev.raftd.InvariantError;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.Limit;
 import dev.raftd.raftpb.ConfChangeI;
-import dev.raftd.raftpb.ConfChangeSingle;
-import dev.raftd.raftpb.ConfChangeV2;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.server.kv.CommandCodec.DecodedEntry;
 import dev.raftd.server.kv.Evaluation.StoreChange;
@@ -622,14 +620,10 @@ public final class KvStore {
     private ApplyResult announce(ProposalOrigin origin, Command.Announce a) {
         MemberInfo member = membership.get(a.id());
         if (member != null) {
-            put(new MemberInfo(a.id(), member.peerUrl(), a.clientUrls(), member.plannedRole(), a.quotaBytes(), a.name()));
-            membership = membership.withIndexLimit(contents, a.id(), a.indexBytesMax());
+            MemberInfo announced = new MemberInfo(a.id(), member.peerUrl(), a.clientUrls(), member.plannedRole(), a.quotaBytes(), a.name());
+            membership = membership.with(contents, announced).withIndexLimit(contents, a.id(), a.indexBytesMax());
         }
         return new ApplyResult.Announced(origin, a.id());
-    }
-
-    private void put(MemberInfo member) {
-        membership = membership.with(contents, member);
     }
 
     /// Applies an entry that changes the configuration. Its context describes the added member, see [MemberContext].
@@ -637,67 +631,13 @@ public final class KvStore {
     /// A member that is removed by a joint change still votes until the change is complete, so its address is kept until then.
     public void applyConfChange(Entry e, ConfChangeI change) {
         requireNext(e);
-        ConfChangeV2 v2 = change.asV2();
-        if (v2.isLeaveJoint()) {
-            membership.members().values().stream().filter(m -> m.plannedRole().equals(PlannedRole.LEAVES)).map(MemberInfo::id).toList()
-                    .forEach(id -> remove(id, e.index()));
-        } else {
-            MemberContext context = MemberContext.decode(change.context());
-            v2.changes().forEach(single -> apply(single, context, v2.isEnterJoint(), e.index()));
-        }
-        advance(e, StateHash.of(v2));
-    }
-
-    private void apply(ConfChangeSingle single, MemberContext context, boolean joint, long index) {
-        long id = single.nodeId();
-        // the core ignores id 0, too
-        if (id == 0) {
-            return;
-        }
-        switch (single.type()) {
-            case ADD_NODE -> putMember(id, context.peerUrl(), PlannedRole.STAYS);
-            case ADD_LEARNER_NODE -> putMember(id, context.peerUrl(), context.plannedRole());
-            case UPDATE_NODE -> updatePeerUrl(id, context.peerUrl());
-            case REMOVE_NODE -> {
-                if (joint) {
-                    markLeaving(id);
-                } else {
-                    remove(id, index);
-                }
-            }
-        }
+        membership = new MemberChanges(contents, membership).apply(change, e.index());
+        advance(e, StateHash.of(change.asV2()));
     }
 
     /// Advances past an entry without applying it.
     public void skip(Entry e) {
         requireNext(e);
         advance(e, 0);
-    }
-
-    /// A promotion contains no URL; the member keeps its current one.
-    private void putMember(long id, String url, PlannedRole plannedRole) {
-        MemberInfo known = membership.get(id);
-        put(known == null
-                ? new MemberInfo(id, url, null, plannedRole, 0, "")
-                : new MemberInfo(id, url.isEmpty() ? known.peerUrl() : url, known.clientUrls(), plannedRole, known.quotaBytes(),
-                        known.name()));
-    }
-
-    private void updatePeerUrl(long id, String url) {
-        MemberInfo known = membership.get(id);
-        putMember(id, url, known == null ? PlannedRole.STAYS : known.plannedRole());
-    }
-
-    private void markLeaving(long id) {
-        MemberInfo known = membership.get(id);
-        if (known != null) {
-            put(known.with(PlannedRole.LEAVES));
-        }
-    }
-
-    private void remove(long id, long index) {
-        if (membership.get(id) != null) {
-            membership = membership.without(contents, id, index);
-        }
     }
 }
