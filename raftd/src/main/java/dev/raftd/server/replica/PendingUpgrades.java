@@ -5,9 +5,11 @@ import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import java.util.ArrayDeque;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/// Holds writes that need [FormatLevel#AUTH] until the store is at that level. A new cluster gets there a few ticks after its first
-/// election, and a script may add its first user before that. Confined to the raft loop.
+/// Holds writes that need a higher [FormatLevel] until they may be proposed. A new cluster or a new leader needs a few ticks to hear from
+/// all members, and a script may add its first user or limit before that. Confined to the raft loop.
 final class PendingUpgrades {
     private record HeldWrite(Runnable propose, Reply<?> reply, long deadlineTick) {}
 
@@ -17,19 +19,28 @@ final class PendingUpgrades {
         held.add(new HeldWrite(propose, reply, deadlineTick));
     }
 
-    void ticked(long tick, int level) {
-        while (!held.isEmpty() && level >= FormatLevel.AUTH) {
-            held.remove().propose.run();
-        }
-        while (!held.isEmpty() && held.element().deadlineTick <= tick) {
-            held.remove().reply.failed(Failure.notApplied(ErrorCode.UPGRADE_PENDING, "users and roles need format level " + FormatLevel.AUTH
-                    + ", but the cluster is at level " + level + " until all members run a release that supports it"));
+    /// @param check returns why the writes cannot be proposed now, or null if they can
+    void ticked(long tick, Supplier<@Nullable Failure> check) {
+        Failure obstacle = held.isEmpty() ? null : check.get();
+        while (!held.isEmpty() && (obstacle == null || held.element().deadlineTick <= tick)) {
+            HeldWrite write = held.remove();
+            if (obstacle == null) {
+                write.propose.run();
+            } else {
+                write.reply.failed(obstacle);
+            }
         }
     }
 
     void failAll(ErrorCode code, String detail) {
-        while (!held.isEmpty()) {
-            held.remove().reply.failed(Failure.notApplied(code, detail));
-        }
+        ticked(Long.MAX_VALUE, () -> Failure.notApplied(code, detail));
+    }
+
+    /// Why a store at this level cannot have users yet; null if it can.
+    static @Nullable Failure authObstacle(int level) {
+        return level >= FormatLevel.AUTH
+                ? null
+                : Failure.notApplied(ErrorCode.UPGRADE_PENDING, "users and roles need format level " + FormatLevel.AUTH
+                        + ", but the cluster is at level " + level + " until all members run a release that supports it");
     }
 }

@@ -88,7 +88,7 @@ final class ReadyProcessor implements ReadyHandler {
     private final PendingChanges changes;
     private final PendingTransfers transfers = new PendingTransfers();
     private final PendingUpgrades upgrades = new PendingUpgrades();
-    private final RequestedUpgrades requestedUpgrades = new RequestedUpgrades();
+    private final PendingUpgrades requestedUpgrades = new PendingUpgrades();
     private final LeaseClock leases;
     private final LevelNegotiation levels;
     private final LeaseKeeper leaseKeeper;
@@ -349,10 +349,8 @@ final class ReadyProcessor implements ReadyHandler {
         long now = tick + 1;
         tick = now;
         proposals.ticked(now, view.leader());
-        upgrades.ticked(now, view.store().level());
-        if (!requestedUpgrades.isEmpty()) {
-            requestedUpgrades.ticked(now, upkeep.limitsObstacle());
-        }
+        upgrades.ticked(now, () -> PendingUpgrades.authObstacle(view.store().level()));
+        requestedUpgrades.ticked(now, upkeep::limitsObstacle);
         reads.ticked(now, view.leader());
         if (diskFull) {
             reads.cannotCatchUp(Failure.notApplied(ErrorCode.NO_SPACE,
