@@ -1,5 +1,6 @@
 package dev.raftd.why;
 
+import dev.raftd.ByteSizes;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ClientId;
 import dev.raftd.api.ClientsMerge;
@@ -112,10 +113,11 @@ final class ClientRules {
         }
         long reads = load.requests() - load.writes() - load.errors();
         return finding(CauseCode.HEAVY_READS, row, row.prefix(),
-                " reads " + mebibytes(recent.perSecond(load.readBytes())) + " per second" + at(" from ", row.prefix()) + ", " + share(load),
+                " reads " + ByteSizes.rounded(Math.round(recent.perSecond(load.readBytes()))) + " per second" + at(" from ", row.prefix())
+                        + ", " + share(load),
                 "make that client read in pages, or watch instead of reading again; until then, limit it: "
                         + limit(row.client(), "--rate " + lowerRate(load)),
-                "in the last " + period() + ": " + reads + " responses of " + mebibytes((double) load.readBytes() / reads) + " on average");
+                "in the last " + period() + ": " + reads + " responses of " + ByteSizes.rounded(load.readBytes() / reads) + " on average");
     }
 
     private @Nullable ClientFinding watchLeak(ClientLoad row) {
@@ -251,9 +253,5 @@ final class ClientRules {
 
     private static long meanMicros(Load load) {
         return load.micros() / Math.max(1, load.requests());
-    }
-
-    private static String mebibytes(double bytes) {
-        return String.format(Locale.ROOT, bytes < 10 * MIB ? "%.1f MiB" : "%.0f MiB", bytes / MIB);
     }
 }

@@ -1,5 +1,6 @@
 package dev.raftd.why;
 
+import dev.raftd.ByteSizes;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.Capacity;
@@ -33,7 +34,6 @@ final class SpaceTrouble {
     private static final int BLAMED_PERCENT = 25;
     /// For growth of up to this period, the requests of the last seconds tell more than those of the last hour.
     private static final long RECENT_MILLIS = 300_000;
-    private static final long MIB = 1 << 20;
 
     private final ClientsResponse recent;
     private final ClientsResponse hour;
@@ -90,7 +90,7 @@ final class SpaceTrouble {
                         : "the store is almost full: it " + uses(trend));
         if (isForecast) {
             parts.add((blamed == null ? "it" : ClientFinding.name(blamed.prefix())) + " grew by "
-                    + size(blamed == null ? Math.max(0, trend.growth().bytes()) : blamed.growthBytes()) + " in the last "
+                    + ByteSizes.rounded(blamed == null ? Math.max(0, trend.growth().bytes()) : blamed.growthBytes()) + " in the last "
                     + duration(trend.growth().periodMillis()).replaceFirst("^1 ", ""));
         } else if (blamed != null) {
             parts.add(takes(blamed) + ", " + percent(blamed.liveBytes() + blamed.oldBytes(), trend.capacity().quota().usedBytes())
@@ -99,7 +99,8 @@ final class SpaceTrouble {
         if (client != null) {
             parts.add(ClientFinding.name(client) + " wrote the most" + (prefix == null ? "" : " there"));
         }
-        List<String> evidence = new ArrayList<>(List.of("the store " + uses(trend) + "; old versions take " + size(trend.oldBytes())));
+        List<String> evidence = new ArrayList<>(
+                List.of("the store " + uses(trend) + "; old versions take " + ByteSizes.rounded(trend.oldBytes())));
         trend.largest().forEach(row -> evidence.add(takes(row)));
         return new ClientFinding(full == null ? CauseCode.STORE_FILLING : CauseCode.STORE_FULL, client, prefix, String.join("; ", parts),
                 next(trend, blamed), evidence);
@@ -123,11 +124,12 @@ final class SpaceTrouble {
             case Capacity.INDEX -> "its index limit of ";
             case Capacity.DISK -> "a member's disk space of ";
             default -> "its quota of ";
-        } + size(use.limitBytes());
+        } + ByteSizes.rounded(use.limitBytes());
     }
 
     private static String takes(PrefixSpace row) {
-        return ClientFinding.name(row.prefix()) + " takes " + size(row.liveBytes() + row.oldBytes()) + " in " + count(row.keys(), "key")
+        return ClientFinding.name(row.prefix()) + " takes " + ByteSizes.rounded(row.liveBytes() + row.oldBytes()) + " in "
+                + count(row.keys(), "key")
                 + (row.oldBytes() > row.liveBytes() ? " and their old versions" : "");
     }
 
@@ -136,7 +138,7 @@ final class SpaceTrouble {
         String word = blamed == null ? "" : " " + ClientFinding.word(blamed.prefix(), "PREFIX");
         String step;
         if (trend.oldBytes() > liveBytes) {
-            step = "discard the old versions, which frees " + size(trend.oldBytes()) + ": 'raftctl compact " + trend.revision()
+            step = "discard the old versions, which frees " + ByteSizes.rounded(trend.oldBytes()) + ": 'raftctl compact " + trend.revision()
                     + "' (lists in progress and lagging watches must then start again); 'raftctl du" + word + "' shows where they are";
         } else if (blamed == null) {
             step = "delete keys that are not needed ('raftctl du' shows the largest prefixes)";
@@ -199,15 +201,6 @@ final class SpaceTrouble {
 
     private static String count(long count, String noun) {
         return String.format(Locale.ROOT, "%,d %s%s", count, noun, count == 1 ? "" : "s");
-    }
-
-    private static String size(long bytes) {
-        if (bytes < MIB) {
-            return Math.ceilDiv(bytes, 1024) + " KiB";
-        }
-        return bytes < 1024 * MIB
-                ? String.format(Locale.ROOT, "%.1f MiB", (double) bytes / MIB)
-                : String.format(Locale.ROOT, "%.1f GiB", bytes / 1024.0 / MIB);
     }
 
     /// Rounded, such as `40 seconds` or `3 hours`.

@@ -97,7 +97,7 @@ final class ClientRulesTest {
     @Test
     void repeatedLargeRangeIsFoundButASingleOneIsNot() {
         assertThat(only(CauseCode.HEAVY_READS, workload(suspect(reads(30, 20 << 20, 300)), NEIGHBOUR)).sentence())
-                .contains("reads 60 MiB per second from \"/registry/events/web/\"");
+                .contains("reads 60.0 MiB per second from \"/registry/events/web/\"");
         assertThat(problems(workload(suspect(reads(3, 5 << 20, 50))))).isEmpty();
         assertThat(problems(workload(suspect(reads(1, 500 << 20, 3_000)), NEIGHBOUR))).isEmpty();
     }

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.ByteSizes;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.Limit;
 import dev.raftd.ctl.client.LimitClient;
@@ -7,8 +8,6 @@ import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.command.CommandTree.Configured;
 import dev.raftd.ctl.view.LimitView;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -59,21 +58,15 @@ final class LimitsCommand implements Callable<Integer>, Configured {
         }
     }
 
+    /// A number without a unit is in bytes.
     static final class ByteCountConverter implements ITypeConverter<Long> {
-        private static final Pattern SIZE = Pattern.compile("(\\d{1,18}) ?(?:B|([KMGT])iB)?");
-
         @Override
         public Long convert(String text) {
-            Matcher size = SIZE.matcher(text);
-            if (!size.matches()) {
-                throw new TypeConversionException("'" + text + "' is not a size such as 512B, 64KiB, 64MiB or 2GiB");
+            try {
+                return ByteSizes.parse(text.matches("\\d+") ? text + "B" : text);
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage());
             }
-            int shift = size.group(2) == null ? 0 : 10 * (1 + "KMGT".indexOf(size.group(2)));
-            long number = Long.parseLong(size.group(1));
-            if (number > Long.MAX_VALUE >> shift) {
-                throw new TypeConversionException("'" + text + "' is too large; the maximum is 2^63-1 bytes");
-            }
-            return number << shift;
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.view;
 
+import dev.raftd.ByteSizes;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.Limit;
 import dev.raftd.api.LimitsResponse;
@@ -7,13 +8,11 @@ import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Numbers;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.TextTable;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The limits on clients and prefixes as a table.
 public final class LimitView {
     private static final String NONE = "-";
-    private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB");
 
     private LimitView() {}
 
@@ -26,7 +25,7 @@ public final class LimitView {
         for (Limit limit : answer.limits()) {
             table.row(word(limit.client()), word(limit.agent()), limit.prefix() == null ? NONE : Printable.word(limit.prefix()),
                     limit.rate() == null ? NONE : limit.rate() + "/s", limit.watches() == null ? NONE : limit.watches().toString(),
-                    limit.bytes() == null ? NONE : exactSize(limit.bytes()) + (limit.prefix() == null ? "/h" : ""),
+                    limit.bytes() == null ? NONE : ByteSizes.exact(limit.bytes()) + (limit.prefix() == null ? "/h" : ""),
                     limit.usedBytes() == null ? NONE : Numbers.bytes(limit.usedBytes()));
         }
         out.table(table);
@@ -34,11 +33,5 @@ public final class LimitView {
 
     private static String word(@Nullable String text) {
         return text == null ? NONE : Printable.word(Bytes.utf8(text));
-    }
-
-    /// In the largest unit that needs no rounding.
-    private static String exactSize(long bytes) {
-        int unit = bytes == 0 ? 0 : Math.min(Long.numberOfTrailingZeros(bytes) / 10, UNITS.size() - 1);
-        return (bytes >> (10 * unit)) + " " + UNITS.get(unit);
     }
 }

@@ -1,5 +1,6 @@
 package dev.raftd.server.command;
 
+import dev.raftd.ByteSizes;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -8,7 +9,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /// Parses values with units on the command line: `100ms`, `1s`, `10m`; `512B`, `64KiB`, `64MiB`, `2GiB`.
 final class Units {
-    private static final Pattern QUANTITY = Pattern.compile("(\\d{1,12})(ms|s|m|h|B|KiB|MiB|GiB)");
+    private static final Pattern QUANTITY = Pattern.compile("(\\d{1,12})(ms|s|m|h)");
 
     private Units() {}
 
@@ -38,29 +39,11 @@ final class Units {
     static final class SizeConverter implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
-            if (text.equals("0")) {
-                return 0L;
+            try {
+                return ByteSizes.parse(text);
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage());
             }
-            Matcher m = QUANTITY.matcher(text);
-            int shift = m.matches() ? shift(m.group(2)) : -1;
-            if (shift < 0) {
-                throw new TypeConversionException("'" + text + "' is not a size such as 512B, 64KiB, 64MiB or 2GiB");
-            }
-            long number = Long.parseLong(m.group(1));
-            if (number > Long.MAX_VALUE >> shift) {
-                throw new TypeConversionException("'" + text + "' is too large; the maximum is " + (Long.MAX_VALUE >> shift) + m.group(2));
-            }
-            return number << shift;
-        }
-
-        private static int shift(String unit) {
-            return switch (unit) {
-                case "B" -> 0;
-                case "KiB" -> 10;
-                case "MiB" -> 20;
-                case "GiB" -> 30;
-                default -> -1;
-            };
         }
     }
 }
