@@ -17,6 +17,7 @@ final class IndexWriter {
     private static final long ENTRIES_MIN = 50_000;
     /// Replaying an entry takes about as long as loading this many versions.
     private static final int VERSIONS_PER_ENTRY = 8;
+    private static final long NO_FILE = -1;
 
     private final SnapshotStore snapshots;
     private final long fixedLogBytes;
@@ -34,7 +35,7 @@ final class IndexWriter {
         this.background = background;
         this.onFailure = onFailure;
         fixedLogBytes = settings.indexLogBytes();
-        lastBase = start.isFromIndex() ? start.snapshot().index() : -1;
+        lastBase = start.isFromIndex() ? start.snapshot().index() : NO_FILE;
         lastIndex = start.store().appliedIndex();
         lastLogBytes = start.logBytes();
     }
@@ -51,7 +52,11 @@ final class IndexWriter {
     /// @param logBytes size of the entries since that snapshot
     void maybeWrite(MemberView view, long term, long base, long logBytes) {
         long index = view.store().appliedIndex();
-        if (running || index == 0 || view.store().level() == FormatLevel.LEGACY || !isDue(view.store().usage(), index, base, logBytes)) {
+        if (running || index == 0 || view.store().level() == FormatLevel.LEGACY) {
+            return;
+        }
+        if (!isDue(view.store().usage(), index, base, logBytes)) {
+            deleteIfOutdated(base);
             return;
         }
         running = true;
@@ -61,6 +66,18 @@ final class IndexWriter {
         StoreView store = view.reader().get();
         SnapshotMetadata metadata = new SnapshotMetadata(view.conf(), index, term);
         background.execute(() -> write(store, metadata, base, logBytes));
+    }
+
+    /// A store that has shrunk gets no new file, so the old one would keep its space.
+    private void deleteIfOutdated(long base) {
+        if (lastBase != NO_FILE && lastBase != base) {
+            lastBase = NO_FILE;
+            running = true;
+            background.execute(() -> {
+                snapshots.deleteIndex();
+                running = false;
+            });
+        }
     }
 
     private boolean isDue(Usage usage, long index, long base, long logBytes) {

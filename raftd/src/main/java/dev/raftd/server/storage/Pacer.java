@@ -24,9 +24,13 @@ public final class Pacer {
 
     /// @param isUrgent there are no pauses while this is true
     Pacer(long expectedBytes, Runnable pause, BooleanSupplier isUrgent) {
-        stepBytes = Math.clamp(expectedBytes / STEPS, SnapshotFormat.CHUNK_BYTES, DiskIo.SYNC_BYTES);
+        stepBytes = stepBytesOf(expectedBytes);
         this.pause = pause;
         this.isUrgent = isUrgent;
+    }
+
+    private static long stepBytesOf(long fileBytes) {
+        return Math.clamp(fileBytes / STEPS, SnapshotFormat.CHUNK_BYTES, DiskIo.SYNC_BYTES);
     }
 
     /// A pacer that never pauses.
@@ -57,9 +61,14 @@ public final class Pacer {
         return isPacing() ? stepBytes : DiskIo.SYNC_BYTES;
     }
 
-    /// How much to verify or free between two pauses.
+    /// How much to verify between two pauses.
     long largeStepBytes() {
         return LARGE_STEP_FACTOR * stepBytes();
+    }
+
+    /// How much of a deleted file to free between two pauses. It can be much larger than the file that replaces it.
+    long freeStepBytes(long fileBytes) {
+        return Math.max(largeStepBytes(), LARGE_STEP_FACTOR * stepBytesOf(fileBytes));
     }
 
     void pause() {

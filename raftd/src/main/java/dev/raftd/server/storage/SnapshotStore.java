@@ -412,8 +412,9 @@ public final class SnapshotStore {
     /// Closing the file frees whatever is left.
     private static void shrink(DiskFile deleted, Pacer pacer) {
         try {
-            for (long sizeBytes = deleted.size(); sizeBytes > 0 && pacer.isPacing(); pacer.pause()) {
-                sizeBytes = Math.max(0, sizeBytes - pacer.largeStepBytes());
+            long sizeBytes = deleted.size();
+            for (long stepBytes = pacer.freeStepBytes(sizeBytes); sizeBytes > 0 && pacer.isPacing(); pacer.pause()) {
+                sizeBytes = Math.max(0, sizeBytes - stepBytes);
                 deleted.truncate(sizeBytes);
             }
         } catch (IOException e) {

@@ -27,6 +27,7 @@ import dev.raftd.server.storage.SegmentedLog;
 import dev.raftd.server.storage.SimDisks;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.DiskFile;
+import dev.raftd.server.storage.SnapshotStore;
 import dev.raftd.server.storage.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -337,8 +338,9 @@ class ValuesOnDiskTest {
         start(1, 20 << 20, 0, 0);
         put(0, 70, 1_000_000);
         assertThat(usedBytes()).isGreaterThan(70_000_000);
+        cluster.until("an index file is written", () -> indexFileBytes() > 0);
         deleteAllAndCompact();
-        cluster.until("the space is back", () -> usedBytes() < 2_000_000);
+        cluster.until("the space is back", () -> usedBytes() < 2_000_000 && indexFileBytes() == 0);
         put(0, 2, 1_000);
         cluster.kill(1);
         cluster.start(1);
@@ -411,6 +413,11 @@ class ValuesOnDiskTest {
                 .write(Write.put(Bytes.utf8("last"), Bytes.of(new byte[1_000_000])), null, reply));
         cluster.until("the write has found room", () -> cluster.store(1).usage().keys() == keys + 1);
         assertValues(1, keys, 1_000_000);
+    }
+
+    private long indexFileBytes() {
+        SnapshotStore snapshots = cluster.nodes.get(1L).recovered.snapshots();
+        return snapshots.fileBytes() - snapshots.list().stream().mapToLong(SnapshotStore.Info::sizeBytes).sum();
     }
 
     private long usedBytes() {

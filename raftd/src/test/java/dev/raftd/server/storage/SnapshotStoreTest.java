@@ -322,6 +322,16 @@ class SnapshotStoreTest {
     }
 
     @Test
+    void theStepsGrowWithTheDeletedSnapshotEvenIfTheNewOneIsSmall() {
+        SnapshotStore store = open(disk);
+        write(store, 1, new byte[80 << 20]);
+        write(store, 2, bytes(10));
+        AtomicInteger pauses = new AtomicInteger();
+        store.retain(1, 2, new Pacer(0, pauses::incrementAndGet));
+        assertThat(pauses).as("steps of a 64th of the file, not of 1 MiB").hasValueBetween(64, 65);
+    }
+
+    @Test
     void aSnapshotThatIsBeingReadIsNotFreedInSteps() {
         SnapshotStore store = open(disk);
         write(store, 1, bytes(LARGE_BYTES));
