@@ -352,7 +352,8 @@ final class Assemble {
                         "start --id " + (i + 1) + " --peers " + String.join(",", peers) + " --listen-client " + urls.get(i)));
             }
             awaitServing(members.getFirst(), log(raftd, work));
-            var shell = start(raftctl, log(raftctl, work), trained(raftctl, work), "-e " + urls.getFirst());
+            var shell = start(raftctl, log(raftctl, work), trained(raftctl, work),
+                    "-e " + String.join(",", urls.subList(0, TRAINING_MEMBERS)));
             try (var commands = shell.outputWriter()) {
                 commands.write(TRAINING_COMMANDS);
             }

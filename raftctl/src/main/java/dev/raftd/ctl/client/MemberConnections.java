@@ -372,6 +372,7 @@ public final class MemberConnections implements AutoCloseable {
 
     private void register(Call call, CallTracker tracker) {
         calls.put(call, tracker);
+        RequestThread.onInterrupt(() -> tracker.cancel(call));
         if (cancelled.get()) {
             tracker.cancel(call);
         }

@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -19,13 +20,17 @@ public final class ParallelRequests<T> implements AutoCloseable {
     private final CompletionService<T> results;
     private int pending;
 
-    /// Uses virtual threads, so an interrupt closes the request's connection.
+    /// An interrupt closes the request's connection.
     public ParallelRequests() {
-        this(Thread.ofVirtual());
+        this(RequestThread::new);
     }
 
     public ParallelRequests(Thread.Builder threads) {
-        executor = Executors.newThreadPerTaskExecutor(threads.factory());
+        this(threads.factory());
+    }
+
+    private ParallelRequests(ThreadFactory threads) {
+        executor = Executors.newThreadPerTaskExecutor(threads);
         results = new ExecutorCompletionService<>(executor);
     }
 

@@ -153,8 +153,7 @@ final class ClusterSurvey {
     }
 
     private void askAll() {
-        // once a virtual thread has waited for a socket, the JVM takes 300 ms longer to exit
-        try (ParallelRequests<SurveyedMember> requests = new ParallelRequests<>(Thread.ofPlatform().daemon())) {
+        try (ParallelRequests<SurveyedMember> requests = new ParallelRequests<>()) {
             ask(requests);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
