@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.std.StdScalarDeserializer;
@@ -19,6 +20,11 @@ import java.io.IOException;
 
 /// JSON mappers of the API. [Bytes] are written as text if they are valid UTF-8, otherwise as base64.
 public final class ApiJson {
+    /// An attribute of writers; see [#requestWriter].
+    private static final String AVOIDS_ESCAPES = "avoidsEscapes";
+    /// Shorter texts stay readable, whatever they contain.
+    private static final int ESCAPES_BYTES_MIN = 1 << 10;
+
     private ApiJson() {}
 
     /// For servers: rejects unknown fields, duplicate keys and trailing tokens.
@@ -31,6 +37,11 @@ public final class ApiJson {
     /// For clients: ignores unknown fields, which a newer server may send.
     public static ObjectMapper lenient() {
         return mapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    }
+
+    /// For request bodies, whose size is limited: also writes text as base64 if its escapes would take more space.
+    public static ObjectWriter requestWriter(ObjectMapper mapper) {
+        return mapper.writer().withAttribute(AVOIDS_ESCAPES, true);
     }
 
     private static ObjectMapper mapper() {
@@ -59,13 +70,26 @@ public final class ApiJson {
         @Override
         public void serialize(Bytes value, JsonGenerator out, SerializerProvider provider) throws IOException {
             String text = value.asUtf8();
-            if (text != null) {
+            if (text != null && (provider.getAttribute(AVOIDS_ESCAPES) == null || !isShorterInBase64(value))) {
                 out.writeString(text);
                 return;
             }
             out.writeStartObject();
             out.writeStringField("base64", value.toBase64());
             out.writeEndObject();
+        }
+
+        private static boolean isShorterInBase64(Bytes value) {
+            byte[] bytes = value.array();
+            long escapesBytes = 0;
+            for (byte b : bytes) {
+                escapesBytes += switch (b) {
+                    case '"', '\\', '\b', '\t', '\n', '\f', '\r' -> 1;
+                    // Jackson writes a character of four bytes as two escaped surrogates
+                    default -> (b & 0xF8) == 0xF0 ? 8 : b >= 0 && b < ' ' ? 5 : 0;
+                };
+            }
+            return escapesBytes >= Math.max(ESCAPES_BYTES_MIN, bytes.length / 3);
         }
     }
 

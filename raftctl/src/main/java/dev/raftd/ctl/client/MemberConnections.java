@@ -364,7 +364,7 @@ public final class MemberConnections implements AutoCloseable {
 
     byte[] json(Object value) {
         try {
-            return mapper.writeValueAsBytes(value);
+            return ApiJson.requestWriter(mapper).writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("cannot serialize the request body to JSON", e);
         }

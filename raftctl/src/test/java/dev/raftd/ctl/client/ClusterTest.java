@@ -3,11 +3,13 @@ package dev.raftd.ctl.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.raftd.api.ApiJson;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.MemberAddRequest;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.Paths;
+import dev.raftd.api.PutRequest;
 import dev.raftd.api.RangeResponse;
 import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.api.SessionResponse;
@@ -92,6 +94,17 @@ class ClusterTest {
         WriteResponse written = cluster(one, two).put(KEY, VALUE, null);
         assertThat(written).isEqualTo(Samples.WRITTEN);
         assertThat(requestId(one.requests().getFirst())).isEqualTo("7/1").isEqualTo(requestId(two.requests().getFirst()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\0", "\"", "\n", "😀", "plain"})
+    void escapesDoNotInflateALargeValue(String part) throws Exception {
+        Bytes value = Bytes.utf8(part.repeat(30_000));
+        one.on(PUT, Samples.WRITTEN);
+        cluster(one).put(KEY, value, null);
+        byte[] body = one.requests().getFirst().getBody().toByteArray();
+        assertThat(body.length).isLessThan(value.array().length * 4 / 3 + 100);
+        assertThat(ApiJson.strict().readValue(body, PutRequest.class).value()).isEqualTo(value);
     }
 
     @Test
