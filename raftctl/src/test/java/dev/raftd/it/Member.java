@@ -97,7 +97,12 @@ public final class Member implements AutoCloseable {
 
     /// Waits until the started process serves requests, or has exited.
     public void awaitStartOrExit() {
-        RealCluster.await("member " + id + " to start or exit", () -> !isRunning() || newOutput().contains(" ready: "), this::output);
+        RealCluster.await("member " + id + " to start or exit", () -> !isRunning() || hasStarted(), this::output);
+    }
+
+    /// Whether the process is running and has finished its start.
+    public boolean hasStarted() throws IOException {
+        return isRunning() && newOutput().contains(" ready: ");
     }
 
     private String newOutput() throws IOException {

@@ -102,7 +102,7 @@ final class Host implements AutoCloseable {
             expectExit(EXIT_REMOVED);
         }
         if (lacksSpace) {
-            expectExitOfFirstStart();
+            expectExit(MemberFaults.EXIT_IO_ERROR);
         }
         network.memberStarts(id);
         exitNanos = Long.MAX_VALUE;
@@ -118,8 +118,15 @@ final class Host implements AutoCloseable {
 
     /// Stops the process for good, after the member was removed from the cluster.
     void remove() throws IOException {
-        isRemoved = true;
-        close();
+        if (!isRemoved) {
+            isRemoved = true;
+            close();
+        }
+    }
+
+    /// A host can be removed while one of its faults is active. Its disk no longer exists then.
+    boolean isRemoved() {
+        return isRemoved;
     }
 
     /// Sends SIGKILL. The process stays stopped until [#start].
@@ -198,19 +205,13 @@ final class Host implements AutoCloseable {
         expectedExits.add(new ExpectedExit(status, Long.MAX_VALUE));
     }
 
-    /// Tells the host that a fault leaves its disk without space, or that this fault has ended.
-    void lacksSpace(boolean now) {
+    /// A fault that leaves the disk without space begins or ends. A running member survives it, but a start may fail: it can need a new
+    /// data directory or a new segment.
+    void lacksSpace(boolean now) throws IOException {
         lacksSpace = now;
-        if (now) {
-            expectExitOfFirstStart();
-        } else {
+        if (!now) {
             stopExpectingExits();
-        }
-    }
-
-    /// A member survives a full disk, unless it has never been ready: then it cannot complete its data directory.
-    private void expectExitOfFirstStart() {
-        if (!output().contains(" ready: ")) {
+        } else if (!member.hasStarted()) {
             expectExit(MemberFaults.EXIT_IO_ERROR);
         }
     }

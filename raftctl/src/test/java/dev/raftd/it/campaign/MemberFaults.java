@@ -54,13 +54,13 @@ final class MemberFaults {
     static final Fault SHORT_WRITES = diskFault("short writes", Impact.EXCLUSIVE, 0,
             random -> new DiskFault(DiskFault.Kind.SHORT_WRITES, 0));
 
-    static final Fault FULL_CALLS = mayFailTheFirstStart(
+    static final Fault FULL_CALLS = mayFailAStart(
             diskFault("ENOSPC on write", Impact.MEMBER, 0, random -> new DiskFault(DiskFault.Kind.FULL, 0)));
 
     static final Fault UNREADABLE = diskFault("EIO on read", Impact.MEMBER, EXIT_IO_ERROR,
             random -> new DiskFault(DiskFault.Kind.UNREADABLE, 0));
 
-    static final Fault FULL_DISK = mayFailTheFirstStart(
+    static final Fault FULL_DISK = mayFailAStart(
             new Fault("full disk", Impact.MEMBER, 500, 5000, host -> whyNotFillable(host.volume), (cluster, host, random) -> {
                 host.volume.fill();
                 return InjectedFault.of(host.volume::free);
@@ -108,7 +108,7 @@ final class MemberFaults {
                 });
     }
 
-    private static Fault mayFailTheFirstStart(Fault noSpace) {
+    private static Fault mayFailAStart(Fault noSpace) {
         return new Fault(noSpace.name(), noSpace.impact(), noSpace.millisMin(), noSpace.millisMax(), noSpace.check(),
                 (cluster, host, random) -> {
                     host.lacksSpace(true);
@@ -136,7 +136,9 @@ final class MemberFaults {
     }
 
     private static void restorePower(Host host) throws IOException {
-        host.volume.restore();
-        host.start();
+        if (!host.isRemoved()) {
+            host.volume.restore();
+            host.start();
+        }
     }
 }

@@ -74,7 +74,7 @@ final class MembershipNemesis {
 
     /// Promotes the new member. The leader may have done so already.
     static boolean promoted(CampaignCluster cluster, Host joining) throws InterruptedException {
-        for (long until = System.nanoTime() + TIMEOUT_NANOS; System.nanoTime() < until;) {
+        for (long until = System.nanoTime() + TIMEOUT_NANOS; !joining.isRemoved() && System.nanoTime() < until;) {
             cluster.send(member -> member.post(Paths.MEMBERS + "/" + joining.id + "/" + Paths.PROMOTE, ""));
             MembersResponse members = cluster.membersOrNull();
             if (members != null && members.members().stream().anyMatch(m -> m.id() == joining.id && !m.learner())) {

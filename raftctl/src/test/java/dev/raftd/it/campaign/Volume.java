@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 
 /// The file system for the data of one member.
 interface Volume extends AutoCloseable {
@@ -27,7 +28,8 @@ interface Volume extends AutoCloseable {
         Path ballast = dir().resolve(BALLAST);
         long freeBytes = dir().toFile().getUsableSpace() - BALLAST_REST_BYTES;
         if (freeBytes > 0 && Machine.has("fallocate")) {
-            Machine.run("fallocate", "-l", Long.toString(freeBytes), ballast.toString());
+            // fails if the member has written meanwhile; the writes below fill the rest
+            Machine.execute("", List.of("fallocate", "-l", Long.toString(freeBytes), ballast.toString()));
         }
         try (FileChannel file = FileChannel.open(ballast, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND)) {
             while (file.write(ByteBuffer.allocate(BALLAST_STEP_BYTES)) > 0) {
