@@ -288,7 +288,10 @@ final class Compactor {
             })));
         } catch (CancellationException e) {
             LOG.info("cancelled the snapshot of index {}, because the store has shrunk", metadata.index());
-            onLoop.accept(() -> running = false);
+            onLoop.accept(() -> {
+                running = false;
+                isRoomNeeded |= kept == 1;
+            });
         } catch (StorageException e) {
             if (e.code() != StorageException.StorageFault.NO_SPACE) {
                 onFailure.accept(e);

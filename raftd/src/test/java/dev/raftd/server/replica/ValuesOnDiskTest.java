@@ -360,13 +360,28 @@ class ValuesOnDiskTest {
         cluster.delays = _ -> false;
         cluster.delayed.remove().run();
         assertThat(snapshots(1)).isZero();
-        assertThat(SimDisks.usedBytes(cluster.nodes.get(1L).disk)).as("no unfinished file is left").isLessThan(100_000_000);
         cluster.until("the space is back", () -> usedBytes() < 2_000_000);
         assertValues(1, 2, 1_000);
         cluster.kill(1);
         cluster.start(1);
         cluster.leader();
         assertValues(1, 2, 1_000);
+    }
+
+    @Test
+    void aCancelledSnapshotForAFullDiskIsRepeatedAtOnce() {
+        start(1, NEVER, 0, 0);
+        put(0, 70, 1_000_000);
+        cluster.delays = task -> task.getClass().getNestHost() == Compactor.class;
+        cluster.replica(1).processor.diskFull(true);
+        cluster.replica(1).processor.diskFull(false);
+        deleteAllAndCompact();
+        cluster.tick(1);
+        cluster.delays = _ -> false;
+        cluster.delayed.remove().run();
+        assertThat(snapshots(1)).isZero();
+        cluster.tick(2);
+        assertThat(usedBytes()).isLessThan(2_000_000);
     }
 
     @Test

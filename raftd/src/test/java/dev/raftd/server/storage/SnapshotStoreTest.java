@@ -1,6 +1,7 @@
 package dev.raftd.server.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.raftd.raftpb.SnapshotMetadata;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,6 +25,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapshotStoreTest {
     private static final long CLUSTER = StorageNode.IDENTITY.clusterId();
@@ -305,6 +309,29 @@ class SnapshotStoreTest {
         }
         assertThat(pauses).as("before the trailer, and after every fourth verified chunk").hasValue(7 + 1 + 2);
         assertThat(read(store, 1)).isEqualTo(content);
+    }
+
+    /// @param pause the third is during the writing, the ninth during the verification
+    @ParameterizedTest
+    @ValueSource(ints = {3, 9})
+    void aCancelledSnapshotLeavesNoFile(int pause) throws IOException {
+        SnapshotStore store = open(disk);
+        AtomicInteger pauses = new AtomicInteger();
+        Pacer[] pacer = new Pacer[1];
+        pacer[0] = new Pacer(0, () -> {
+            if (pauses.incrementAndGet() == pause) {
+                pacer[0].cancel();
+            }
+        });
+        byte[] content = bytes(8 * SnapshotFormat.CHUNK_BYTES);
+        SnapshotWriter writer = store.begin(metadata(1), pacer[0]);
+        assertThatThrownBy(() -> {
+            writer.write(content, 0, content.length);
+            writer.commit();
+        }).isInstanceOf(CancellationException.class);
+        assertThat(pauses).as("the file is freed in steps").hasValueGreaterThan(pause);
+        assertThat(store.list()).isEmpty();
+        assertThat(disk.list()).isEmpty();
     }
 
     @Test
