@@ -7,13 +7,13 @@ import java.util.regex.Pattern;
 
 /// Parses sizes on command lines, and formats them for messages.
 public final class ByteSizes {
-    private static final Pattern SIZE = Pattern.compile("(\\d{1,18})(B|KiB|MiB|GiB)");
-    private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB");
+    private static final Pattern SIZE = Pattern.compile("(\\d{1,18}) ?(B|KiB|MiB|GiB|TiB)");
+    private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
     private static final double MIB = 1 << 20;
 
     private ByteSizes() {}
 
-    /// Parses `0`, `512B`, `64KiB`, `64MiB` or `2GiB`.
+    /// Parses `0`, `512B`, `64KiB`, `64 MiB`, `2GiB` or `1TiB`.
     ///
     /// @throws IllegalArgumentException with a message for the user
     public static long parse(String text) {

@@ -191,7 +191,7 @@ public final class MemberConnections implements AutoCloseable {
         try (Response response = call.execute()) {
             return response.isSuccessful() ? answer(response, request.answer()) : refusal(endpoint, response, request.safety());
         } catch (IOException e) {
-            if (tracker.cancelled) {
+            if (tracker.cancelled || Thread.currentThread().isInterrupted()) {
                 return new Attempt.Cancelled<>(tracker.sent);
             }
             TlsException tls = tlsFailure(endpoint, e, tracker, request.safety());
