@@ -38,6 +38,19 @@ public final class KeyPrefixes {
         return end > 0 ? end : sizeBeforeNumber(bytes, limit);
     }
 
+    /// The start that two prefixes have in common, up to its last separator if it has one.
+    public static Bytes shared(Bytes one, Bytes other) {
+        int size = Arrays.mismatch(one.array(), other.array());
+        if (size < 0) {
+            return one;
+        }
+        int end = size;
+        while (end > 0 && !isSeparator(one.array()[end - 1])) {
+            end--;
+        }
+        return Bytes.of(Arrays.copyOf(one.array(), end > 0 ? end : size));
+    }
+
     public static boolean isSeparator(byte character) {
         return character == '/' || character == ':';
     }

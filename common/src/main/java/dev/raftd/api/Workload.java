@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// @param clients            the last ten to fifteen seconds
 /// @param hour               the last hour
 /// @param watchMemoryPercent how much of the memory for watches is in use
-/// @param leasesWithoutKeys  a lower bound: by how much the leases outnumber the keys
+/// @param leasesWithoutKeys  a recent count; 0 if there are only a few leases
 /// @param space              null until the member has measured its store
 public record Workload(ClientsResponse clients, ClientsResponse hour, int watchMemoryPercent, long leasesWithoutKeys,
         @Nullable SpaceTrend space) {

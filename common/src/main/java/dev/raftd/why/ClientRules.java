@@ -27,7 +27,10 @@ final class ClientRules {
     private static final int FLOOD_REQUESTS_PER_SECOND = 500;
     private static final long FLOOD_BYTES_PER_SECOND = 8 * MIB;
     private static final int FLOOD_PERCENT = 70;
-    /// The mean number of pending requests of a flood, where a large request counts as several. The first applies if it has no neighbours.
+    /// The share of each of several clients that flood together.
+    private static final int JOINT_FLOOD_PERCENT = 20;
+    /// The mean number of pending requests of a flood, where a large request counts as several. The first applies if it has no neighbours,
+    /// or is one of several floods.
     private static final int BACKLOG_ALONE = 200;
     private static final int BACKLOG = 32;
     /// If requests take less time than this, their backlog does not delay other clients.
@@ -38,6 +41,10 @@ final class ClientRules {
     private static final int LARGE_RESPONSES_MIN = 3;
     /// Whatever the size of its responses, a client that reads this much has likely mixed small requests with large ones.
     private static final long HEAVY_BYTES_PER_SECOND = 64 * MIB;
+    /// Takes about a tenth of a processor.
+    private static final int SCANNED_KEYS_PER_SECOND = 1_000_000;
+    /// A faster request has found its result without visiting all keys.
+    private static final int SCANNED_KEYS_PER_MICRO_MAX = 50;
     private static final int LEAKED_MIN = 10_000;
     private static final int WATCHES_MIN = 500;
     private static final int FAILED_COMPARES_PER_SECOND = 20;
@@ -62,7 +69,7 @@ final class ClientRules {
     }
 
     List<ClientFinding> problems() {
-        return Stream.of(each(row -> isLimited(row) ? null : flood(row)), each(row -> isLimited(row) ? null : largeReads(row)),
+        return Stream.of(each(row -> isLimited(row) ? null : flood(row)), each(row -> isLimited(row) ? null : heavyReads(row)),
                 each(this::watchLeak), leaseLeak().stream(), hotKey().stream(),
                 each(this::refusals)).flatMap(findings -> findings).toList();
     }
@@ -75,13 +82,14 @@ final class ClientRules {
         Load load = row.load();
         boolean isFast = recent.perSecond(load.requests() - load.errors()) >= FLOOD_REQUESTS_PER_SECOND
                 || (load.errors() == 0 && recent.perSecond(load.writtenBytes()) >= FLOOD_BYTES_PER_SECOND);
-        if (!isFast || load.percentOf(recent.total()) < FLOOD_PERCENT || meanMicros(load) < BACKLOG_MICROS_MIN || hasLargeReads(load)) {
+        int percent = load.percentOf(recent.total());
+        if (!isFast || percent < JOINT_FLOOD_PERCENT || meanMicros(load) < BACKLOG_MICROS_MIN || hasLargeReads(load) || scans(load)) {
             return null;
         }
         // by Little's law
         double pending = recent.perSecond(load.micros()) / 1e6;
         double places = pending * (1 + (double) load.writtenBytes() / load.requests() / BYTES_PER_PLACE);
-        if (places < (neighbours(row).requests() > 0 ? BACKLOG : BACKLOG_ALONE)) {
+        if (places < (percent >= FLOOD_PERCENT && neighbours(row).requests() > 0 ? BACKLOG : BACKLOG_ALONE)) {
             return null;
         }
         boolean writes = 2 * load.writes() > load.requests();
@@ -106,11 +114,27 @@ final class ClientRules {
         return reads >= LARGE_RESPONSES_MIN && bytesPerSecond >= LARGE_RESPONSE_BYTES && load.readBytes() / reads >= largeBytes;
     }
 
-    private @Nullable ClientFinding largeReads(ClientLoad row) {
+    private boolean scans(Load load) {
+        return load.requests() >= LARGE_RESPONSES_MIN && recent.perSecond(load.scannedKeys()) >= SCANNED_KEYS_PER_SECOND
+                && load.scannedKeys() <= SCANNED_KEYS_PER_MICRO_MAX * load.micros();
+    }
+
+    private @Nullable ClientFinding heavyReads(ClientLoad row) {
+        return hasLargeReads(row.load()) ? largeReads(row) : scans(row.load()) ? costlyScans(row) : null;
+    }
+
+    private ClientFinding costlyScans(ClientLoad row) {
         Load load = row.load();
-        if (!hasLargeReads(load)) {
-            return null;
-        }
+        return finding(CauseCode.HEAVY_READS, row, row.prefix(),
+                " makes the store sort or filter " + rate(load.scannedKeys()) + " keys per second" + at(" of ", row.prefix()) + ", "
+                        + share(load),
+                "make that client read in the order of the keys and without a filter, or watch instead of reading again; until then, "
+                        + "limit it: " + limit(row.client(), "--rate " + lowerRate(load)),
+                "in the last " + period() + ": " + load.requests() + " requests; each such range visits all its keys, whatever its limit");
+    }
+
+    private ClientFinding largeReads(ClientLoad row) {
+        Load load = row.load();
         long reads = load.requests() - load.writes() - load.errors();
         return finding(CauseCode.HEAVY_READS, row, row.prefix(),
                 " reads " + ByteSizes.rounded(Math.round(recent.perSecond(load.readBytes()))) + " per second" + at(" from ", row.prefix())
@@ -147,7 +171,7 @@ final class ClientRules {
                 .filter(row -> unused >= LEAKED_MIN && row.load().leases() >= LEAKED_MIN / 4)
                 .map(row -> finding(CauseCode.LEASE_LEAK, row, null,
                         " was granted " + row.load().leases() + " leases, " + 100 * row.load().leases() / hour.total().leases()
-                                + " % of all, and at least " + unused + " leases have no key",
+                                + " % of all, and " + unused + " leases have no key",
                         "make that client reuse or revoke its leases; until then, limit it: " + limit(row.client(), "--rate 10"),
                         "the grants are those of the last " + Phrases.time(hour.coveredMillis())));
     }
@@ -187,7 +211,7 @@ final class ClientRules {
                                     + row.load().requests()
                                     + " requests"
                                     + at(" on ", row.prefix()) + " failed; it has " + share(row.load()),
-                            "nothing, if that is intended; 'raftctl limit list' shows the limits",
+                            "nothing, if that is intended; 'raftctl limit list' shows the limits, and a rate applies to each member",
                             "these are the requests of the last " + period());
         }).toList();
     }

@@ -103,7 +103,7 @@ final class SpaceTrouble {
                 List.of("the store " + uses(trend) + "; old versions take " + ByteSizes.rounded(trend.oldBytes())));
         trend.largest().forEach(row -> evidence.add(takes(row)));
         return new ClientFinding(full == null ? CauseCode.STORE_FILLING : CauseCode.STORE_FULL, client, prefix, String.join("; ", parts),
-                next(trend, blamed), evidence);
+                next(trend, blamed, client), evidence);
     }
 
     private static @Nullable PrefixSpace fastest(SpaceTrend trend) {
@@ -133,15 +133,18 @@ final class SpaceTrouble {
                 + (row.oldBytes() > row.liveBytes() ? " and their old versions" : "");
     }
 
-    private static String next(SpaceTrend trend, @Nullable PrefixSpace blamed) {
+    private static String next(SpaceTrend trend, @Nullable PrefixSpace blamed, @Nullable ClientId writer) {
         long liveBytes = blamed == null ? trend.capacity().quota().usedBytes() - trend.oldBytes() : blamed.liveBytes();
         String word = blamed == null ? "" : " " + ClientFinding.word(blamed.prefix(), "PREFIX");
         String step;
-        if (trend.oldBytes() > liveBytes) {
+        boolean compacts = trend.oldBytes() > liveBytes;
+        if (compacts) {
             step = "discard the old versions, which frees " + ByteSizes.rounded(trend.oldBytes()) + ": 'raftctl compact " + trend.revision()
                     + "' (lists in progress and lagging watches must then start again); 'raftctl du" + word + "' shows where they are";
         } else if (blamed == null) {
-            step = "delete keys that are not needed ('raftctl du' shows the largest prefixes)";
+            step = "delete keys that are not needed ('raftctl du' shows the largest prefixes)" + (writer == null
+                    ? ""
+                    : ", and cap what that client adds with 'raftctl limit set " + ClientFinding.selector(writer) + " --bytes SIZE'");
         } else {
             // Kubernetes runs finalizers and deletes dependent objects only if a deletion passes its API server
             step = (KubernetesKey.of(blamed.prefix()) == null ? "delete keys under that prefix" : "delete those objects with kubectl")
@@ -153,7 +156,9 @@ final class SpaceTrouble {
             case Capacity.INDEX -> "set a larger heap on all members, and raise --index-limit if it is set";
             case Capacity.DISK -> "free space on the members' disks ('raftctl status' shows the fullest)";
             default -> "raise --quota on all members";
-        } + (full != null && full.next().contains("alarm disarm") ? "; then compact, and clear the alarm: etcdctl alarm disarm" : "");
+        } + (full != null && full.next().contains("alarm disarm")
+                ? "; then " + (compacts ? "" : "compact, and ") + "clear the alarm: etcdctl alarm disarm"
+                : "");
     }
 
     /// The client that wrote the most under a prefix. Without a prefix, the client that wrote most of all bytes.

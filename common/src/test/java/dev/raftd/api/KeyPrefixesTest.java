@@ -15,6 +15,12 @@ final class KeyPrefixesTest {
         assertThat(KeyPrefixes.of(Bytes.utf8(key))).isEqualTo(Bytes.utf8(prefix));
     }
 
+    @ParameterizedTest
+    @CsvSource({"job:17:, job:18:, job:", "sess_a, sess_b, sess_", "/a/b/, /a/b/, /a/b/", "/a/, /a/b/, /a/", "a/, b/, ''"})
+    void prefixesShareWholeParts(String one, String other, String shared) {
+        assertThat(KeyPrefixes.shared(Bytes.utf8(one), Bytes.utf8(other))).isEqualTo(Bytes.utf8(shared));
+    }
+
     @Test
     void prefixOfALongKeyIsShort() {
         assertThat(KeyPrefixes.of(Bytes.utf8("k".repeat(100_000) + "/x")).size()).isEqualTo(KeyPrefixes.SIZE_MAX);

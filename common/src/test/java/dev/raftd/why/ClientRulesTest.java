@@ -72,6 +72,24 @@ final class ClientRulesTest {
     }
 
     @Test
+    void clientsThatFloodTogetherAreBothNamedButTwoBusyOnesAreNot() {
+        ClientId second = new ClientId("10.0.0.8", "");
+        Load flood = writes(75_000, 256, 100);
+        assertThat(problems(workload(suspect(flood), new ClientLoad(second, flood, 0, PREFIX, null, null), NEIGHBOUR)))
+                .extracting(ClientFinding::client).containsExactlyInAnyOrder(SUSPECT, second);
+        Load busy = writes(75_000, 256, 9);
+        assertThat(problems(workload(suspect(busy), new ClientLoad(second, busy, 0, PREFIX, null, null), NEIGHBOUR))).isEmpty();
+    }
+
+    @Test
+    void sortedRangesWithSmallResponsesAreHeavyIfTheyTakeTime() {
+        Load scanned = new Load(Load.NONE.calls(), 0, 0, 0, 0, 100_000_000);
+        assertThat(only(CauseCode.HEAVY_READS, workload(suspect(reads(1_000, 100, 600).plus(scanned)), NEIGHBOUR)).sentence())
+                .contains("10000000 keys per second of \"/registry/events/web/\"").endsWith("100 % of the load");
+        assertThat(problems(workload(suspect(reads(1_000, 100, 1).plus(scanned)), NEIGHBOUR))).as("ended early by a limit").isEmpty();
+    }
+
+    @Test
     void floodOfFewLargeWritesIsFound() {
         only(CauseCode.WRITE_FLOOD, workload(suspect(writes(600, 500_000, 100)), NEIGHBOUR));
     }

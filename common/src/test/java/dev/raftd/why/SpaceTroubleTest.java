@@ -98,6 +98,22 @@ final class SpaceTroubleTest {
     }
 
     @Test
+    void adviceToCompactIsGivenOnce() {
+        usedMib = 7_900;
+        oldMib = 5_000;
+        full = new Alarm("store_full", "the NOSPACE alarm is active", "etcdctl alarm disarm");
+        assertThat(only(CauseCode.STORE_FULL).next()).contains("raftctl compact").endsWith("; then clear the alarm: etcdctl alarm disarm");
+    }
+
+    @Test
+    void withoutAPrefixTheAdviceLimitsTheClient() {
+        usedMib = 7_900;
+        mayRead = false;
+        assertThat(SpaceTrouble.findings(List.of(member(client(WRITER, "a", 2_000, 0)))).getFirst().next())
+                .contains("'raftctl limit set --client 10.0.0.7 --agent loader --bytes SIZE'");
+    }
+
+    @Test
     void anAlarmThatWasNotClearedBlamesNoPrefix() {
         usedMib = 100;
         full = FULL;

@@ -374,7 +374,7 @@ public final class Raftd {
         Runnable save = new RepeatedTask("saving the history", historyFiles::saveDue);
         checks.scheduleWithFixedDelay(new RepeatedTask("the incident check", () -> {
             sample(inspector);
-            inspector.sampleClients(workload.own(), WorkloadGate::withoutKeys);
+            inspector.sampleClients(workload.sample(), WorkloadGate::withoutKeys);
             saves.execute(save);
         }), 1, 1, TimeUnit.SECONDS);
     }

@@ -64,9 +64,19 @@ final class CountedPeriod {
         return key.size() <= KeyPrefixes.SIZE_MAX ? key : Bytes.of(Arrays.copyOf(key.array(), KeyPrefixes.SIZE_MAX));
     }
 
+    /// For a client that spreads its load over many prefixes, such as `job:17:` and `job:18:`, the part that they share.
+    private static @Nullable Bytes mainPrefix(HeavyHitters<Bytes, Boolean> prefixes) {
+        Bytes heaviest = prefixes.heaviest();
+        if (heaviest == null || prefixes.hasClearHeaviest()) {
+            return heaviest;
+        }
+        Bytes shared = prefixes.rows().stream().map(row -> row.key).reduce(heaviest, KeyPrefixes::shared);
+        return shared.isEmpty() ? null : shared;
+    }
+
     ClientsResponse report(long member, long coveredMillis) {
         return new ClientsResponse(List.of(member), List.of(), coveredMillis, total, 0, Math.max(clients.error(), prefixes.error()),
-                clients.rows().stream().map(row -> new ClientLoad(row.key, row.value.load, 0, row.value.partners.heaviest(),
+                clients.rows().stream().map(row -> new ClientLoad(row.key, row.value.load, 0, mainPrefix(row.value.partners),
                         row.value.lastError == null ? null : row.value.lastError.toString(), null)).toList(),
                 prefixes.rows().stream().map(row -> new PrefixLoad(row.key, row.value.load, row.value.mainPartner())).toList(),
                 contended.rows().stream().map(

@@ -69,6 +69,11 @@ final class HeavyHitters<K, V> {
         return rows.isEmpty() ? null : rows().getFirst().key;
     }
 
+    /// Whether the heaviest key stands out from the evicted ones, so that it is not an arbitrary one of many.
+    boolean hasClearHeaviest() {
+        return rows.isEmpty() || rows().getFirst().count >= 2 * error;
+    }
+
     /// The most weight that a key can have had before its row was created, or without having a row.
     long error() {
         return error;

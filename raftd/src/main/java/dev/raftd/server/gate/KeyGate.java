@@ -203,6 +203,9 @@ public final class KeyGate {
         }
         LargeResult large = view.open(deferred);
         call.compared(large == null || large.succeeded());
+        if (large != null) {
+            call.scanned(view.keysToScan(large.succeeded() ? deferred.write().operations() : deferred.write().otherwise()));
+        }
         if (deferred.revision() > deferred.before()) {
             call.changed(deferred.revision());
         }

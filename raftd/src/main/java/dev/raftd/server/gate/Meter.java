@@ -79,6 +79,7 @@ final class Meter {
         private final long writtenBytes;
         private final long startNanos = System.nanoTime();
         private long readBytes;
+        private long scannedKeys;
         private int failedCompares;
         private int watches;
         private int leases;
@@ -139,6 +140,10 @@ final class Meter {
 
         void changed(long revision) {
             authors.add(revision, System.currentTimeMillis(), client);
+        }
+
+        void scanned(long keys) {
+            scannedKeys = keys;
         }
 
         void compared(boolean succeeded) {
@@ -205,7 +210,7 @@ final class Meter {
                 share.smallRequest(connection, nowNanos);
             }
             Load.Calls calls = new Load.Calls(1, writes, (nowNanos - startNanos) / 1_000, error == null ? 0 : 1, failedCompares);
-            accounts.add(client, key, new Load(calls, writtenBytes, readBytes, watches, leases), error);
+            accounts.add(client, key, new Load(calls, writtenBytes, readBytes, watches, leases, scannedKeys), error);
         }
     }
 }

@@ -28,6 +28,7 @@ public final class WorkloadGate {
     private final Budget watchMemory;
     private final Executor pool;
     private final SpaceTracker tracker;
+    private final UnusedLeases unusedLeases = new UnusedLeases();
 
     WorkloadGate(Guard guard, Accounts accounts, RecentAuthors authors, Budget watchMemory, Executor pool, SpaceTracker tracker) {
         this.guard = guard;
@@ -68,14 +69,17 @@ public final class WorkloadGate {
         }));
     }
 
-    /// The evidence for the causes that concern clients, with all keys. Only for the member's own use.
-    public Workload own() {
-        long leasesWithoutKeys;
+    /// The evidence for the causes that concern clients, with all keys. Only for the member's own use: one thread calls it every second.
+    public Workload sample() {
         try (StoreView view = guard.store()) {
-            leasesWithoutKeys = Math.max(0, guard.leaseCount() - view.usage().keys());
+            unusedLeases.update(view, guard.leaseCount());
         }
+        return own();
+    }
+
+    private Workload own() {
         return new Workload(accounts.report(Accounts.Window.RECENT), accounts.report(Accounts.Window.HOUR),
-                (int) (100 * watchMemory.used() / watchMemory.max()), leasesWithoutKeys, tracker.trend());
+                (int) (100 * watchMemory.used() / watchMemory.max()), unusedLeases.count(), tracker.trend());
     }
 
     public static Workload withoutKeys(Workload workload) {

@@ -50,6 +50,10 @@ public final class KeyValueScan {
         return !query.order().equals(RangeQuery.RangeOrder.BY_KEY) && !query.keys().isSingle();
     }
 
+    static boolean isSortedOrFiltered(RangeQuery query) {
+        return query.detail() != RangeQuery.Detail.COUNT_ONLY && (isSorted(query) || !query.filter().equals(RangeQuery.Filter.NONE));
+    }
+
     private static long limit(RangeQuery query) {
         return query.limit() == 0 ? Long.MAX_VALUE : query.limit();
     }

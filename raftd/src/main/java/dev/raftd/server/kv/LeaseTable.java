@@ -52,6 +52,19 @@ final class LeaseTable {
         return count[0];
     }
 
+    static long countWithKeys(View view) {
+        long[] count = {0};
+        // no lease has the id 0
+        long[] previous = {0};
+        view.rows(SystemTable.LEASE_KEYS, Bytes.EMPTY, row -> {
+            long lease = ByteBuffer.wrap(row.id().array()).getLong();
+            count[0] += lease == previous[0] ? 0 : 1;
+            previous[0] = lease;
+            return true;
+        });
+        return count[0];
+    }
+
     private static Lease lease(long id, Bytes row) {
         ByteBuffer fields = ByteBuffer.wrap(row.array());
         return new Lease(id, fields.getLong(), fields.getLong());

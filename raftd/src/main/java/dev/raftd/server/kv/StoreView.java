@@ -205,6 +205,17 @@ public final class StoreView implements AutoCloseable {
         return isCompacted ? null : new LargeResult(view, deferred);
     }
 
+    /// The number of current keys in those ranges of the operations that are sorted or filtered. Does not visit the keys.
+    public long keysToScan(List<Operation> operations) {
+        long keys = 0;
+        for (Operation operation : operations) {
+            if (operation instanceof RangeQuery query && KeyValueScan.isSortedOrFiltered(query)) {
+                keys += view.count(query.keys().from(), query.keys().to(), View.NEWEST);
+            }
+        }
+        return keys;
+    }
+
     /// Copies the whole result of a transaction whose ranges were not read yet.
     public WriteResult read(WriteResult.DeferredRead deferred) {
         LargeResult result = open(deferred);
@@ -239,6 +250,11 @@ public final class StoreView implements AutoCloseable {
     /// All leases, sorted by unsigned id.
     public List<Lease> leases() {
         return LeaseTable.all(view);
+    }
+
+    /// Reads all keys that are attached to leases.
+    public long leasesWithKeys() {
+        return LeaseTable.countWithKeys(view);
     }
 
     public LeaseCheckpoints leaseCheckpoints() {

@@ -46,8 +46,10 @@ final class StoreUpkeep {
 
     void reportFullStore(StoreState store) {
         if (store.spaceAlarm()) {
+            boolean hasSpace = 2 * store.usage().bytes() < store.quotaBytes();
             parts.instruments().alarms().raise(new Alarm(STORE_FULL, "the NOSPACE alarm is active, so puts are rejected",
-                    "delete keys and compact, or raise the quota; then clear the alarm: etcdctl alarm disarm"));
+                    (hasSpace ? "less than half of the quota is used, so" : "delete keys and compact, or raise the quota; then")
+                            + " clear the alarm: etcdctl alarm disarm"));
         } else if (store.isIndexFull(indexBytesMax(store))) {
             parts.instruments().alarms().raise(new Alarm(STORE_FULL, "the index of the store has " + store.usage().indexBytes()
                     + " bytes, which is too close to its limit in the heap of " + indexBytesMax(store) + ", so puts are rejected",

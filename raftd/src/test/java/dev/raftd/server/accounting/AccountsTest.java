@@ -70,6 +70,14 @@ final class AccountsTest {
     }
 
     @Test
+    void clientWithCountlessPrefixesGetsTheirCommonPart() {
+        for (int i = 0; i < 1_000; i++) {
+            accounts.add(APP, Bytes.utf8("job:" + i + ":result"), PUT, null);
+        }
+        assertThat(accounts.report(Window.RECENT).clients().getFirst().prefix()).isEqualTo(Bytes.utf8("job:"));
+    }
+
+    @Test
     void millionClientsAndKeysKeepTheRowsFewAndTheErrorKnown() {
         Random random = new Random(1);
         Map<ClientId, Long> weights = new HashMap<>();

@@ -9,6 +9,8 @@ import dev.raftd.api.ClientId;
 import dev.raftd.api.ClientsResponse.ClientLoad;
 import dev.raftd.api.ClientsResponse;
 import java.io.IOException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -59,6 +61,20 @@ final class ClientsRouteTest extends UsersServerTest {
         assertThat(as(root, "PUT /v1/kv/app/big", "{'value':'" + "v".repeat(300_000) + "'}").status()).isEqualTo(200);
         assertThat(send(alice, AGENT, "GET /v1/kv?prefix=app/", "").status()).isEqualTo(200);
         assertThat(row(ALICE).load().readBytes()).isBetween(300_000L, 301_000L);
+    }
+
+    @Test
+    void sortedRangeIsCountedWithAllItsKeys() throws IOException {
+        for (int batch = 0; batch < 12; batch++) {
+            String puts = IntStream.range(100 * batch, 100 * batch + 100).mapToObj(i -> "{'put':'app/n" + i + "','value':''}")
+                    .collect(Collectors.joining(","));
+            assertThat(as(root, "POST /v1/txn", "{'then':[" + puts + "]}").status()).isEqualTo(200);
+        }
+        String range = "{'key':'" + base64("app/n") + "','range_end':'" + base64("app/o") + "','limit':1";
+        assertThat(send(alice, AGENT, "POST /v3/kv/range", range + "}").status()).isEqualTo(200);
+        assertThat(row(ALICE).load().scannedKeys()).isZero();
+        assertThat(send(alice, AGENT, "POST /v3/kv/range", range + ",'sort_target':'MOD','sort_order':'DESCEND'}").status()).isEqualTo(200);
+        assertThat(row(ALICE).load().scannedKeys()).isEqualTo(1_200);
     }
 
     @Test

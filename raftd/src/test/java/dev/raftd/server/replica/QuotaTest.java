@@ -154,6 +154,15 @@ class QuotaTest {
         cluster.until("no alarm", () -> !hasAlarm());
     }
 
+    @Test
+    void anAlarmOnAStoreWithSpaceOnlyNeedsClearing() {
+        start(ReplicaConfig.FullStore.ALARM);
+        ok(command(new Command.SetAlarm(new StoreAlarm(1, StoreAlarm.AlarmCause.NO_SPACE), true)));
+        cluster.until("the alarm", () -> !cluster.replica(1).instruments().alarms().list().isEmpty());
+        assertThat(cluster.replica(1).instruments().alarms().list().getFirst().next())
+                .isEqualTo("less than half of the quota is used, so clear the alarm: etcdctl alarm disarm");
+    }
+
     /// The put is rejected because of the alarm, and answered when the alarm is no longer active.
     @Test
     void aPutBeforeTheDisarmDoesNotRaiseTheAlarmAgain() {

@@ -12,9 +12,10 @@ const ROWS_MAX = 20;
 const WINDOWS = ['minute', 'hour'];
 /** As in Load.java. */
 const BYTES_PER_REQUEST = 4096;
+const BYTES_PER_SCANNED_KEY = 16;
 
-function weight({requests, writtenBytes, readBytes}) {
-    return requests * BYTES_PER_REQUEST + writtenBytes + readBytes;
+function weight({requests, writtenBytes, readBytes, scannedKeys = 0}) {
+    return requests * BYTES_PER_REQUEST + writtenBytes + readBytes + scannedKeys * BYTES_PER_SCANNED_KEY;
 }
 
 export class Clients {
