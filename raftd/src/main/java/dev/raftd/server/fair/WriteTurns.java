@@ -18,8 +18,11 @@ public final class WriteTurns {
     static final int LIGHT_WRITES_MAX = 4;
     /// A connection is also light if another has this many times as many writes pending.
     private static final int LIGHT_DIVISOR = 16;
-    /// How long a light connection is expected to write again.
+    /// Another light write is expected within a multiple of the last interval between two of them, up to this time.
     static final long PROTECTION_NANOS = 5_000_000_000L;
+    /// Also applies after a lone write.
+    static final long PROTECTION_NANOS_MIN = 500_000_000L;
+    private static final int PROTECTED_INTERVALS = 3;
     /// After this time, or above this number, held writes go to the replica, whose own limits and deadlines then apply.
     static final long HELD_NANOS_MAX = 1_000_000_000L;
     public static final int HELD_MAX = 10_000;
@@ -84,12 +87,14 @@ public final class WriteTurns {
     private int held;
     private long protectedUntilNanos;
     private long lightConnection;
+    private long lightWriteNanos;
     private long otherProtectedUntilNanos;
 
     public WriteTurns(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         protectedUntilNanos = nanoTime.getAsLong();
         otherProtectedUntilNanos = protectedUntilNanos;
+        lightWriteNanos = protectedUntilNanos - PROTECTION_NANOS;
         window = new WriteWindow(protectedUntilNanos);
     }
 
@@ -195,7 +200,12 @@ public final class WriteTurns {
             lightConnection = connection;
             otherProtectedUntilNanos = protectedUntilNanos;
         }
-        protectedUntilNanos = nowNanos + PROTECTION_NANOS;
+        long intervalNanos = nowNanos - lightWriteNanos;
+        lightWriteNanos = nowNanos;
+        long nanos = intervalNanos >= PROTECTION_NANOS
+                ? PROTECTION_NANOS_MIN
+                : Math.clamp(PROTECTED_INTERVALS * intervalNanos, PROTECTION_NANOS_MIN, PROTECTION_NANOS);
+        protectedUntilNanos = nowNanos + Math.max(nanos, protectedUntilNanos - nowNanos);
     }
 
     /// Releases the writes that have waited too long. Must be called at regular intervals.

@@ -91,6 +91,8 @@ final class WriteTurnsTest {
     @Test
     void windowGrowsWhereMoreWritesCostNoTimeAndShrinksWhereTheyDo() {
         writeAlone(NEIGHBOUR, 30 * MILLI);
+        nowNanos += 2_000 * MILLI;
+        writeAlone(NEIGHBOUR, 30 * MILLI);
         submit(FLOOD, 9_000, 100);
         IntStream.range(0, 20).forEach(_ -> commit(35 * MILLI));
         assertThat(log).hasSizeGreaterThan(300);
@@ -121,6 +123,25 @@ final class WriteTurnsTest {
         nowNanos += WriteTurns.PROTECTION_NANOS;
         submit(FLOOD, 500, 100);
         assertThat(log).hasSize(500);
+    }
+
+    @Test
+    void loneWriteSlowsABacklogOnlyBriefly() {
+        writeAlone(NEIGHBOUR, MILLI);
+        nowNanos += WriteTurns.PROTECTION_NANOS_MIN;
+        submit(FLOOD, 500, 100);
+        assertThat(log).hasSize(500);
+    }
+
+    @Test
+    void rareWritesOnNewConnectionsAreProtectedFromTheSecondOn() {
+        writeAlone(NEIGHBOUR, MILLI);
+        nowNanos += 3_000 * MILLI;
+        writeAlone(NEIGHBOUR + 1, MILLI);
+        writeAlone(NEIGHBOUR + 2, MILLI);
+        nowNanos += 3_000 * MILLI;
+        submit(FLOOD, 500, 100);
+        assertThat(log).hasSize(WriteWindow.PLACES_MIN);
     }
 
     @Test
