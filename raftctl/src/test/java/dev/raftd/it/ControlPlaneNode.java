@@ -65,7 +65,7 @@ final class ControlPlaneNode implements AutoCloseable {
         }
         List<String> command = new ArrayList<>(lines.stream().dropWhile(line -> !line.equals("- command:")).skip(1)
                 .takeWhile(line -> line.startsWith("- ")).map(line -> line.substring(2)).toList());
-        if (lines.contains("image: raftd:0.3.0")) {
+        if (lines.contains("image: raftd:0.4.0")) {
             command.addFirst(Dist.command("raftd").getFirst());
         }
         processes.put(pod, new ProcessBuilder(command).redirectErrorStream(true)

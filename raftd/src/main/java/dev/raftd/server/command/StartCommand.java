@@ -118,7 +118,7 @@ final class StartCommand implements Callable<Integer> {
 
     @Option(names = "--max-format-level", paramLabel = "N", description = {
             "Keep the cluster from rising above this format level, so that members can still be rolled back (default: ${DEFAULT-VALUE}).",
-            "Release cf918151 needs level 2."})
+            "Release 0.1.0 needs level 2."})
     private int maxFormatLevel = FormatLevel.NEWEST;
 
     @Option(names = "--max-connections", paramLabel = "N", description = {
