@@ -21,6 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Compares the public classes with those of the releases. `common/README.md` explains the accepted contradictions.
 class LibraryCompatibilityTest {
@@ -51,23 +53,24 @@ class LibraryCompatibilityTest {
     @TempDir
     Path dir;
 
-    @Test
-    void nothingOfCf918151IsBroken() {
-        assertThat(breaks("cf918151")).isEmpty();
+    @ParameterizedTest
+    @ValueSource(strings = {"cf918151", "c64250f6"})
+    void nothingOfALaterReleaseIsBroken(String commit) {
+        assertThat(breaks(commit, Set.of())).isEmpty();
     }
 
     @Test
     void onlyTheListedContradictionsBreak77fb2349() {
         Set<String> accepted = Stream.of(NOW_INTERFACES, CONTRADICTING_METHODS, HARMLESS).flatMap(names -> names.stream())
                 .collect(Collectors.toSet());
-        List<Break> breaks = breaks("77fb2349");
+        List<Break> breaks = breaks("77fb2349", NOW_INTERFACES);
         assertThat(breaks).filteredOn(b -> !accepted.contains(b.where())).isEmpty();
         assertThat(breaks).extracting(Break::change).doesNotContain(JApiCompatibilityChangeType.CLASS_REMOVED,
                 JApiCompatibilityChangeType.METHOD_REMOVED, JApiCompatibilityChangeType.FIELD_REMOVED);
         assertThat(breaks).extracting(Break::where).as("the lists contain nothing needless").containsAll(accepted);
     }
 
-    private List<Break> breaks(String commit) {
+    private List<Break> breaks(String commit, Set<String> nowInterfaces) {
         JApiCmpArchive release = new JApiCmpArchive(Libraries.release(commit).toFile(), commit);
         Path jar = dir.resolve("common.jar");
         assertThat(ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, "cf", jar.toString(), "-C",
@@ -79,10 +82,10 @@ class LibraryCompatibilityTest {
         List<JApiClass> released = new JarArchiveComparator(options).compare(release, new JApiCmpArchive(jar.toFile(), "current")).stream()
                 .filter(type -> type.getChangeStatus() != JApiChangeStatus.NEW && isVisible(type)).toList();
         assertThat(released).hasSizeGreaterThan(200);
-        return released.stream().flatMap(LibraryCompatibilityTest::breaksOfClass).toList();
+        return released.stream().flatMap(type -> breaksOfClass(type, nowInterfaces)).toList();
     }
 
-    private static Stream<Break> breaksOfClass(JApiClass type) {
+    private static Stream<Break> breaksOfClass(JApiClass type, Set<String> nowInterfaces) {
         String name = type.getFullyQualifiedName().substring("dev.raftd.".length());
         // One entry stands for all changes of a type that became abstract.
         boolean isNowAbstract = changes(name, type).anyMatch(b -> b.change() == JApiCompatibilityChangeType.CLASS_NOW_ABSTRACT);
@@ -92,14 +95,14 @@ class LibraryCompatibilityTest {
                         .flatMap(c -> changes(isNowAbstract ? name : name + ".new", c)),
                 type.getFields().stream().filter(LibraryCompatibilityTest::isVisible).flatMap(f -> changes(name + "." + f.getName(), f)),
                 type.getMethods().stream().filter(LibraryCompatibilityTest::isVisible)
-                        .flatMap(m -> breaksOfMethod(isNowAbstract ? name : name + "." + m.getName(), m)))
+                        .flatMap(m -> breaksOfMethod(isNowAbstract ? name : name + "." + m.getName(), m, nowInterfaces)))
                 .flatMap(breaks -> breaks);
     }
 
-    private static Stream<Break> breaksOfMethod(String where, JApiMethod method) {
+    private static Stream<Break> breaksOfMethod(String where, JApiMethod method, Set<String> nowInterfaces) {
         String signature = method.getOldMethod().map(m -> Objects.requireNonNullElse(m.getGenericSignature(), m.getSignature())).orElse("");
         String result = signature.substring(signature.indexOf(')') + 1).replace('/', '.');
-        boolean returnsInterface = NOW_INTERFACES.stream().anyMatch(name -> result.contains("dev.raftd." + name + ";"));
+        boolean returnsInterface = nowInterfaces.stream().anyMatch(name -> result.contains("dev.raftd." + name + ";"));
         return Stream.concat(Stream.of(method, method.getReturnType()), method.getParameters().stream())
                 .flatMap(part -> changes(where, part))
                 .filter(b -> !(returnsInterface && b.change().name().startsWith("METHOD_RETURN_TYPE")));

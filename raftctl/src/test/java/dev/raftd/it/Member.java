@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ public final class Member implements AutoCloseable {
     private final List<String> command;
     private final Map<String, String> environment;
     private @Nullable Process process;
+    private @Nullable String authorization;
     private long earlierOutput;
     private Duration requestTimeout = Duration.ofSeconds(Dist.WAIT_SECONDS);
 
@@ -81,6 +83,11 @@ public final class Member implements AutoCloseable {
     /// For tests that send requests to a paused or unreachable member.
     public void requestTimeout(Duration timeout) {
         requestTimeout = timeout;
+    }
+
+    /// Sends the following requests as this user.
+    void logIn(String user, String password) {
+        authorization = "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
     }
 
     public int clientPort() {
@@ -229,7 +236,8 @@ public final class Member implements AutoCloseable {
     }
 
     private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create(clientUrl + path)).timeout(requestTimeout);
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(clientUrl + path)).timeout(requestTimeout);
+        return authorization == null ? request : request.header("Authorization", authorization);
     }
 
     private static HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {

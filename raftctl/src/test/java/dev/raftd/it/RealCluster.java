@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 
 /// Several `raftd` processes on one machine.
 public final class RealCluster implements AutoCloseable {
+    /// The options of [#steady].
+    public static final List<String> STEADY = List.of("--election", "4s", "--request-timeout", "60s");
     private static final Duration TIMEOUT = Duration.ofSeconds(180);
 
     final List<Member> members = new ArrayList<>();
@@ -61,8 +63,7 @@ public final class RealCluster implements AutoCloseable {
     /// A cluster for tests that expect one leader throughout, and an answer to every request. Its timeouts outlast the stalls of a busy
     /// machine.
     public static RealCluster steady(Path dir, int size, String... options) throws IOException {
-        return new RealCluster(dir, size,
-                Stream.concat(Stream.of("--election", "4s", "--request-timeout", "60s"), Stream.of(options)).toArray(String[]::new));
+        return new RealCluster(dir, size, Stream.concat(STEADY.stream(), Stream.of(options)).toArray(String[]::new));
     }
 
     /// Two members are enough to elect a leader, so the third may still be starting.

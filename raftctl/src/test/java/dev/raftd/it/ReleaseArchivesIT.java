@@ -16,57 +16,21 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The programs open what each release wrote. Clusters use the ports of their archive, because the peer URLs are part of the data.
+/// The programs open what the releases before 0.3.0 wrote, and samples of each format level.
 @Tag("full")
-final class ReleaseArchivesIT {
-    private static final Path ARCHIVES = Path.of(System.getProperty("top.dir"), "raftd/src/test/resources/releases");
-
-    private final List<Member> members = new ArrayList<>();
-    @TempDir
-    private Path dir;
-
-    @AfterEach
-    void stopMembers() {
-        members.forEach(Member::close);
-    }
-
-    private Path unpack(String archive) throws IOException {
-        Path target = dir.resolve(archive);
-        try (FileSystem zip = FileSystems.newFileSystem(ARCHIVES.resolve(archive + ".zip"));
-                Stream<Path> files = Files.walk(zip.getPath(""))) {
-            for (Path file : files.toList()) {
-                Files.copy(file, target.resolve(file.toString()));
-            }
-        }
-        return target;
-    }
-
-    private void start(long id, Path data, int clientPort, int peerPort) throws IOException {
-        Member member = new Member(id, "http://127.0.0.1:" + clientPort, dir.resolve(clientPort + ".log"),
-                Dist.command("raftd", "start", "--id", Long.toString(id), "--data-dir", data.toString(), "--listen-client",
-                        "http://127.0.0.1:" + clientPort, "--listen-peer", "http://127.0.0.1:" + peerPort, "--segment-size", "64KiB",
-                        "--reserve-size", "0B", "--auto-compaction-retention", "0", "--hash-check", "200ms"),
-                Map.of());
-        members.add(member);
-        member.start();
-    }
-
+@Tag("gate")
+final class ReleaseArchivesIT extends ArchivedMembers {
     /// Starts the members, and waits until each has compared its store with the others' under a leader.
     private void startCluster(Path data, int basePort, int size) throws IOException, InterruptedException {
         for (int id = 1; id <= size; id++) {
@@ -93,28 +57,10 @@ final class ReleaseArchivesIT {
         return Member.JSON.readerFor(KeyValue.class).<KeyValue>readValues(data.resolve("expected.jsonl").toFile()).readAll();
     }
 
-    private static String run(String program, String... args) throws IOException, InterruptedException {
-        Dist.Result result = Dist.run(program, args);
-        assertThat(result.status()).as(result.out() + result.err()).isZero();
-        return result.out();
-    }
-
     private List<KeyValue> keysAfter(String... command) throws IOException, InterruptedException {
         try (Member member = createCluster(command)) {
             return keys(read(member));
         }
-    }
-
-    /// Creates a cluster with a command of `raftd`, and starts its member.
-    private Member createCluster(String... command) throws IOException, InterruptedException {
-        List<Integer> ports = Dist.freePorts(2);
-        Path data = dir.resolve("new-" + ports.getFirst());
-        List<String> args = new ArrayList<>(List.of(command));
-        args.addAll(List.of("--id", "9", "--data-dir", data.toString(), "--peer-url", "http://127.0.0.1:" + ports.getLast()));
-        run("raftd", args.toArray(String[]::new));
-        start(9, data, ports.getFirst(), ports.getLast());
-        read(members.getLast());
-        return members.getLast();
     }
 
     @Test
@@ -201,8 +147,7 @@ final class ReleaseArchivesIT {
         }
         start(1, data, 23_410, 23_411);
         Member member = members.getFirst();
-        member.awaitStartOrExit();
-        RealCluster.await("a healthy member", () -> member.get("/health").statusCode() == 200, member::output);
+        awaitHealthy(member);
         JsonNode expected = Member.JSON.readTree(archive.resolve("expected.json").toFile());
         assertThat(expected).isNotEmpty();
         for (JsonNode call : expected) {
@@ -247,8 +192,7 @@ final class ReleaseArchivesIT {
     private static void assertLargeValues(Member member, Path archive, String expectedFile) throws IOException, InterruptedException {
         JsonNode expected = Member.JSON.readTree(archive.resolve(expectedFile).toFile());
         assertThat(expected).isNotEmpty();
-        member.awaitStartOrExit();
-        RealCluster.await("a healthy member", () -> member.get("/health").statusCode() == 200, member::output);
+        awaitHealthy(member);
         for (Map.Entry<String, JsonNode> key : expected.properties()) {
             String value = member.get("/v1/kv/" + key.getKey(), JsonNode.class).findPath("value").asText();
             assertThat(value.equals((key.getKey() + ";").repeat(key.getValue().asInt()))).as(key.getKey()).isTrue();

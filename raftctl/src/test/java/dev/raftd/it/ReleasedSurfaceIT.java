@@ -3,6 +3,7 @@ package dev.raftd.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -18,9 +20,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A real cluster offers the routes, JSON fields, statuses and metrics of every release.
 @Tag("full")
+@Tag("soak-releases")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ReleasedSurfaceIT {
     /// Facts of 77fb2349 that cf918151 contradicts. The later release stands.
@@ -28,6 +33,9 @@ class ReleasedSurfaceIT {
             "raftctl get none exit=1", "raftctl del none exit=1", "raftctl members remove 9 exit=1", "raftctl transfer 9 exit=1");
     /// cf918151 answered these with an error, and 77fb2349 with the result that programs rely on.
     private static final Set<String> ERRORS_OF_CF918151 = Set.of("GET /v1/kv?prefix=p/&after=p/a&limit=1", "GET /v1/journey?index=9");
+    /// cf918151 answered these after the lease had ended and the store was compacted.
+    private static final List<String> LATE_IN_CF918151 = List.of("raftctl why --lease ID", "DELETE /v1/leases/ID",
+            "GET /v1/watch?prefix=p/&after=1&previous=true", "POST /v1/compact {\"revision\": 3}");
 
     /// This list is empty unless an election was contested, and its fields can only be compared then.
     private static final String REFUSALS = ".election.refusals[]";
@@ -35,13 +43,14 @@ class ReleasedSurfaceIT {
     private static RealCluster cluster;
     private static Member leader;
 
-    /// The files describe a cluster whose leader is member 3, and that has elected a leader and sampled its links.
+    /// The files describe a cluster whose leader is member 3, and that has an archive, has elected a leader and has sampled its links and load.
     @BeforeAll
     static void start(@TempDir Path dir) throws IOException {
-        cluster = RealCluster.steady(dir, 3);
+        cluster = RealCluster.steady(dir, 3, "--auto-compaction-retention", "0", "--backup-to", dir.resolve("archive").toString());
         leader = cluster.members().getLast();
         cluster.await("member 3 to lead", () -> leader.post("/v1/transfer", "{\"to\": 3}").statusCode() == 200);
         cluster.await("a sample", () -> leader.get("/v1/incidents").body().contains("roundTripMillis"));
+        cluster.await("a sample of the load", () -> leader.get("/v1/incidents").body().contains("writesPerSecond"));
     }
 
     @AfterAll
@@ -51,45 +60,65 @@ class ReleasedSurfaceIT {
 
     @Test
     @Order(1)
+    @Tag("gate")
     void requestsAndCommandsReturnWhatTheReleasesReturned() throws IOException, InterruptedException {
-        Map<String, Set<String>> earlier = Surface.observed("77fb2349");
-        Map<String, Set<String>> later = Surface.observed("cf918151");
-        assertThat(later.keySet()).containsAll(earlier.keySet());
+        Map<String, Set<String>> first = Surface.observed("77fb2349");
+        Map<String, Set<String>> second = Surface.observed("cf918151");
+        Map<String, Set<String>> latest = Surface.observed("c64250f6");
+        assertThat(latest.keySet()).containsAll(first.keySet()).containsAll(second.keySet());
+        second.keySet().removeAll(ERRORS_OF_CF918151);
         List<String> missing = new ArrayList<>();
         try (SurfaceProbe probe = new SurfaceProbe(leader)) {
-            for (Map.Entry<String, Set<String>> step : later.entrySet()) {
-                String request = step.getKey();
-                List<String> expected = new ArrayList<>(earlier.getOrDefault(request, Set.of()));
-                if (!ERRORS_OF_CF918151.contains(request)) {
-                    expected.addAll(step.getValue());
+            for (String request : latest.keySet()) {
+                Set<String> facts = probe.facts(prepare(request));
+                missing.addAll(missing(request, latest, facts));
+                missing.addAll(missing(request, first, facts));
+                if (!LATE_IN_CF918151.contains(request)) {
+                    missing.addAll(missing(request, second, facts));
                 }
-                Set<String> facts = probe.facts(prepare(request, probe));
-                expected.removeAll(facts);
-                if (facts.stream().noneMatch(fact -> fact.startsWith(REFUSALS))) {
-                    expected.removeIf(fact -> fact.startsWith(REFUSALS));
-                }
-                expected.forEach(fact -> missing.add(request + " " + fact));
+            }
+            assertThat(probe.facts("POST /v1/compact {\"revision\": 4}")).contains("status=200");
+            for (String request : LATE_IN_CF918151) {
+                missing.addAll(missing(request, second, probe.facts(request)));
             }
         }
         assertThat(missing).containsExactlyInAnyOrderElementsOf(CONTRADICTED);
     }
 
-    /// Recreates the state in which the release answered, independently of time, and returns the request to send.
-    private static String prepare(String request, SurfaceProbe probe) throws IOException, InterruptedException {
-        if (request.equals("raftctl why --lease ID")) {
-            assertThat(probe.facts("DELETE /v1/leases/ID")).contains("status=200");
-        } else if (request.startsWith("GET /v1/watch")) {
-            assertThat(probe.facts("POST /v1/compact {\"revision\": 4}")).containsAnyOf("status=200", "code=revision_compacted");
+    private static List<String> missing(String request, Map<String, Set<String>> release, Set<String> facts) {
+        List<String> expected = new ArrayList<>(release.getOrDefault(request, Set.of()));
+        expected.removeAll(facts);
+        if (facts.stream().noneMatch(fact -> fact.startsWith(REFUSALS))) {
+            expected.removeIf(fact -> fact.startsWith(REFUSALS));
         }
-        return request.replace("index=9", "index=" + leader.status().log().applied()).replace("\"ttlSeconds\": 60", "\"ttlSeconds\": 3600");
+        // On a busy machine, a warning is the right answer. WhyCheckTest has the status and the code of a healthy cluster.
+        if (request.equals("raftctl why --check") && facts.contains("exit=1")) {
+            expected.removeAll(List.of("exit=0", "code=healthy"));
+        }
+        return expected.stream().map(fact -> request + " " + fact).toList();
     }
 
-    @Test
-    void everyRouteIsServed() throws IOException, InterruptedException {
+    /// Recreates the state in which the releases answered, independently of time, and returns the request to send.
+    private static String prepare(String request) throws IOException, InterruptedException {
+        long applied = leader.status().log().applied();
+        if (request.equals("GET /v1/why")) {
+            for (String sampled : List.of("/space/growth/prefixes", "/clients/hotKeys", "/hour/hotKeys")) {
+                cluster.await(sampled, () -> !leader.get("/v1/why", JsonNode.class).at("/usage" + sampled).isEmpty());
+            }
+        } else if (request.equals("raftctl backup list")) {
+            cluster.await("the archive", () -> leader.get("/v1/status", JsonNode.class).at("/backup/index").asLong() >= applied);
+        }
+        return request.replace("index=9", "index=" + applied).replace("\"ttlSeconds\": 60", "\"ttlSeconds\": 3600");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cf918151", "c64250f6"})
+    @Tag("gate")
+    void everyRouteIsServed(String commit) throws IOException, InterruptedException {
         try (SurfaceProbe probe = new SurfaceProbe(leader)) {
             assertThat(probe.facts("GET /v1/nothing")).contains("code=not_found");
-            for (String route : Surface.section("cf918151", "routes")) {
-                String request = (route.startsWith("/") ? "GET " + route : route).replaceAll("=(I|J|N|MILLIS)\\b", "=1");
+            for (String route : Surface.section(commit, "routes").stream().flatMap(ReleasedSurfaceIT::expand).toList()) {
+                String request = (route.startsWith("/") ? "GET " + route : route).replaceAll("=(I|J|N|R|MILLIS)\\b", "=1");
                 Set<String> facts = probe.facts(request.startsWith("P") ? request + " {}" : request);
                 assertThat(facts).as(route).doesNotContain("code=not_found", "code=method_not_allowed", "code=internal");
                 if (request.contains("?")) {
@@ -97,6 +126,18 @@ class ReleasedSurfaceIT {
                 }
             }
         }
+    }
+
+    /// The files name two groups of routes only by their prefix.
+    private static Stream<String> expand(String route) {
+        String paths = switch (route) {
+            case "POST /v1/auth/..." -> "authenticate enable disable status user/add user/changepw user/get user/delete user/list "
+                    + "user/grant user/revoke role/add role/get role/delete role/list role/grant role/revoke";
+            case "POST /v1/etcd/" -> "kv/range kv/put kv/deleterange kv/txn lease/grant lease/timetolive lease/leases "
+                    + "cluster/member/list maintenance/status";
+            default -> "";
+        };
+        return Stream.of(paths.split(" ")).map(path -> route.replace("...", "") + path);
     }
 
     /// During a rolling upgrade, an operator's raftctl may be older than the members. It gives each member a second to answer.
@@ -113,9 +154,11 @@ class ReleasedSurfaceIT {
     }
 
     @Test
+    @Tag("gate")
     void devOpensTheDirectoryLayoutOf77fb2349(@TempDir Path dir) throws IOException, InterruptedException {
-        assertThat(Dist.run("raftctl", "dev", "--nodes", "1", "--data-dir", dir.toString(), "--", "put", "a", "kept").status()).isZero();
+        assertThat(Dist.run("raftctl", "dev", "--nodes", "1", "--data-dir", dir.toString(), "--", "put", "--timeout", "2m", "a", "kept")
+                .status()).isZero();
         Files.move(dir.resolve("member-1"), dir.resolve("node-1"));
-        assertThat(Dist.run("raftctl", "dev", "--data-dir", dir.toString(), "--", "get", "a").out()).contains("kept");
+        assertThat(Dist.run("raftctl", "dev", "--data-dir", dir.toString(), "--", "get", "--timeout", "2m", "a").out()).contains("kept");
     }
 }

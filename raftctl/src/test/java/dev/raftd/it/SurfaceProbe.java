@@ -1,6 +1,7 @@
 package dev.raftd.it;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.raftd.ctl.command.Session;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,10 +41,11 @@ final class SurfaceProbe implements AutoCloseable {
     private Set<String> run(String line) throws IOException, InterruptedException {
         String[] parts = line.split(" (?=\\{)", 2);
         List<String> command = Dist.command("raftctl", "-e", member.clientUrl, "-o", "json", "--timeout", "2m");
+        command.addAll(0, List.of("env", Session.SLOW_CLOCK_VARIABLE + "=1"));
         command.addAll(List.of(parts[0].split(" ")));
         Dist.Result result = Dist.run(parts.length > 1 ? parts[1] : "", command);
         Set<String> facts = new TreeSet<>(Set.of("exit=" + result.status()));
-        for (String json : (result.out() + result.err()).lines().filter(l -> l.startsWith("{")).toList()) {
+        for (String json : (result.out() + result.err()).lines().filter(l -> l.startsWith("{") || l.startsWith("[{")).toList()) {
             describe("", Member.JSON.readTree(json), facts);
         }
         return facts;
@@ -61,6 +63,11 @@ final class SurfaceProbe implements AutoCloseable {
                 // The first frame has no messages.
                 for (String event : body.lines().filter(l -> l.startsWith("data:")).limit(3).toList()) {
                     describe("", Member.JSON.readTree(event.substring("data:".length())), facts);
+                }
+            } else if (type.contains("json") && line.startsWith("GET /v1/backup")) {
+                // Lines of progress come before the result.
+                for (String json : body.lines().toList()) {
+                    describe("", Member.JSON.readTree(json), facts);
                 }
             } else if (type.contains("json")) {
                 JsonNode json = Member.JSON.readTree(body.readLine());

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Clusters with members of this build and of earlier releases.
 @Tag("full")
+@Tag("soak-releases")
 final class UpgradeIT {
     private static final int SIZE = 3;
     /// With this value, about 50 writes fill the log between two snapshots.
@@ -70,6 +71,7 @@ final class UpgradeIT {
         command.addAll(id > SIZE
                 ? List.of("--join", peerUrl(1))
                 : List.of("--peers", "1=" + peerUrl(1) + ",2=" + peerUrl(2) + ",3=" + peerUrl(3)));
+        command.addAll(RealCluster.STEADY);
         command.addAll(options);
         Member member = new Member(id, clientUrl, dir.resolve("m" + id + ".log"), command, Map.of());
         members.put(id, member);
@@ -159,6 +161,47 @@ final class UpgradeIT {
             page = response.hasNonNull("next") ? "&page=" + response.get("next").asText() : null;
         }
         assertThat(stored).as("member %d", id).containsAllEntriesOf(acknowledged);
+    }
+
+    @Test
+    @Tag("gate")
+    void aRollingUpgradeFromThePreviousReleaseAndARollbackLoseNoWrite() throws Exception {
+        Path previous = release("c64250f6");
+        for (int id = 1; id <= SIZE; id++) {
+            start(id, previous, FREQUENT_SNAPSHOTS);
+        }
+        for (int id = 1; id <= SIZE; id++) {
+            awaitAgreement(id);
+        }
+        await("all members to support level 3", () -> level(1) == 3);
+        assertThat(member(1).post("/v1/leases", "{\"ttlSeconds\":3600}").statusCode()).isEqualTo(200);
+        assertThat(raftctl(1, "limit", "set", "--client", "batch", "--rate", "5")).contains("batch");
+        JsonNode leases = member(1).awaitRead("/v1/leases", JsonNode.class);
+        JsonNode limits = member(1).awaitRead("/v1/limits", JsonNode.class);
+        assertThat(limits.get("limits")).hasSize(1);
+        Future<Void> writes = writer.submit(this::write);
+
+        replaceAll(previous, Dist.HOME);
+        replaceAll(Dist.HOME, previous);
+
+        isWriting = false;
+        writes.get();
+        for (int id = 1; id <= SIZE; id++) {
+            assertAllWrites(id);
+            assertThat(member(id).status().self().version()).isEqualTo("0.3.0");
+            assertThat(member(id).awaitRead("/v1/leases", JsonNode.class)).isEqualTo(leases);
+            assertThat(member(id).awaitRead("/v1/limits", JsonNode.class)).isEqualTo(limits);
+        }
+    }
+
+    /// Replaces one member at a time. In between, a member of the incoming build sends a snapshot to one of the outgoing build.
+    private void replaceAll(Path outgoing, Path incoming) throws IOException, InterruptedException {
+        restart(1, incoming);
+        restart(2, incoming);
+        lead(1);
+        catchUpWithASnapshot(3, outgoing);
+        restart(3, incoming);
+        awaitWrites(100);
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import okhttp3.Call;
 import okhttp3.ConnectionPool;
 import okhttp3.ConnectionSpec;
@@ -101,16 +102,21 @@ public final class MemberConnections implements AutoCloseable {
     }
 
     public MemberConnections(ClientSecurity security) {
-        this(security, DOWNLOAD_IDLE_TIMEOUT, STREAM_IDLE_TIMEOUT, null);
+        this(security, System::nanoTime);
+    }
+
+    /// @param nanos the time source of the [NetworkClock]
+    public MemberConnections(ClientSecurity security, LongSupplier nanos) {
+        this(security, DOWNLOAD_IDLE_TIMEOUT, STREAM_IDLE_TIMEOUT, new NetworkClock(nanos), null);
     }
 
     /// @param downloadIdleTimeout time without data after which a download counts as broken
     /// @param streamIdleTimeout   time without data after which a stream of records counts as broken
     MemberConnections(Duration downloadIdleTimeout, Duration streamIdleTimeout) {
-        this(ClientSecurity.NONE, downloadIdleTimeout, streamIdleTimeout, null);
+        this(ClientSecurity.NONE, downloadIdleTimeout, streamIdleTimeout, new NetworkClock(System::nanoTime), null);
     }
 
-    private MemberConnections(ClientSecurity security, Duration downloadIdleTimeout, Duration streamIdleTimeout,
+    private MemberConnections(ClientSecurity security, Duration downloadIdleTimeout, Duration streamIdleTimeout, NetworkClock clock,
             @Nullable MemberConnections parent) {
         this.security = security;
         this.downloadIdleTimeout = downloadIdleTimeout;
@@ -118,13 +124,13 @@ public final class MemberConnections implements AutoCloseable {
         pool = parent == null ? new ConnectionPool() : parent.pool;
         calls = parent == null ? new ConcurrentHashMap<>() : parent.calls;
         cancelled = parent == null ? new AtomicBoolean() : parent.cancelled;
-        clock = parent == null ? new NetworkClock(System::nanoTime) : parent.clock;
+        this.clock = clock;
         network = parent == null ? new ClockedNetwork(clock) : parent.network;
     }
 
     /// Connections with another identity. They are cancelled and closed together with these.
     public MemberConnections with(ClientSecurity other) {
-        return other == security ? this : new MemberConnections(other, downloadIdleTimeout, streamIdleTimeout, this);
+        return other == security ? this : new MemberConnections(other, downloadIdleTimeout, streamIdleTimeout, clock, this);
     }
 
     ClientSecurity security() {

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class Session implements AutoCloseable {
     /// Longer than a member's default request timeout (5 s), so that the member times out first and can report the reason.
     private static final Duration TIMEOUT = Duration.ofSeconds(6);
+    /// Only for tests. Commands such as `status` give a member about a second whatever the timeout is; this variable stretches that time.
+    public static final String SLOW_CLOCK_VARIABLE = "RAFTCTL_TEST_SLOW_CLOCK";
+    private static final int SLOW_CLOCK_DIVISOR = 60;
 
     private final @Nullable InputStream in;
     private final InputStream confirmations;
@@ -95,7 +98,8 @@ public final class Session implements AutoCloseable {
             return cached;
         }
         if (transport == null) {
-            transport = new MemberConnections(security);
+            int divisor = environment.containsKey(SLOW_CLOCK_VARIABLE) ? SLOW_CLOCK_DIVISOR : 1;
+            transport = new MemberConnections(security, () -> System.nanoTime() / divisor);
         }
         Cluster fresh = new Cluster(transport.with(security), endpoints, wanted.timeout);
         cluster = endpoints.equals(settings.endpoints) || settings.endpoints.isEmpty() ? fresh : cached;
