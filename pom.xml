@@ -39,6 +39,13 @@
     <jvm.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.access>
     <!-- With less inlining, the JIT compiler leaves more CPU time to the tests. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:FreqInlineSize=70 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=600 -XX:LoopOptsCount=5 ${jvm.access}</test.jvm>
+    <!-- Interrupts a test that hangs and has no @Timeout. Long enough for the slowest machine. -->
+    <test.timeouts>
+      junit.jupiter.execution.timeout.default = 10 m
+      junit.jupiter.execution.timeout.threaddump.enabled = true
+    </test.timeouts>
+    <!-- Ends a JVM of the tests. JUnit's timeouts cover neither dynamic tests nor code that ignores interrupts. -->
+    <test.jvmSeconds>3600</test.jvmSeconds>
     <skip.aot>false</skip.aot>
     <!-- The phase of the steps that write target/packages. The profiles 'packages', 'full' and 'campaign' turn them on. -->
     <packages.phase>none</packages.phase>
@@ -198,8 +205,8 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
           <configuration>
-            <!-- Stops tests that hang. Long enough for the slowest machine. -->
-            <properties><configurationParameters>junit.jupiter.execution.timeout.default = 10 m</configurationParameters></properties>
+            <properties><configurationParameters>${test.timeouts}</configurationParameters></properties>
+            <forkedProcessTimeoutInSeconds>${test.jvmSeconds}</forkedProcessTimeoutInSeconds>
             <argLine>${test.jvm} ${test.jit}</argLine>
             <environmentVariables><PATH>${test.path}</PATH></environmentVariables>
             <excludedEnvironmentVariables>${test.clientVariables}</excludedEnvironmentVariables>
@@ -219,6 +226,8 @@
           <!-- Runs the *IT classes, which test the programs of the distribution. -->
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
           <configuration>
+            <properties><configurationParameters>${test.timeouts}</configurationParameters></properties>
+            <forkedProcessTimeoutInSeconds>${test.jvmSeconds}</forkedProcessTimeoutInSeconds>
             <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
             <environmentVariables><PATH>${test.path}</PATH></environmentVariables>
             <excludedEnvironmentVariables>${test.clientVariables}</excludedEnvironmentVariables>
@@ -239,7 +248,11 @@
           <executions>
             <execution>
               <id>alone</id><goals><goal>integration-test</goal></goals>
-              <configuration><excludedGroups>!alone | ${test.excludedTags}</excludedGroups></configuration>
+              <configuration>
+                <excludedGroups>!alone | ${test.excludedTags}</excludedGroups>
+                <!-- A class may have tests in both executions. -->
+                <reportNameSuffix>alone</reportNameSuffix>
+              </configuration>
             </execution>
             <execution>
               <!-- These tests wait for timeouts half of the time, so two of them run at once. 'verify' checks both executions. -->
@@ -453,6 +466,7 @@
       <activation><property><name>it.test</name></property></activation>
       <properties>
         <test.excludedTags>nothing</test.excludedTags>
+        <test.jvmSeconds>86400</test.jvmSeconds>
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
@@ -468,6 +482,7 @@
         <difference.operations>20000</difference.operations>
         <campaign.seconds>600</campaign.seconds>
         <diagnosis>all</diagnosis>
+        <test.jvmSeconds>14400</test.jvmSeconds>
         <it.test>*IT,DiagnosisRate</it.test>
       </properties>
     </profile>
@@ -478,6 +493,7 @@
       <properties>
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <test.jvmSeconds>14400</test.jvmSeconds>
         <it.test>DiagnosisRate</it.test>
       </properties>
     </profile>

@@ -143,14 +143,15 @@ final class BadInputIT {
     @Test
     void keysAndValuesBeyondTheLimitsAreRefused() throws Exception {
         try (Member node = nodeOne()) {
-            Dist.Result longKey = Dist.run("raftctl", "-e", node.clientUrl, "put", "k".repeat(100_000), "v");
+            Dist.Result longKey = Dist.run("raftctl", "-e", node.clientUrl, "--timeout", "60s", "put", "k".repeat(100_000), "v");
             assertThat(longKey.err()).startsWith("raftctl: uri_too_long: ").contains("raftctl txn");
             assertThat(longKey.status()).isEqualTo(1);
-            Dist.Result largeValue = Dist.run("v".repeat((1 << 20) + 1), Dist.command("raftctl", "-e", node.clientUrl, "put", "k", "-"));
+            Dist.Result largeValue = Dist.run("v".repeat((1 << 20) + 1),
+                    Dist.command("raftctl", "-e", node.clientUrl, "--timeout", "60s", "put", "k", "-"));
             assertThat(largeValue.err()).startsWith("raftctl: value_too_large: ");
             assertThat(largeValue.status()).isEqualTo(1);
             Dist.Result largestValue = Dist.run("v".repeat(1 << 20),
-                    Dist.command("raftctl", "-e", node.clientUrl, "put", "k".repeat(16_000), "-"));
+                    Dist.command("raftctl", "-e", node.clientUrl, "--timeout", "60s", "put", "k".repeat(16_000), "-"));
             assertThat(largestValue.status()).as(largestValue.err()).isZero();
             assertThat(node.get(Paths.KV + "/kept").statusCode()).isEqualTo(200);
         }
@@ -177,7 +178,8 @@ final class BadInputIT {
 
     private Member nodeOne() throws IOException, InterruptedException {
         List<Integer> ports = Dist.freePorts(2);
-        Member node = new Member(1, "http://127.0.0.1:" + ports.get(0), ports.get(1), dir, "--peers", "1=http://127.0.0.1:2380");
+        Member node = new Member(1, "http://127.0.0.1:" + ports.get(0), ports.get(1), dir, "--peers", "1=http://127.0.0.1:2380",
+                "--request-timeout", "60s");
         node.start();
         node.awaitStartOrExit();
         RealCluster.await("node 1 to accept a write", () -> {

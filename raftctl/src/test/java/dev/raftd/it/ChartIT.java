@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Runs the commands of docs/kubernetes.md with the real Helm, API server and controllers. [ProcessKubelet] runs the pods.
 @Tag("full")
+@Tag("soak-chart")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ChartIT {
     private static final Path CHART = KubernetesTools.TOP.resolve("raftd/deploy/chart/raftd");

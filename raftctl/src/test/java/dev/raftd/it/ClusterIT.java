@@ -41,7 +41,7 @@ final class ClusterIT {
     @Test
     @Timeout(900)
     void acknowledgedWritesSurviveLeaderFailuresAndMembershipChanges(@TempDir Path dir) throws Exception {
-        try (RealCluster cluster = new RealCluster(dir, 3); ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (RealCluster cluster = RealCluster.steady(dir, 3); ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<Void>> writers = new ArrayList<>();
             for (int c = 0; c < CLIENTS; c++) {
                 writers.add(clients.submit(writer(cluster, "client" + c, WRITES_EACH)));

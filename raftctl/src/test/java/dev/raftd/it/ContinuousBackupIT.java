@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `--backup-to DIR` with real processes.
 @Tag("full")
+@Tag("soak-backup")
 class ContinuousBackupIT {
     @TempDir
     private Path dir;

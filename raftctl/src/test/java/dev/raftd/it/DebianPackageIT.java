@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Takes the Debian package through its life with the real dpkg, in a private root. No systemd runs there: the test starts the unit's
 /// command itself, and a script records the calls of `systemctl`.
 @Tag("full")
+@Tag("soak-packages")
 @Timeout(900)
 final class DebianPackageIT {
     private static final String PATH = "PATH=/usr/sbin:/usr/bin:/sbin:/bin";

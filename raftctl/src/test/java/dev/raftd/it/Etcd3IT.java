@@ -16,20 +16,21 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs a Node.js program that uses the etcd client `etcd3` with raftd.
 @Tag("full")
+@Tag("soak-programs")
 final class Etcd3IT {
-    private static final String PACKAGE = "etcd3@1.1.2";
-
     @Test
     @Timeout(900)
     void nodeProgramsWork(@TempDir Path dir) throws Exception {
         assumeTrue(List.of(System.getenv("PATH").split(":")).stream().anyMatch(d -> Files.isExecutable(Path.of(d, "npm"))),
                 "npm is not installed");
-        Result installed = Dist.run("", List.of("npm", "install", "--no-audit", "--no-fund", "--prefix", dir.toString(), PACKAGE));
-        assumeTrue(installed.status() == 0, () -> PACKAGE + " cannot be installed: " + installed.err());
-        Path program = dir.resolve("client.js");
-        try (InputStream source = Objects.requireNonNull(Etcd3IT.class.getResourceAsStream("/etcd3/client.js"))) {
-            Files.copy(source, program);
+        for (String file : List.of("package.json", "package-lock.json", "client.js")) {
+            try (InputStream source = Objects.requireNonNull(Etcd3IT.class.getResourceAsStream("/etcd3/" + file))) {
+                Files.copy(source, dir.resolve(file));
+            }
         }
+        Result installed = Dist.run("", List.of("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund", "--prefix", dir.toString()));
+        assumeTrue(installed.status() == 0, () -> "npm cannot install etcd3: " + installed.err());
+        Path program = dir.resolve("client.js");
         try (RealCluster cluster = RealCluster.steady(dir, 1)) {
             assertThat(Dist.run("", List.of("node", program.toString(), cluster.members.getFirst().clientUrl)))
                     .isEqualTo(new Result(0, "done\n", ""));

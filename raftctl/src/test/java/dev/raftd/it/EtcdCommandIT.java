@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `raftd etcd` as a replacement for `etcd` in test suites: starts three members, restarts one and adds a fourth.
 @Tag("full")
+@Tag("soak-etcd")
 final class EtcdCommandIT {
     private static final String READY = "\"msg\":\"ready to serve client requests\"";
 
@@ -63,7 +64,6 @@ final class EtcdCommandIT {
     }
 
     @Test
-    @Tag("full")
     void requestsMayBeAsLargeAsTheFlagAllows(@TempDir Path dir) throws Exception {
         List<Integer> ports = Dist.freePorts(4);
         String cluster = "m0=http://127.0.0.1:" + ports.get(0) + ",m1=http://127.0.0.1:" + ports.get(1);

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The load tests of `etcdctl check`, which take about a minute each.
 @Tag("full")
+@Tag("soak-load")
 final class EtcdctlCheckIT {
     private static String check(Member member, String what) throws Exception {
         return Dist.run("", List.of("env", "ETCDCTL_API=3", "etcdctl", "--endpoints=" + member.clientUrl, "check", what, "--load=s")).out();

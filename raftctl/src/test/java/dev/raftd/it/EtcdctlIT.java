@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// directory and never contacts a server.
 @Timeout(900)
 @Tag("full")
+@Tag("soak-etcd")
 final class EtcdctlIT {
     private static final String PROGRAM = "etcdctl";
 

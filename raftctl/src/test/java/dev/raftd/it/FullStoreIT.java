@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A member must be able to start with every store that it accepted.
 @Tag("full")
+@Tag("soak-load")
 final class FullStoreIT {
     /// Too small for the quota if large values take up twice their size in the heap.
     private static final Map<String, String> HEAP = Map.of("RAFTD_JAVA_OPTS", "-Xmx96m");

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A member's incidents, metrics and log after restarts and elections.
 @Tag("full")
+@Tag("soak-diagnosis")
 final class HistoryIT {
     @Test
     @Timeout(300)

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the image as a container runtime would, but with `chroot`.
 @Tag("full")
+@Tag("soak-packages")
 @Timeout(900)
 final class ImageIT {
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// jetcd, the Java client of etcd, with a cluster of three raftd members.
 @Timeout(900)
 @Tag("full")
+@Tag("soak-programs")
 final class JetcdIT {
     private static final int TIMEOUT_SECONDS = 60;
 

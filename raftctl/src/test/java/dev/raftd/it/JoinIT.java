@@ -27,7 +27,7 @@ final class JoinIT {
     @Test
     @Timeout(900)
     void joiningMemberThatStoredOnlyATermRequestsTheMembersAgain() throws Exception {
-        try (RealCluster cluster = new RealCluster(dir, 1)) {
+        try (RealCluster cluster = RealCluster.steady(dir, 1)) {
             Member joining = cluster.joining(2);
             HttpResponse<String> added = cluster.awaitLeader().post(Paths.MEMBERS,
                     "{\"id\":2,\"peerUrl\":\"" + cluster.peerUrl(joining) + "\",\"learner\":false}");

@@ -37,7 +37,7 @@ final class KeysIT {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new RealCluster(dir, 3);
+        cluster = RealCluster.steady(dir, 3);
     }
 
     @AfterAll
@@ -55,7 +55,8 @@ final class KeysIT {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         ByteArrayInputStream in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
         int status;
-        try (Session session = new Session(in, lines(out), lines(err), false, Map.of("RAFTCTL_ENDPOINTS", endpoints()))) {
+        try (Session session = new Session(in, lines(out), lines(err), false,
+                Map.of("RAFTCTL_ENDPOINTS", endpoints(), Session.SLOW_CLOCK_VARIABLE, "1"))) {
             status = new CommandTree(session)
                     .execute(Stream.concat(Stream.of("--timeout", "60s"), Stream.of(words)).toArray(String[]::new));
         }
@@ -91,9 +92,10 @@ final class KeysIT {
 
     @Test
     void ctrlCReleasesALockAndTheStatusOfTheCommandIsReturned() throws Exception {
-        try (BackgroundProcess first = start("lock", "job").awaitErr("reject its late writes");
-                BackgroundProcess second = start("lock", "job", "--", "sh", "-c", "echo \"token $RAFTCTL_TOKEN\"; exit 42")) {
-            assertThat(first.err()).contains("lock job held", "pauses for over 10 s");
+        try (BackgroundProcess first = start("lock", "--ttl", "600", "job").awaitErr("reject its late writes");
+                BackgroundProcess second = start("lock", "--ttl", "600", "job", "--", "sh", "-c",
+                        "echo \"token $RAFTCTL_TOKEN\"; exit 42")) {
+            assertThat(first.err()).contains("lock job held", "pauses for over 600 s");
             awaitClients("job", 2);
             assertThat(second.out()).isEmpty();
             assertThat(out("why", "--lock", "job")).startsWith("job is held by ").contains("1 client is waiting");
@@ -108,8 +110,9 @@ final class KeysIT {
 
     @Test
     @Tag("full")
+    @Tag("soak-commands")
     void theLockOfAKilledHolderExpiresAndACommandIsStoppedWithoutItsLock() throws Exception {
-        try (BackgroundProcess killed = start("lock", "fragile").awaitErr("reject its late writes");
+        try (BackgroundProcess killed = start("lock", "fragile").awaitErr("pauses for over 10 s").awaitErr("reject its late writes");
                 BackgroundProcess next = start("lock", "fragile", "--", "sh", "-c", "echo begun; sleep 1000")) {
             awaitClients("fragile", 2);
             killed.signal("KILL");
@@ -124,8 +127,8 @@ final class KeysIT {
     @Test
     void killedLeaderOfAnElectionIsReplaced() throws Exception {
         assertThat(run("elect", "db").status()).isEqualTo(6);
-        try (BackgroundProcess first = start("elect", "db", "10.0.0.1").awaitErr("reject its late writes");
-                BackgroundProcess second = start("elect", "db", "10.0.0.2")) {
+        try (BackgroundProcess first = start("elect", "--ttl", "600", "db", "10.0.0.1").awaitErr("reject its late writes");
+                BackgroundProcess second = start("elect", "--ttl", "600", "db", "10.0.0.2")) {
             awaitClients("db", 2);
             assertThat(out("elect", "db")).isEqualTo("10.0.0.1\n");
             // the position in the queue does not depend on the member that received the request
@@ -147,7 +150,7 @@ final class KeysIT {
     void watchReceivesAllChangesAlthoughItsMemberRestarts() throws Exception {
         Member member = cluster.members.get(1);
         BackgroundProcess watch = new BackgroundProcess(
-                Dist.command("raftctl", "-e", member.clientUrl, "watch", "--prefix", "w/", "--from", "1"));
+                Dist.command("raftctl", "-e", member.clientUrl, "--timeout", "60s", "watch", "--prefix", "w/", "--from", "1"));
         try (watch) {
             out("put", "w/a", "1");
             watch.awaitOut("put w/a 1");
@@ -180,6 +183,7 @@ final class KeysIT {
 
     @Test
     @Tag("full")
+    @Tag("soak-commands")
     void leaseIsKeptAliveUntilItIsRevoked() throws Exception {
         String lease = out("lease", "grant", "60").split(" ")[1];
         out("put", "--lease", lease, "leased", "1");
@@ -208,7 +212,7 @@ final class KeysIT {
         String second = out("put", "old", "2").split(" ")[1];
         assertThat(out("get", "old", "--rev", first)).isEqualTo("1\n");
         assertThat(out("history", "old")).contains(first, second);
-        try (RealCluster other = new RealCluster(Files.createDirectory(dir.resolve("compacted")), 1)) {
+        try (RealCluster other = RealCluster.steady(Files.createDirectory(dir.resolve("compacted")), 1)) {
             String[] at = {"-e", other.members.getFirst().clientUrl};
             String old = out(at[0], at[1], "put", "old", "1").split(" ")[1];
             String last = out(at[0], at[1], "put", "old", "2").split(" ")[1];

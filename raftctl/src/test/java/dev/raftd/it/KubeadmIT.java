@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the commands of docs/kubeadm.md on three nodes with kubeadm's certificates and manifests. Only the first has an API server.
 @Tag("full")
+@Tag("soak-programs")
 final class KubeadmIT {
     /// kubeadm refuses to advertise a loopback address. This one is reserved for documentation; nothing connects to it.
     private static final String ADDRESS = "192.0.2.1";
@@ -68,7 +69,7 @@ final class KubeadmIT {
         Path config = dir.resolve("kubeadm.yaml");
         Files.writeString(config,
                 Files.readString(config).replace("---", "patches: {directory: " + first.root + "/etc/kubernetes/patches}\n---"));
-        assertThat(manifest("etcd", "etcd", "local")).contains("image: raftd:0.3.0", "--peer-cert-file");
+        assertThat(manifest("etcd", "etcd", "local")).contains("image: raftd:0.4.0", "--peer-cert-file");
     }
 
     private static String block(String heading, int index) throws IOException {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A Kubernetes API server that stores its objects in raftd instead of etcd.
 @Tag("full")
+@Tag("soak-programs")
 final class KubernetesIT {
     /// Reserved for documentation; nothing connects to it.
     private static final String KUBEADM_ADDRESS = "192.0.2.1";
@@ -69,10 +70,11 @@ final class KubernetesIT {
 
     @Test
     @Timeout(300)
+    @Tag("gate")
     void apiServerKeepsItsObjectsAndSeesEveryChangeWhenTheLeaderIsKilled(@TempDir Path dir) throws Exception {
         assumeInstalled();
         List<String> created = IntStream.range(0, OBJECTS).mapToObj(i -> String.format("map-%03d", i)).toList();
-        try (RealCluster cluster = new RealCluster(dir, 3); ApiServer api = new ApiServer(dir, cluster)) {
+        try (RealCluster cluster = RealCluster.steady(dir, 3); ApiServer api = new ApiServer(dir, cluster)) {
             api.awaitReady();
             api.create(NAMESPACES, "test");
             String before = version(api.get(MAPS));
@@ -97,7 +99,7 @@ final class KubernetesIT {
     void apiServerRestartsWithManyLargeSecrets(@TempDir Path dir) throws Exception {
         assumeInstalled();
         String secrets = "/api/v1/namespaces/test/secrets";
-        try (RealCluster cluster = new RealCluster(dir, 1)) {
+        try (RealCluster cluster = RealCluster.steady(dir, 1)) {
             try (ApiServer api = new ApiServer(dir, cluster)) {
                 api.awaitReady();
                 api.create(NAMESPACES, "test");

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `raftctl limit` against three members.
 @Tag("full")
+@Tag("soak-commands")
 final class LimitIT {
     private static Dist.Result limit(Member member, String arguments) throws IOException, InterruptedException {
         return Dist.run("raftctl",

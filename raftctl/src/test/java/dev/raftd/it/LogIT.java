@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `raftd log` with the logs of running and stopped members, intact and damaged.
 @Tag("full")
+@Tag("soak-commands")
 final class LogIT {
     private static final int WRITES = 20;
     private static final Pattern ENTRY_LOCATION = Pattern.compile("\\d+/(\\d+) EntryNormal \\d+ (\\S+)@(\\d+) put \"key-3\" \"value\"");

@@ -116,6 +116,7 @@ final class MonitoringIT {
 
     @Test
     @Tag("full")
+    @Tag("soak-diagnosis")
     void prometheusAcceptsTheQueriesOfTheDashboard(@TempDir Path dir) throws Exception {
         assumeTrue(Stream.of(System.getenv("PATH").split(File.pathSeparator)).anyMatch(bin -> Files.isExecutable(Path.of(bin, "promtool"))),
                 "needs promtool (Debian: prometheus)");

@@ -151,12 +151,13 @@ final class MoveFromEtcdIT {
         Member raftd = single(RAFTD);
         assertThat(etcdctl(raftd, "get a --rev=2")).isEqualTo("a\n1\n");
         assertThat(header(raftd).get("revision").asLong()).isEqualTo(3);
-        succeed("umask 0; raftctl -e " + raftd.clientUrl + " snapshot save backup");
+        succeed("umask 0; raftctl --timeout 60s -e " + raftd.clientUrl + " snapshot save backup");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(dir.resolve("backup")))).isEqualTo("rw-------");
     }
 
     @Test
     @Tag("full")
+    @Tag("soak-etcd")
     void thePrintedCommandsMoveAClusterWhoseFlagsAreOutdated() throws Exception {
         List<Member> etcds = three(ETCD);
         put(etcds.getFirst(), 1);
@@ -178,6 +179,7 @@ final class MoveFromEtcdIT {
 
     @Test
     @Tag("full")
+    @Tag("soak-etcd")
     void aDatabaseThatLacksAcknowledgedWritesIsRefused() throws Exception {
         String[] flags = {"--wal-dir=" + data(0).resolve("wal"), "--backend-batch-interval=1h"};
         Member etcd = single(ETCD, flags);
@@ -200,6 +202,7 @@ final class MoveFromEtcdIT {
 
     @Test
     @Tag("full")
+    @Tag("soak-etcd")
     void aRestoreOnEachMemberGivesOneClusterWhoseWatchersNoticeIt() throws Exception {
         Member etcd = single(ETCD);
         put(etcd, 1);
@@ -231,6 +234,7 @@ final class MoveFromEtcdIT {
 
     @Test
     @Tag("full")
+    @Tag("soak-etcd")
     void backupsDuringACompactionAndAfterABumpAreRead() throws Exception {
         assumeInstalled("etcdutl");
         // the compaction deletes ten revisions, and then pauses
@@ -286,6 +290,7 @@ final class MoveFromEtcdIT {
 
     @Test
     @Tag("full")
+    @Tag("soak-etcd")
     void usersMoveToRaftdAndBackInBothFormats() throws Exception {
         assumeInstalled("etcdutl");
         Member etcd = single(ETCD, "--bcrypt-cost=4");
@@ -329,6 +334,7 @@ final class MoveFromEtcdIT {
 
     @Test
     @Tag("full")
+    @Tag("soak-etcd")
     void aDatabaseThatLacksAChangeOfRolesIsRefused() throws Exception {
         String[] flags = {"--backend-batch-interval=1h"};
         Member etcd = single(ETCD, flags);
@@ -339,6 +345,7 @@ final class MoveFromEtcdIT {
 
     @Test
     @Tag("full")
+    @Tag("soak-etcd")
     void aMountPointInAReadOnlyDirectoryKeepsTheData() throws Exception {
         assumeTrue(shell("unshare -rm true").status() == 0, "unshare cannot create a mount namespace");
         Member etcd = single(ETCD);

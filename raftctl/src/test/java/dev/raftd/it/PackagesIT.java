@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The tarball, the chart's archive, the library's jars, the SBOM and the checksums.
 @Tag("full")
+@Tag("soak-packages")
 @Timeout(900)
 final class PackagesIT {
     @TempDir

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The checks are in `src/test/node/page.mjs` and `views.mjs`. The script can only send requests to the members. It asks this test to kill or start them by
 /// printing `@kill 2` or `@start 2`, and continues when it reads `done`.
 @Tag("full")
+@Tag("soak-browser")
 final class PageIT {
     private static final Path MODULE = Path.of(System.getProperty("top.dir"), "raftctl");
     private static final Path SCRIPTS = MODULE.resolve("src/test/node");

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Patroni manages two PostgreSQL servers through three members. With `-Dpatroni.store=etcd`, the members are etcd's, which shows
 /// whether a failure is raftd's or the test's.
 @Tag("full")
+@Tag("soak-programs")
 @Timeout(900)
 final class PatroniIT {
     private static final Path POSTGRES = Path.of("/usr/lib/postgresql");

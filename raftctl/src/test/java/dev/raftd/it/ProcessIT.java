@@ -49,7 +49,7 @@ final class ProcessIT {
         assumeInstalled("python3");
         String socket = namespace + dir.resolve("notify");
         try (BackgroundProcess systemd = new BackgroundProcess(List.of("python3", "-c", RECEIVER, socket)).awaitOut("bound");
-                Member member = Member.alone(dir, Map.of("NOTIFY_SOCKET", socket))) {
+                Member member = Member.alone(dir, Map.of("NOTIFY_SOCKET", socket), "--request-timeout", "60s")) {
             member.start();
             systemd.awaitOut("READY=1");
             assertThat(member.put("k", "v", "first").statusCode()).isEqualTo(200);
@@ -137,6 +137,7 @@ final class ProcessIT {
 
     @Test
     @Tag("full")
+    @Tag("soak-packages")
     void bothProgramsRunOnAnOlderProcessor() throws Exception {
         assumeInstalled("qemu-x86_64");
         assumeTrue(System.getProperty("os.arch").equals("amd64"), "the distribution is not built for x86-64");

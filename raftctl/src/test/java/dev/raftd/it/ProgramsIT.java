@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Runs the programs of `README.md` and `docs/programs.md` as they are printed there.
 @Timeout(300)
 @Tag("full")
+@Tag("soak-programs")
 final class ProgramsIT {
     private static final Path README = Path.of(System.getProperty("top.dir"), "README.md");
     private static final Path PAGE = Path.of(System.getProperty("top.dir"), "docs", "programs.md");

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Creates new clusters after a permanent loss of the majority.
 @Tag("full")
+@Tag("soak-backup")
 final class RecoverIT {
     private static final int WRITES = 30;
 

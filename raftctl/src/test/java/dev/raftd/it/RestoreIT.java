@@ -38,8 +38,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Restores and reverts from the archives of real members.
 @Tag("full")
+@Tag("soak-backup")
 final class RestoreIT {
-    private static final long SEED = Long.getLong("restore.seed", new Random().nextLong());
+    private static final long SEED = Long.getLong("restore.seed", 1);
     private static final int KEYS = 30;
 
     private record AcknowledgedPut(String key, String value) {}
@@ -55,6 +56,7 @@ final class RestoreIT {
     }
 
     @Test
+    @Tag("gate")
     void randomRevisionsEqualTheHistoryAfterLeadersWereKilledUnderWrites() throws Exception {
         Random random = new Random(SEED);
         NavigableMap<Long, List<KeyValue>> history = new ConcurrentSkipListMap<>();

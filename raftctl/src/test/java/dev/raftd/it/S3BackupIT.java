@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The continuous backup on a real S3 server.
 @Tag("full")
+@Tag("soak-backup")
 final class S3BackupIT {
     private static S3Server s3;
 

@@ -23,8 +23,9 @@ final class SecuredClusterIT {
     }
 
     private List<String> shell(String script) {
-        return List.of("env", "PATH=" + Dist.HOME.resolve("bin") + ":" + System.getenv("PATH"), "sh", "-ec", "cd '" + dir + "'\n"
-                + script.replace("10.0.0.", "127.0.0.").replace(":2379", ":" + ports.get(0)).replace(":2380", ":" + ports.get(1)));
+        String local = script.replace("10.0.0.", "127.0.0.").replace(":2379", ":" + ports.get(0)).replace(":2380", ":" + ports.get(1));
+        return List.of("env", "PATH=" + Dist.HOME.resolve("bin") + ":" + System.getenv("PATH"), "RAFTD_ELECTION=4s",
+                "RAFTD_REQUEST_TIMEOUT=60s", "sh", "-ec", "cd '" + dir + "'\n" + local.replace("raftctl ", "raftctl --timeout 60s "));
     }
 
     @Test

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Members with `--self-repair` always start with the same command line, whatever has happened to their data.
 @Tag("full")
+@Tag("soak-backup")
 class SelfRepairIT {
     private static final String READY = "ready to serve client requests";
     /// An answer that arrives too late costs an id.
@@ -38,6 +39,7 @@ class SelfRepairIT {
     }
 
     @Test
+    @Tag("gate")
     void membersReplaceThemselvesAndANewOneJoins() throws Exception {
         for (int n = 1; n <= 3; n++) {
             addMember(n, startCommand(n, 3));

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The shell in a real terminal, with individual key presses.
 @Tag("full")
+@Tag("soak-commands")
 final class ShellIT {
     private static final String TAB = "\t";
     private static final String CTRL_C = "\u0003";

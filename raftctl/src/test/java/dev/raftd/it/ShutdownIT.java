@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Stops a leader while many clients write to it. The long election timeout prevents an earlier election on a busy machine.
 @Tag("full")
+@Tag("soak-faults")
 final class ShutdownIT {
     private static final int CLIENTS = 16;
 

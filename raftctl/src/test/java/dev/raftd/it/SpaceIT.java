@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `raftctl why` names the client and the prefix behind a store that fills, and behind keys that vanish.
 @Tag("full")
+@Tag("soak-diagnosis")
 @Timeout(600)
 final class SpaceIT {
     private static final String AGENT = "culprit/1.0";

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Changes an entry in the log of a stopped member and corrects the checksums, so that neither the storage nor Raft can detect it.
 @Tag("full")
+@Tag("soak-faults")
 final class StateDiffersIT {
     @TempDir
     Path dir;

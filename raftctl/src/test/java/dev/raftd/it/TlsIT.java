@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// TLS with the distribution and other programs.
 @Tag("full")
+@Tag("soak-security")
 final class TlsIT {
     private static final Duration YEAR = Duration.ofDays(365);
     private static final List<String> LOOPBACK = List.of("127.0.0.1");
@@ -177,6 +178,7 @@ final class TlsIT {
     }
 
     @Test
+    @Tag("gate")
     void aClusterMovesToHttpsAndThenToANewCaUnderWrites() throws Exception {
         write("ca.pem", Pem.encode(ca.leaf()));
         writeAll(ca);
@@ -192,7 +194,7 @@ final class TlsIT {
             try {
                 restartEach(members, "http", "http", "https");
                 for (int i = 0; i < 3; i++) {
-                    succeed("etcdctl --command-timeout=60s --endpoints=" + clientUrl(i) + " member update "
+                    succeed("etcdctl --dial-timeout=60s --command-timeout=60s --endpoints=" + clientUrl(i) + " member update "
                             + Long.toHexString(members.get(i).status().self().id()) + " --peer-urls=" + peerUrl("https", i));
                 }
                 awaitConnected(members, "https");
@@ -210,8 +212,11 @@ final class TlsIT {
                 stop.set(true);
             }
             assertThat(writes.get()).isPositive();
-            assertThat(succeed("etcdctl --command-timeout=60s --endpoints=" + clientUrl(0) + " get --prefix --keys-only k").lines()
-                    .filter(line -> !line.isEmpty()).count()).isEqualTo((long) writes.get());
+            assertThat(
+                    succeed("etcdctl --dial-timeout=60s --command-timeout=60s --endpoints=" + clientUrl(0) + " get --prefix --keys-only k")
+                            .lines()
+                            .filter(line -> !line.isEmpty()).count())
+                    .isEqualTo((long) writes.get());
         }
     }
 

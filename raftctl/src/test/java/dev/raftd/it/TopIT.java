@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The live view in a real terminal, which tmux provides.
 @Tag("full")
+@Tag("soak-commands")
 final class TopIT {
     private static final Path TMUX = Path.of("/usr/bin/tmux");
 

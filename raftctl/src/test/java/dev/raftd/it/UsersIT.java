@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// `etcdctl` with a cluster of three members that has authentication enabled.
 @Timeout(900)
 @Tag("full")
+@Tag("soak-security")
 final class UsersIT {
     private static final String ROOT = "--user=root:root-secret";
     private static final String ALICE = "--user=alice:alice-secret";

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `raftctl why` for a cluster whose members are paused, killed or replaced by members of another cluster.
 @Tag("full")
+@Tag("soak-diagnosis")
 @Tag("alone")
 final class WhyIT {
     private static JsonNode why(Member asked, String... question) throws IOException, InterruptedException {

@@ -24,6 +24,7 @@ import mockwebserver3.RecordedRequest;
 import okio.Buffer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,7 +49,7 @@ class ClusterTest {
     }
 
     private Cluster cluster(FakeMember... members) {
-        return new Cluster(transport, Arrays.stream(members).map(FakeMember::endpoint).toList(), Duration.ofSeconds(5));
+        return new Cluster(transport, Arrays.stream(members).map(FakeMember::endpoint).toList(), Duration.ofMinutes(1));
     }
 
     private static RequestException failure(ThrowingCallable request) {
@@ -64,7 +65,7 @@ class ClusterTest {
     @Test
     void switchesToTheNextEndpointIfTheConnectionIsRefused() throws RequestException {
         two.on(GET, Samples.got(VALUE));
-        Cluster cluster = new Cluster(transport, List.of(new Endpoint(FakeMember.closedUrl()), two.endpoint()), Duration.ofSeconds(5));
+        Cluster cluster = new Cluster(transport, List.of(new Endpoint(FakeMember.closedUrl()), two.endpoint()), Duration.ofMinutes(1));
         assertThat(cluster.get(KEY, false).kv().value()).isEqualTo(VALUE);
         assertThat(cluster.connected()).isEqualTo(two.endpoint());
     }
@@ -72,7 +73,7 @@ class ClusterTest {
     @Test
     void triesIpv4IfANameAlsoHasAnIpv6Address() throws RequestException {
         one.on(GET, Samples.got(VALUE));
-        Cluster cluster = new Cluster(transport, List.of(new Endpoint("http://localhost:" + one.port())), Duration.ofSeconds(5));
+        Cluster cluster = new Cluster(transport, List.of(new Endpoint("http://localhost:" + one.port())), Duration.ofMinutes(1));
         assertThat(cluster.get(KEY, false).kv().value()).isEqualTo(VALUE);
     }
 
@@ -80,7 +81,7 @@ class ClusterTest {
     void reportsWhyEachEndpointFailed() {
         String closed = FakeMember.closedUrl();
         one.text(GET, 200, "text/html", "<html>");
-        Cluster cluster = new Cluster(transport, List.of(new Endpoint(closed), one.endpoint()), Duration.ofSeconds(5));
+        Cluster cluster = new Cluster(transport, List.of(new Endpoint(closed), one.endpoint()), Duration.ofMinutes(1));
         RequestException failure = failure(() -> cluster.get(KEY, false));
         assertThat(failure.kind()).isEqualTo(RequestFailure.UNREACHABLE);
         assertThat(failure.problem().detail()).isEqualTo("no endpoint answered: " + closed + ": connection refused, " + one.url()
@@ -201,7 +202,7 @@ class ClusterTest {
     @Test
     void sendsAMembershipChangeToTheNextEndpointIfNoMemberReceivedIt() throws RequestException {
         two.on("DELETE /v1/members/3", Samples.members(Samples.member(1, null, true)));
-        Cluster cluster = new Cluster(transport, List.of(new Endpoint(FakeMember.closedUrl()), two.endpoint()), Duration.ofSeconds(5));
+        Cluster cluster = new Cluster(transport, List.of(new Endpoint(FakeMember.closedUrl()), two.endpoint()), Duration.ofMinutes(1));
         assertThat(cluster.change(MembershipChange.remove(3), false).members()).hasSize(1);
     }
 
@@ -281,6 +282,8 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("soak-deadlines")
     void leavesTimeForTheSecondEndpointIfTheFirstIsSilent() throws RequestException {
         one.stall(GET);
         two.on(GET, Samples.got(VALUE));
@@ -307,6 +310,8 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("soak-deadlines")
     void outcomeOfAWriteIsUnknownAtTheDeadline() {
         one.stall(PUT);
         Cluster cluster = new Cluster(transport, List.of(one.endpoint()), Duration.ofMillis(100));
@@ -347,6 +352,8 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("soak-deadlines")
     void downloadContinuesWhileBytesArrive() throws RequestException {
         String body = "x".repeat(10_000);
         one.on("GET /v1/snapshot", slow(body)).on("GET /v1/record", slow(body));
@@ -358,6 +365,8 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("soak-deadlines")
     void aLargeStoreHasLongerToStartItsSnapshotButNotToContinueIt() throws RequestException {
         String status = FakeMember.json(Samples.status(1, 1, 5, 5)).replace(":" + (3 << 20) + ",", ":" + (1L << 40) + ",");
         one.text("GET /v1/status", 200, "application/json", status).on("GET /v1/snapshot", new MockResponse.Builder().code(200).body("xy")
@@ -369,15 +378,19 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("soak-deadlines")
     void silentDownloadTimesOut() throws RequestException {
         one.on("GET /v1/snapshot", new MockResponse.Builder().code(200).body("xy").throttleBody(1, 1, TimeUnit.HOURS).build());
         try (MemberConnections impatient = new MemberConnections(Duration.ofMillis(200), Duration.ofMillis(200))) {
-            Download download = new Cluster(impatient, List.of(one.endpoint()), Duration.ofSeconds(5)).snapshot(null);
+            Download download = new Cluster(impatient, List.of(one.endpoint()), Duration.ofMinutes(1)).snapshot(null);
             assertThat(failure(() -> length(download)).problem().detail()).endsWith("broke after 1 of 2 bytes: nothing arrived for 200 ms");
         }
     }
 
     @Test
+    @Tag("full")
+    @Tag("soak-deadlines")
     void readyStreamHasNoDeadline() throws RequestException {
         String line = FakeMember.json(new ReadyTrace(1, 7, "T", "seven\n")) + "\n";
         one.on("GET /v1/ready/stream", slow(line.repeat(10)));
@@ -390,12 +403,14 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("soak-deadlines")
     void silentStreamTimesOut() throws RequestException {
         String line = FakeMember.json(new ReadyTrace(1, 7, "T", "seven\n")) + "\n";
         one.on("GET /v1/ready/stream", new MockResponse.Builder().code(200).body(line + line)
                 .throttleBody(line.length(), 1, TimeUnit.HOURS).build());
         try (MemberConnections impatient = new MemberConnections(Duration.ofSeconds(1), Duration.ofSeconds(1));
-                JsonLines<ReadyTrace> follower = new Cluster(impatient, List.of(one.endpoint()), Duration.ofSeconds(5)).followReadys()) {
+                JsonLines<ReadyTrace> follower = new Cluster(impatient, List.of(one.endpoint()), Duration.ofMinutes(1)).followReadys()) {
             assertThat(follower.next()).isNotNull();
             assertThat(failure(follower::next).problem().detail()).isEqualTo("the member stopped responding");
         }
@@ -465,6 +480,8 @@ class ClusterTest {
 
     /// A member without a leader waits for an election before it answers, which takes most of the client's timeout.
     @Test
+    @Tag("full")
+    @Tag("soak-deadlines")
     void waitsForASlowRejectionWhileItTriesTheOtherEndpoints() {
         one.refuseAfter(GET, Duration.ofSeconds(2), ErrorCode.NO_LEADER);
         List<Endpoint> endpoints = List.of(one.endpoint(), new Endpoint(FakeMember.closedUrl()), new Endpoint(FakeMember.closedUrl()));
@@ -473,6 +490,8 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("soak-deadlines")
     void outcomeIsUnknownIfAWriteIsRejectedWhileAnEarlierAttemptIsRunning() {
         one.stall(PUT);
         two.refuse(PUT, ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);

@@ -8,6 +8,7 @@ import dev.raftd.api.Paths;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,6 +32,8 @@ final class LeaseKeepAliveTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("soak-deadlines")
     void keepsTheLeaseDuringAnElection() throws Exception {
         try (FakeMember member = new FakeMember(); MemberConnections connections = new MemberConnections()) {
             member.on("POST " + Paths.LEASES, LEASE).refuse(RENEW, ErrorCode.NO_LEADER, null).on(RENEW, LEASE);

@@ -539,7 +539,7 @@ class CommandsTest {
         String json = "{\"clusterId\":\"c1\",\"index\":9,\"members\":[],\"note\":null}\n";
         assertThat(Ctl.alone().run("members", "-e", member.url(), "-o", "json").out()).isEqualTo(json);
         assertThat(Ctl.alone().run("-o", "json", "members", "-e", member.url()).out()).isEqualTo(json);
-        assertThat(Ctl.alone().run("-o", "json", "members", "remove", "4", "--yes", "--timeout", "1s", "-e", member.url()).out())
+        assertThat(Ctl.alone().run("-o", "json", "members", "remove", "4", "--yes", "--timeout", "1m", "-e", member.url()).out())
                 .isEqualTo(json);
     }
 

@@ -1,12 +1,15 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.ctl.output.Format;
 import dev.raftd.ctl.output.LineOutput;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -18,6 +21,7 @@ final class Ctl {
     private Map<String, String> environment = Map.of();
     private boolean terminal;
     private boolean patient;
+    private boolean realDeadlines;
 
     record Run(int status, String out, String err) {}
 
@@ -64,6 +68,22 @@ final class Ctl {
         return this;
     }
 
+    /// For tests with a silent member. Otherwise, raftctl's deadlines are so long that a busy machine does not reach them.
+    Ctl realDeadlines() {
+        realDeadlines = true;
+        return this;
+    }
+
+    private Session session(LineOutput out, LineOutput err) {
+        if (realDeadlines) {
+            return new Session(input.get(), out, err, terminal, environment);
+        }
+        Map<String, String> variables = new HashMap<>(environment);
+        variables.put(Session.SLOW_CLOCK_VARIABLE, "1");
+        return new Session(input.get(), out, err, terminal, variables)
+                .with(new Session.SessionDefaults(List.of(), Format.TABLE, Duration.ofMinutes(1), null));
+    }
+
     Run run(String... words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -76,7 +96,7 @@ final class Ctl {
         }
         line.addAll(List.of(words));
         int status;
-        try (Session session = new Session(input.get(), out(out), out(err), terminal, environment)) {
+        try (Session session = session(out(out), out(err))) {
             status = new CommandTree(session).execute(line);
         }
         return new Run(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));

@@ -61,7 +61,8 @@ class EtcdctlHabitsIT {
 
     private static Dist.Result etcdctl(Member server, String input, String... words) throws IOException, InterruptedException {
         return Dist.run(input,
-                Stream.concat(Stream.of("etcdctl", "--command-timeout=60s", "--endpoints", server.clientUrl), Stream.of(words)).toList());
+                Stream.concat(Stream.of("etcdctl", "--dial-timeout=60s", "--command-timeout=60s", "--endpoints", server.clientUrl),
+                        Stream.of(words)).toList());
     }
 
     private static Run raftctl(String input, String... words) {

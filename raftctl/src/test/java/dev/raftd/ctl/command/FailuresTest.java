@@ -97,7 +97,7 @@ class FailuresTest {
         LineOutput nowhere = new LineOutput(new PrintStream(OutputStream.nullOutputStream()), false);
         try (Session session = new Session(InputStream.nullInputStream(), nowhere, nowhere, false, Map.of())) {
             session.cluster(
-                    new Session.SessionDefaults(List.of(member.endpoint()), Format.TABLE, Duration.ofSeconds(5), ClientSecurity.NONE))
+                    new Session.SessionDefaults(List.of(member.endpoint()), Format.TABLE, Duration.ofMinutes(1), ClientSecurity.NONE))
                     .cancel();
             assertThat(new CommandTree(session).execute("-e", member.url(), "get", "k")).isEqualTo(130);
         }

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import mockwebserver3.MockResponse;
 import mockwebserver3.RecordedRequest;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LoadGeneratorTest {
@@ -118,6 +119,8 @@ class LoadGeneratorTest {
 
     /// The second client waits for its request, which is due after one second.
     @Test
+    @Tag("full")
+    @Tag("soak-deadlines")
     void stopEndsClientsThatWaitForTheirNextRequest() {
         LoadGenerator.LoadPlan plan = new LoadGenerator.LoadPlan(new LoadGenerator.LoadRequests(LoadGenerator.LoadKind.PUT, 1, 1, false),
                 new LoadGenerator.LoadTarget(List.of(member.endpoint()), false, Duration.ofSeconds(60), ClientSecurity.NONE), 2, 1,

@@ -236,6 +236,7 @@ final class SecuredMemberIT {
 
     @Test
     @Tag("full")
+    @Tag("soak-security")
     void devClusterKeepsItsTlsAndUsersAndAcceptsASecondTerminal() throws Exception {
         String data = dir.resolve("dev cluster").toString();
         assertThat(Dist.run("user add root:secret\nauth enable\nput k v\n",

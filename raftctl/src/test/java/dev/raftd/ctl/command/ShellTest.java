@@ -56,6 +56,7 @@ class ShellTest {
     private static final String CTRL_D = "\u0004";
     private static final String UP = "\u001b[A";
 
+    private Map<String, String> environment = Map.of(Session.SLOW_CLOCK_VARIABLE, "1");
     private final FakeMember member = new FakeMember();
     private final ByteArrayOutputStream screen = new ByteArrayOutputStream();
 
@@ -107,9 +108,9 @@ class ShellTest {
         attributes.setControlChar(ControlChar.VINTR, CTRL_C.charAt(0));
         terminal[0].setAttributes(attributes);
         LineOutput out = new LineOutput(new PrintStream(terminal[0].output(), true, StandardCharsets.UTF_8), false);
-        SessionDefaults settings = new SessionDefaults(List.of(new Endpoint(member.url())), Format.TABLE, Duration.ofSeconds(5),
+        SessionDefaults settings = new SessionDefaults(List.of(new Endpoint(member.url())), Format.TABLE, Duration.ofMinutes(1),
                 ClientSecurity.NONE);
-        try (Session session = new Session(InputStream.nullInputStream(), out, out, true, Map.of());
+        try (Session session = new Session(InputStream.nullInputStream(), out, out, true, environment);
                 Session inside = session.shell(settings, new OpenTerminal(terminal[0], new ShutdownActions()), out,
                         interrupts)) {
             return new Shell(new CommandTree(inside), out).interactive(terminal[0],
@@ -188,6 +189,7 @@ class ShellTest {
     /// 'why' cancels its request to the member that does not answer, and only that one.
     @Test
     void commandsAfterADiagnosisReachTheMembers() throws IOException {
+        environment = Map.of();
         try (FakeMember silent = new FakeMember()) {
             silent.stall("GET /v1/why?index=0");
             member.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 2, 120, 118), Samples.member(1, member.url(), false),

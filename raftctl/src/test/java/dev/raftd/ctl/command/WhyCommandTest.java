@@ -95,12 +95,15 @@ class WhyCommandTest {
 
     /// Member 2 accepts requests and does not answer them; packets to member 3 are dropped.
     @Test
+    @Tag("full")
+    @Tag("soak-deadlines")
     void statusDoesNotWaitForSilentMembersUntilTheTimeout() throws IOException {
         try (DroppingPort three = new DroppingPort()) {
             two.stall("GET /v1/why?index=0");
             one.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, one.url(), true),
                     Samples.member(2, two.url(), false), Samples.member(3, three.url(), false)));
-            assertThat(Ctl.at(one.url(), two.url(), three.url()).run("status", "--timeout", "30m").out()).contains("\n1   Leader ",
+            assertThat(Ctl.at(one.url(), two.url(), three.url()).realDeadlines().run("status", "--timeout", "30m").out()).contains(
+                    "\n1   Leader ",
                     "member 2: " + two.url() + ": no answer", "member 3: " + three.url() + ": ");
         }
     }
@@ -108,12 +111,14 @@ class WhyCommandTest {
     @Test
     void statusDoesNotWaitForASilentClusterUntilTheTimeout() {
         one.stall("GET /v1/why?index=0");
-        assertThat(Ctl.at(one.url()).run("status", "--timeout", "30m").err())
+        assertThat(Ctl.at(one.url()).realDeadlines().run("status", "--timeout", "30m").err())
                 .startsWith("raftctl: unreachable: no endpoint answered: " + one.url());
     }
 
     /// The lock delays the request inside the client, like the class loading of a new JVM on a busy machine.
     @Test
+    @Tag("full")
+    @Tag("soak-deadlines")
     void surveyDoesNotCountTheClientsOwnDelayAgainstAMember() throws Exception {
         one.on("GET /v1/why?index=0", Samples.evidence(Samples.status(1, 1, 122, 122), Samples.member(1, one.url(), true)));
         try (MemberConnections transport = new MemberConnections(); ExecutorService executor = Executors.newSingleThreadExecutor()) {
@@ -131,12 +136,14 @@ class WhyCommandTest {
 
     /// The second member is asked after 700 ms, and the survey ends before the usual time for its answer has passed.
     @Test
+    @Tag("full")
+    @Tag("soak-deadlines")
     void statusReportsHowLongItWaitedForASilentMember() {
         two.stall("GET /v1/why?index=0");
         one.slow("GET /v1/why?index=0", Duration.ofMillis(700), Samples.evidence(Samples.status(1, 1, 122, 122),
                 Samples.member(1, one.url(), true), Samples.member(2, two.url(), false)));
         long startNanos = System.nanoTime();
-        String out = Ctl.at(one.url()).run("status").out();
+        String out = Ctl.at(one.url()).realDeadlines().run("status").out();
         long waitMillisMax = Duration.ofNanos(System.nanoTime() - startNanos).toMillis() - 700;
         Matcher wait = Pattern.compile("no answer within (\\d+) ms").matcher(out);
         assertThat(wait.find()).as(out).isTrue();
@@ -145,6 +152,7 @@ class WhyCommandTest {
 
     @Test
     @Tag("full")
+    @Tag("soak-deadlines")
     void aLateFirstAnswerExtendsOnlyASurveyWithoutADeadline() throws CommandException {
         Member[] members = {Samples.member(1, one.url(), true), Samples.member(2, two.url(), false)};
         one.slow("GET /v1/why?index=0", Duration.ofMillis(3_000), Samples.evidence(Samples.status(1, 1, 122, 122), members));

@@ -37,7 +37,7 @@ class TopTest {
     private static final String NORMAL_SCREEN = "\u001b[?1049l\u001b[23;0;0t";
     private static final String CURSOR_HIDDEN = "\u001b[?25l";
     private static final String CURSOR_SHOWN = "\u001b[?12l\u001b[?25h";
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final FakeMember member = new FakeMember();
     private final MemberConnections transport = new MemberConnections();

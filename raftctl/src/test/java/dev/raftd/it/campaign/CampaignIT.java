@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// Runs clients while random faults are injected, and checks the guarantees. Properties set the duration and the seed.
 @Tag("full")
@@ -19,6 +20,7 @@ final class CampaignIT {
     private static final Path LOGS = Path.of(System.getProperty("top.dir"), "raftctl/target/campaign");
 
     @Test
+    @Timeout(value = 1, unit = TimeUnit.DAYS)
     void clientGuaranteesHoldUnderRandomFaults() throws Exception {
         try (Workspace workspace = new Workspace()) {
             Capabilities capabilities = Capabilities.of(workspace);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 /// Elections and leases depend only on the monotonic clock. The election timeout is so long that a busy machine causes no election, and
 /// the jumps are much longer still.
 @Tag("full")
+@Tag("soak-faults")
 @Timeout(600)
 final class ClockJumpIT {
     private static final Duration JUMP = Duration.ofDays(1);

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 /// Injects faults whose diagnosis does not depend on the speed of the machine. The first cause of the first answer of `raftctl why` must
 /// be the right one, and its advice must repair the cluster. [DiagnosisRate] measures the answers to all other faults.
 @Tag("full")
+@Tag("soak-diagnosis")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
 @Tag("alone")

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Measures how often `raftctl why` blames healthy members, and how often its first answer to one of the [OperatorFaults] is right. The
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("alone")
+@Timeout(3_600)
 final class DiagnosisRate {
     private static final String SELECTION = System.getProperty("diagnosis", "most");
     /// Faults spend most of their time waiting, so several clusters run at the same time.

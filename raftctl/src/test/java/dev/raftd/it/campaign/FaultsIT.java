@@ -14,104 +14,30 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.SplittableRandom;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Injects each fault of the campaign alone and checks how raftd reacts. Tests whose fault this machine does not support are skipped with
 /// the reason. All tests share one cluster of three members.
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
-final class FaultsIT {
-    private static final long DISK_BYTES = 256L << 20;
+@Tag("full")
+@Tag("soak-faults")
+final class FaultsIT extends SingleFaults {
     /// Almost the size of a log segment.
     private static final int LARGE_BYTES = 200 << 10;
     private static final int SLOW_SYNC_MILLIS = 2000;
     /// Shorter timeouts than in production keep the tests fast.
     private static final List<String> OPTIONS = List.of("--heartbeat", "60ms", "--election", "600ms", "--request-timeout", "900ms",
             "--segment-size", "256KiB", "--cache-size", "1MiB");
-    private static final Path LOGS = Path.of(System.getProperty("top.dir"), "raftctl/target/campaign/faults");
-
-    private final SplittableRandom random = new SplittableRandom(1);
-    private final Workspace workspace;
-    private final Capabilities capabilities;
-    private final Network network;
-    private final CampaignCluster cluster;
-    private final List<Fault.ActiveFault> activeFaults = new ArrayList<>();
-    private String name;
-    private int count;
 
     FaultsIT() throws IOException {
-        workspace = new Workspace();
-        capabilities = Capabilities.of(workspace);
-        network = capabilities.network(workspace);
-        cluster = new CampaignCluster(capabilities.environment(workspace, network, capabilities.volumes(DISK_BYTES), logs("shared")), 3,
-                OPTIONS);
-        name = "";
-    }
-
-    private static Path logs(String cluster) throws IOException {
-        return Files.createDirectories(LOGS.resolve(cluster));
-    }
-
-    @AfterAll
-    void stopCluster() throws IOException {
-        try (workspace; network) {
-            cluster.close();
-        }
-    }
-
-    @BeforeEach
-    void awaitServing(TestInfo test) {
-        name = test.getTestMethod().orElseThrow().getName();
-        cluster.awaitServing(name);
-    }
-
-    /// Ends the faults that a failed test left active.
-    @AfterEach
-    void endFaults() throws Exception {
-        for (Fault.ActiveFault activeFault : List.copyOf(activeFaults)) {
-            end(activeFault);
-        }
-        for (Host host : cluster.hosts()) {
-            if (!host.member.isRunning()) {
-                host.start();
-            }
-        }
+        super("shared", OPTIONS);
     }
 
     @Test
-    void killedLeaderIsReplacedAndRestarts() throws Exception {
-        Host leader = cluster.awaitLeader();
-        List<String> keys = acknowledged(leader, 20);
-        Fault.ActiveFault activeFault = begin(MemberFaults.KILL, leader);
-        assertReadable(cluster.awaitLeaderOtherThan(leader), keys);
-        end(activeFault);
-        assertReadable(leader, keys);
-    }
-
-    @Test
-    void memberKilledDuringASyncRestartsWithoutLoss() throws Exception {
-        Host victim = cluster.awaitLeader();
-        List<String> keys = acknowledged(victim, 5);
-        Fault.ActiveFault activeFault = begin(MemberFaults.KILL_IN_SYNC, victim);
-        awaitExit(victim, MemberFaults.EXIT_KILLED);
-        end(activeFault);
-        victim.start();
-        assertReadable(victim, keys);
-    }
-
-    @Test
-    @Tag("full")
     void pausedLeaderServesNoStaleReadsWhenItContinues() throws Exception {
         Host leader = cluster.awaitLeader();
         put(leader, "old");
@@ -126,19 +52,6 @@ final class FaultsIT {
     }
 
     @Test
-    void failedSyncStopsTheMemberWithoutLoss() throws Exception {
-        Host victim = cluster.awaitLeader();
-        List<String> keys = acknowledged(victim, 5);
-        Fault.ActiveFault activeFault = begin(MemberFaults.FAIL_SYNC, victim);
-        awaitExit(victim, MemberFaults.EXIT_IO_ERROR);
-        assertThat(victim.output().lines().toList().getLast()).startsWith("raftd: io: ");
-        end(activeFault);
-        victim.start();
-        assertReadable(victim, keys);
-    }
-
-    @Test
-    @Tag("full")
     void straceCanInjectAFailedSync() throws Exception {
         assumeTrue(capabilities.noTracer() == null, "strace: " + capabilities.noTracer());
         Host victim = cluster.hosts().getFirst();
@@ -152,7 +65,6 @@ final class FaultsIT {
     }
 
     @Test
-    @Tag("full")
     void unreadableLogPreventsTheStart() throws Exception {
         Host victim = cluster.hosts().getLast();
         victim.kill();
@@ -166,7 +78,6 @@ final class FaultsIT {
     }
 
     @Test
-    @Tag("full")
     void leaderWithASlowDiskLosesItsLeadership() throws Exception {
         Host leader = cluster.awaitLeader();
         DiskFault slow = new DiskFault(DiskFault.Kind.SLOW_SYNC, SLOW_SYNC_MILLIS);
@@ -185,7 +96,6 @@ final class FaultsIT {
     }
 
     @Test
-    @Tag("full")
     void shortWritesLoseNothing() throws Exception {
         Host victim = cluster.awaitLeader();
         Fault.ActiveFault activeFault = begin(MemberFaults.SHORT_WRITES, victim);
@@ -199,7 +109,6 @@ final class FaultsIT {
     }
 
     @Test
-    @Tag("full")
     void failedWritesOnAFullDiskDoNotAffectReads() throws Exception {
         Host victim = cluster.hosts().getFirst();
         Fault.ActiveFault activeFault = begin(MemberFaults.FULL_CALLS, victim);
@@ -207,7 +116,6 @@ final class FaultsIT {
     }
 
     @Test
-    @Tag("full")
     void fullDiskDoesNotAffectReadsAndOtherMembers() throws Exception {
         Host victim = cluster.hosts().getFirst();
         Fault.ActiveFault activeFault = begin(MemberFaults.FULL_DISK, victim);
@@ -242,7 +150,6 @@ final class FaultsIT {
     }
 
     @Test
-    @Tag("full")
     void singleMemberRecoversFromAFullDisk() throws Exception {
         assumeTrue(capabilities.noSmallDisk() == null, "tmpfs: " + capabilities.noSmallDisk());
         try (Network loopback = new Proxies();
@@ -262,7 +169,6 @@ final class FaultsIT {
     /// On one member, the file system's journal is written before the power cut, so file names and sizes survive, but unsynced contents do
     /// not.
     @Test
-    @Tag("full")
     void acknowledgedWritesSurviveAPowerCutOfAllMembers() throws Exception {
         assumeTrue(capabilities.noPowerCut() == null, "power cut: " + capabilities.noPowerCut());
         List<String> keys = acknowledged(cluster.awaitLeader(), 40);
@@ -287,7 +193,6 @@ final class FaultsIT {
 
     /// Shows that the simulated power cut does lose unsynced data. Otherwise the test above would prove nothing.
     @Test
-    @Tag("full")
     void powerCutLosesWritesOfADiskThatIgnoresSyncs() throws Exception {
         assumeTrue(capabilities.noPowerCut() == null, "power cut: " + capabilities.noPowerCut());
         try (Network loopback = new Proxies();
@@ -312,7 +217,6 @@ final class FaultsIT {
     }
 
     @Test
-    @Tag("full")
     void memberWhoseMessagesAreLostDoesNotIncreaseTheTerm() throws Exception {
         Host leader = cluster.awaitLeader();
         Host muted = cluster.hosts().stream().filter(h -> h != leader).findFirst().orElseThrow();
@@ -328,7 +232,6 @@ final class FaultsIT {
     }
 
     @Test
-    @Tag("full")
     void leaderWithoutIncomingMessagesStepsDown() throws Exception {
         Host leader = cluster.awaitLeader();
         Fault.ActiveFault activeFault = begin(NetworkFaults.NO_INCOMING, leader);
@@ -341,7 +244,6 @@ final class FaultsIT {
     }
 
     @Test
-    @Tag("full")
     void isolatedLeaderServesNoRequests() throws Exception {
         Host leader = cluster.awaitLeader();
         put(leader, "old");
@@ -356,7 +258,6 @@ final class FaultsIT {
     }
 
     @Test
-    @Tag("full")
     void resetConnectionsLoseNothing() throws Exception {
         Host leader = cluster.awaitLeader();
         List<String> keys = new ArrayList<>();
@@ -372,7 +273,6 @@ final class FaultsIT {
     }
 
     @Test
-    @Tag("full")
     void splitDelayedAndSlowFramesLoseNothing() throws Exception {
         try (Proxies proxies = new Proxies();
                 CampaignCluster proxied = new CampaignCluster(capabilities.environment(workspace, proxies,
@@ -397,7 +297,6 @@ final class FaultsIT {
     }
 
     @Test
-    @Tag("full")
     void memberCanBeReplacedWhileOthersServe() throws Exception {
         Host old = cluster.hosts().getFirst();
         List<String> keys = acknowledged(old, 10);
@@ -410,7 +309,6 @@ final class FaultsIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("full")
     void newMemberExitsOnAFullDiskAndJoinsOnceThereIsSpace(boolean onlyCallsFail) throws Exception {
         Host joining = cluster.newHost();
         cluster.add(joining);
@@ -430,60 +328,6 @@ final class FaultsIT {
             cluster.awaitServing(joining, name + "-" + joining.id);
         } finally {
             assertThat(MembershipNemesis.remove(cluster, joining)).isTrue();
-        }
-    }
-
-    /// Injects a fault, or skips the test where that is not supported.
-    private Fault.ActiveFault begin(Fault fault, Host victim) throws Exception {
-        String reason = fault.check().whyUnsupported(victim);
-        assumeTrue(reason == null, fault.name() + ": " + reason);
-        Fault.ActiveFault activeFault = fault.injector().inject(cluster, victim, random).activeFault();
-        activeFaults.add(activeFault);
-        return activeFault;
-    }
-
-    private void end(Fault.ActiveFault activeFault) throws Exception {
-        activeFaults.remove(activeFault);
-        activeFault.end();
-    }
-
-    private void put(Host host, String value) {
-        cluster.await(host + " to write " + value, () -> host.member.put(name, value, name + "-" + value).statusCode() == 200);
-    }
-
-    /// Writes new keys, each with its name as its value, and returns them once this member has acknowledged them.
-    private List<String> acknowledged(Host host, int writes) {
-        List<String> keys = new ArrayList<>();
-        for (int i = 0; i < writes; i++) {
-            String key = name + "-" + count++;
-            cluster.await(host + " to write " + key, () -> host.member.put(key, key, key).statusCode() == 200);
-            keys.add(key);
-        }
-        return keys;
-    }
-
-    private void assertReadable(Host host, List<String> keys) throws Exception {
-        cluster.awaitServing(host, name + "-readable-" + count++);
-        for (String key : keys) {
-            assertThat(host.member.get(Paths.KV + "/" + key).body()).as(key + " at " + host).contains("\"value\":\"" + key + "\"");
-        }
-    }
-
-    /// Writes until the member exits.
-    private void awaitExit(Host victim, int status) {
-        cluster.await(victim + " to exit", () -> {
-            tryToPut(victim, "x");
-            return victim.exit() != null;
-        });
-        assertThat(Objects.requireNonNull(victim.exit()).status()).isEqualTo(status);
-    }
-
-    private @Nullable HttpResponse<String> tryToPut(Host host, String value) throws InterruptedException {
-        try {
-            String key = name + "-" + count++;
-            return host.member.put(key, value, key);
-        } catch (IOException e) {
-            return null; // it has exited, or does not respond in time
         }
     }
 

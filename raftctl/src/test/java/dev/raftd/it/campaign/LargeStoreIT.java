@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Members and offline commands with a store that is larger than their heap.
 @Tag("full")
+@Tag("soak-load")
 @Tag("alone")
 @Timeout(600)
 final class LargeStoreIT {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The packaged command line and a real member, with a proxy between them that forwards 10 KB per second.
 @Timeout(300)
 @Tag("full")
+@Tag("soak-diagnosis")
 final class SlowLinkIT {
     private static final int PIECE_BYTES = 16 << 10;
     private static final int BYTES_PER_SECOND = 10_000;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three real members, of which the leader cannot read from its disk for a while.
 @Timeout(300)
 @Tag("full")
+@Tag("soak-diagnosis")
 @Tag("alone")
 final class SlowReadsIT {
     private static final String COLD_VALUE = "c".repeat(4 << 10);

@@ -26,7 +26,7 @@ final class DifferenceIT {
     private static final int OPERATIONS = Integer.getInteger("difference.operations", 20_000);
     private static final int SEQUENCE = 500;
     private static final int DIFFERENCES_MAX = 5;
-    private static final long PATIENCE_MILLIS = 10_000;
+    private static final long PATIENCE_MILLIS = 60_000;
     private static final long SHRINKING_PATIENCE_MILLIS = 1_000;
 
     /// A directory in memory, because both servers sync each write, which is slow on a busy disk.
@@ -44,7 +44,7 @@ final class DifferenceIT {
     void raftdRespondsLikeEtcd(@TempDir(factory = Memory.class) Path dir) throws Exception {
         assumeTrue(List.of(System.getenv("PATH").split(":")).stream().anyMatch(d -> Files.isExecutable(Path.of(d, ETCD))),
                 "etcd is not installed (Debian: etcd-server)");
-        try (RealCluster cluster = new RealCluster(dir, 1, "--bcrypt-cost", "4");
+        try (RealCluster cluster = RealCluster.steady(dir, 1, "--bcrypt-cost", "4");
                 EtcdServer server = new EtcdServer(ETCD, dir);
                 EtcdClient raftd = new EtcdClient("raftd", cluster.awaitLeader().clientPort());
                 EtcdClient etcd = new EtcdClient("etcd", server.port())) {

@@ -82,7 +82,7 @@ final class DrainIT {
 
     @Test
     void noPutFailsWhileAFollowerStops(@TempDir Path dir) throws Exception {
-        try (RealCluster cluster = new RealCluster(dir, 3, "--election", "3s");
+        try (RealCluster cluster = RealCluster.steady(dir, 3);
                 ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
             Member leader = cluster.awaitLeader();
             Member follower = cluster.members().stream().filter(member -> member != leader).findAny().orElseThrow();

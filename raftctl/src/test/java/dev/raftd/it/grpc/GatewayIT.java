@@ -67,7 +67,7 @@ final class GatewayIT {
     void raftdRespondsLikeEtcd(@TempDir(factory = DifferenceIT.Memory.class) Path dir) throws Exception {
         assumeTrue(List.of(System.getenv("PATH").split(":")).stream().anyMatch(d -> Files.isExecutable(Path.of(d, "etcd"))),
                 "etcd is not installed (Debian: etcd-server)");
-        try (RealCluster cluster = new RealCluster(dir, 1);
+        try (RealCluster cluster = RealCluster.steady(dir, 1);
                 EtcdServer etcd = new EtcdServer("etcd", dir);
                 EtcdClient probe = new EtcdClient("etcd", etcd.port())) {
             etcd.awaitReady(probe);

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A store of 400 MiB is read in one response, by a member that has less than 64 MiB to spare on and off the heap. Five values fit into a
 /// heap region of 4 MiB, so the store occupies 480 MiB.
 @Tag("full")
+@Tag("soak-load")
 @Timeout(900)
 final class LargeRangeIT {
     private static final int KEYS = 600;

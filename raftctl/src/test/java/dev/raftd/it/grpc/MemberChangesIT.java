@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// etcd and `raftd etcd` accept and reject the same membership changes while members are down.
 @Tag("full")
+@Tag("soak-etcd")
 @Timeout(300)
 final class MemberChangesIT {
     private static final int SIZE = 5;

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// so the budget for that stays empty. Also left out: `repeated_writes` and `journeys`, which need 100,000 writes or more, and
 /// `watch_history`, which clients cannot keep full.
 @Tag("full")
+@Tag("soak-load")
 @Timeout(900)
 final class MemoryIT {
     /// The largest value that stays in the heap.

@@ -149,7 +149,7 @@ final class RareRequestsIT {
         requests.addAll(hashes());
         requests.addAll(alarms());
         requests.addAll(locksAndElections());
-        try (RealCluster cluster = new RealCluster(dir, 1);
+        try (RealCluster cluster = RealCluster.steady(dir, 1);
                 EtcdServer server = new EtcdServer("etcd", dir);
                 EtcdClient raftd = new EtcdClient("raftd", cluster.awaitLeader().clientPort());
                 EtcdClient etcd = new EtcdClient("etcd", server.port())) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Watches during failures of members.
 @Tag("full")
+@Tag("soak-faults")
 final class WatchIT {
     private static final int PUTS = 20;
     private static final ByteString KEY = ByteString.copyFromUtf8("k");

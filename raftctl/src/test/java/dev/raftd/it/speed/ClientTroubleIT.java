@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A client misbehaves on one of three members, and `raftctl why` on another member names the cause, the client and the prefix. The floods
 /// come last, because they would take the share of the load from the clients before them.
 @Tag("full")
+@Tag("soak-diagnosis")
 @Tag("alone")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ClientTroubleIT {

@@ -84,6 +84,7 @@ class RandomHistoryTest {
 
     @Test
     @Tag("full")
+    @Tag("gate")
     void theSearchDecidesHistoriesOfTheSupportedSizes() {
         List<Workload> workloads = List.of(new Workload(1, 5, 10_000, 0), new Workload(1, 10, 10_000, 0), new Workload(100, 5, 100_000, 1),
                 new Workload(1, 5, 3_000, 2));

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Sends requests to member 1, which forwards them to member 2.
@@ -99,6 +100,8 @@ class JourneyEndpointTest extends ServerTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("soak-deadlines")
     void membersThatDoNotRespondAreListed() throws Exception {
         int wait = RawClient.WAIT_MILLIS;
         serve(new Times(new ClientTimeouts(wait, wait, wait, wait), wait, 100, wait));

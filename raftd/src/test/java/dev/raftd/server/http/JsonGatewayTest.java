@@ -197,6 +197,7 @@ final class JsonGatewayTest extends ServerTest {
     /// The Go client gives up a lease when it receives `no leader`, but repeats the request after other errors.
     @Test
     @Tag("full")
+    @Tag("gate")
     void aKeepAliveCanBeRepeatedWhenTheLeaderFailed() throws IOException {
         TestPeer leader = new TestPeer(1, server);
         leader.close();

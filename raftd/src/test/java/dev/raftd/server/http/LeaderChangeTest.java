@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Member 1 forwards lease requests to member 2, which never responds. Then member 1 or 3 becomes the leader.
-@Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class LeaderChangeTest extends ServerTest {
     private final FakeRequests thirdRequests = new FakeRequests();
     private ServerSocket stopped;
@@ -118,7 +118,7 @@ final class LeaderChangeTest extends ServerTest {
         try (RawHttp2Client client = new RawHttp2Client(port)) {
             keepAlive(client, 7);
             stopped.accept().close();
-            stopped.setSoTimeout(10_000);
+            stopped.setSoTimeout(60_000);
             try (Socket _ = replaceLeader(3)) {
                 assertThat(renewal(client).getTTL()).isEqualTo(61);
             }

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Member 1 forwards requests to the leader, member 2.
@@ -181,6 +182,8 @@ class LeaderProxyTest extends ServerTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("soak-deadlines")
     void theOutcomeIsUnknownIfTheLeaderDoesNotRespondInTime() throws Exception {
         Times t = LONG_TIMEOUTS;
         serve(new Times(t.client(), 100, t.journeyMillis(), t.drainMillis()));

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -136,7 +137,7 @@ class LimitsTest extends ServerTest {
     @Test
     @Timeout(60)
     void anAlarmIsActiveUntilTenSecondsAfterTheLimitWasLastReached() throws Exception {
-        serve(new Times(new ClientTimeouts(5_000, WAIT, WAIT, WAIT), WAIT, WAIT, 1));
+        serve(new Times(new ClientTimeouts(WAIT, WAIT, WAIT, WAIT), WAIT, WAIT, 1));
         Alarms alarms = new Alarms();
         List<RawClient> clients = reachTheLimit();
         try {
@@ -161,6 +162,8 @@ class LimitsTest extends ServerTest {
 
     @Test
     @Timeout(60)
+    @Tag("full")
+    @Tag("soak-deadlines")
     void connectionsBeyondTheLimitAreRejectedWithTheReason() throws Exception {
         // long enough for a request to arrive from a slow machine
         serve(new Times(new ClientTimeouts(5_000, WAIT, WAIT, WAIT), WAIT, WAIT, 1));

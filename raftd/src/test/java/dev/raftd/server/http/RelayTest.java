@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Member 1 asks member 2 on behalf of a client that can reach only member 1.
@@ -78,6 +79,8 @@ final class RelayTest extends ServerTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("soak-deadlines")
     void theOverviewAsksAgainBeforeItBlamesALateMember() throws IOException {
         int wait = RawClient.WAIT_MILLIS;
         serve(new Times(new ClientTimeouts(wait, wait, wait, wait), wait, 100, wait));

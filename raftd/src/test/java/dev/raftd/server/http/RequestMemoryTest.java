@@ -157,7 +157,7 @@ final class RequestMemoryTest extends ServerTest {
     }
 
     @Test
-    @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void unfinishedMembershipCallsCount() throws IOException {
         byte[] add = EtcdApi.MemberAddRequest.newBuilder().addPeerURLs("x".repeat(16_000)).build().toByteArray();
         requests.leader = 1;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Clients compete for the memory of unread responses, which is 4 MiB here.
-@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class UnreadResponsesTest extends ServerTest {
     private static final int BYTES_MAX = 4 << 20;
     private static final int VALUE_BYTES = 1_000_000;

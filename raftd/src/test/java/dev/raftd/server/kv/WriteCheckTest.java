@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -56,6 +57,8 @@ final class WriteCheckTest {
 
     @Test
     @Timeout(20)
+    @Tag("full")
+    @Tag("soak-deadlines")
     void putsAreNotComparedWithEveryDelete() {
         List<Operation> operations = new ArrayList<>();
         for (int i = 0; i < 60_000; i++) {

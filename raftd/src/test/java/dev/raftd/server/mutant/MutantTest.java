@@ -29,6 +29,7 @@ import org.junit.jupiter.api.TestFactory;
 ///
 /// `-Dmutants.search=all`, or a comma-separated list of names, searches for the first seed that finds each mutant and writes the table.
 @Tag("full")
+@Tag("soak-mutants")
 class MutantTest {
     private static final int SEEDS_MAX = 2_000;
     /// Number of seeds to try besides the recorded one. A mutant that needs more than a tenth of them should name its faults with `with`.

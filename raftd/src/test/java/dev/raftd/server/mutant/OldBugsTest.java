@@ -20,6 +20,7 @@ import org.junit.jupiter.api.TestFactory;
 /// Each bug that the simulation has found has a separate test that does not depend on seeds. It must pass in the current program and fail
 /// without the fix.
 @Tag("full")
+@Tag("soak-mutants")
 class OldBugsTest {
     private static final Path TOP = Path.of(System.getProperty("top.dir"));
     private static final Path CORE_TESTS = TOP.resolve("common/src/test/java");

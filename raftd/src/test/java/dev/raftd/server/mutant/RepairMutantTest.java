@@ -17,6 +17,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /// Tests the simulation of self-repair: it must find each deliberate bug, by the invariant that the bug breaks.
 @Tag("full")
+@Tag("soak-mutants")
 class RepairMutantTest {
     private static final int SEEDS_MAX = 400;
     private static final Path TOP = Path.of(System.getProperty("top.dir"));

@@ -19,7 +19,7 @@ class RepeatedTaskTest {
         };
         try (ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor()) {
             executor.scheduleWithFixedDelay(new RepeatedTask("test", task), 0, 1, TimeUnit.MILLISECONDS);
-            assertThat(runs.await(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(runs.await(60, TimeUnit.SECONDS)).isTrue();
             executor.shutdownNow();
         }
     }

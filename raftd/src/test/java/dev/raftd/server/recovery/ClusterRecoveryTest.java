@@ -239,6 +239,7 @@ final class ClusterRecoveryTest {
 
     @Test
     @Tag("full")
+    @Tag("gate")
     void aPowerCutLeavesNoUsableDirectoryOrACompleteOne() throws RecoveryException {
         TestDirectory one = survivor();
         salvage(NONE, one);

@@ -272,6 +272,7 @@ class FiringAlertsTest {
     @ParameterizedTest
     @MethodSource("faults")
     @Tag("full")
+    @Tag("gate")
     void ruleFiresOnTheMetricsOfItsFault(AlertFault fault, @TempDir Path dir) throws Exception {
         Path promtool = promtool();
         assumeTrue(promtool != null, "needs promtool (Debian: prometheus)");

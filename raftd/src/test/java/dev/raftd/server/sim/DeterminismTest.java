@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /// A simulation gives the same result in JVMs with different hash codes, collectors and compilers.
 @Tag("full")
+@Tag("gate")
 class DeterminismTest {
     private static final long SEEDS = 10;
 

@@ -130,6 +130,7 @@ class DamageTest {
 
     @Test
     @Tag("full")
+    @Tag("gate")
     void everyFlippedBitIsDetectedIfTheLogEndsWithASyncMark() {
         try (StorageNode node = threeSegments()) {
             node.log().writeSyncMark();

@@ -76,6 +76,7 @@ class ScrubTest {
 
     @Test
     @Tag("full")
+    @Tag("gate")
     void everyFlippedBitInDurableDataIsFound() {
         StorageNode node = written();
         for (LogInspection.SegmentInfo segment : new LogInspection(disk).segments()) {

@@ -192,6 +192,7 @@ class SnapshotStoreTest {
 
     @Test
     @Tag("full")
+    @Tag("gate")
     void damagedSnapshotsAreNeitherReadNorSentNorReceived() {
         SnapshotStore store = open(disk);
         write(store, 3, bytes(700));

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Storage in a process with German system messages, if `libc-l10n` is installed, and Arabic digits in numbers.
 @Tag("full")
+@Tag("gate")
 class UserLanguageTest {
     @TempDir
     private Path temporary;

@@ -101,6 +101,8 @@ class PeerLinkTest {
     /// The last message before an idle period is often a response, to which the peer sends nothing back.
     @Test
     @Timeout(120)
+    @Tag("full")
+    @Tag("soak-deadlines")
     void anIdlePeriodDoesNotCountAsSilenceOfThePeer() throws Exception {
         try (TestPeer a = new TestPeer(1); TestPeer b = new TestPeer(2)) {
             b.transport.members(Map.of(1L, a.url(), 2L, b.url()));
@@ -255,6 +257,7 @@ class PeerLinkTest {
     @Test
     @Timeout(60)
     @Tag("full")
+    @Tag("soak-deadlines")
     void aPeerThatDoesNotReadIsDisconnectedWithoutBlockingTheSender() throws Exception {
         try (TestPeer a = new TestPeer(1); ClosingServer peer = new ClosingServer()) {
             PeerLink link = link(a, peer.url(), this::handshake);

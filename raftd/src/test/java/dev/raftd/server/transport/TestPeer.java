@@ -12,6 +12,7 @@ import dev.raftd.server.statecheck.HashRequest;
 import dev.raftd.server.statecheck.HashResponse;
 import dev.raftd.server.statecheck.HashRing;
 import dev.raftd.server.tls.PortTls;
+import dev.raftd.server.transport.TransportConfig.AdmissionLimits;
 import dev.raftd.server.transport.TransportConfig.LinkLimits;
 import dev.raftd.server.transport.TransportConfig.TransportLimits;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -76,7 +77,9 @@ public final class TestPeer implements AutoCloseable, Transport.MessageReceiver,
     private static TransportLimits patient(TransportLimits d) {
         int waitMillis = WAIT_SECONDS * 1_000;
         LinkLimits link = new LinkLimits(waitMillis, waitMillis, d.link().backoffMillisMin(), d.link().backoffMillisMax());
-        return new TransportLimits(d.frameBytesMax(), d.queue(), d.admission(), link, d.snapshots());
+        AdmissionLimits admission = new AdmissionLimits(waitMillis, waitMillis, d.admission().pendingHandshakesMax(),
+                d.admission().connectionsMax());
+        return new TransportLimits(d.frameBytesMax(), d.queue(), admission, link, d.snapshots());
     }
 
     /// Each start counts as a restart on the same data directory.
