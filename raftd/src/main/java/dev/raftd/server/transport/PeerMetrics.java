@@ -46,6 +46,9 @@ final class PeerMetrics {
         dropped = counter(registry, "raftd_peer_dropped_messages",
                 "Dropped messages (out: queue full or peer disconnected; in: mailbox full)",
                 "direction");
+        // Without a zero before it, Prometheus' increase() misses the first dropped messages.
+        dropped.initLabelValues("in");
+        dropped.initLabelValues("out");
         snapshots = counter(registry, "raftd_peer_snapshots", "Snapshots sent and received, by result", "direction", "result");
         roundTrips = Histogram.builder().name("raftd_peer_round_trip_duration_seconds")
                 .help("Time to open a TCP connection to a member, which takes one round trip").labelNames("peer").classicOnly()
