@@ -8,18 +8,18 @@ warnings=()
 
 clock() { printf '%d:%02d' $(($1 / 60)) $(($1 % 60)); }
 
-# step NAME COMMAND...: runs the command, and adds a row to the table.
+# step NAME COMMAND...: runs the command, and adds a row to the table. The command may set the row's remark.
 step() {
-    local name=$1 started=$SECONDS result=passed counts=
+    local name=$1 started=$SECONDS result=passed remark=
     shift
     printf '\n=== %s %s\n' "$(clock $SECONDS)" "$name"
     "$@" </dev/null || result=FAILED
-    rows+=("$(printf '%-16s %6s  %s' "$name" "$(clock $((SECONDS - started)))" "$result${counts:+  $counts}")")
+    rows+=("$(printf '%-16s %6s  %s' "$name" "$(clock $((SECONDS - started)))" "$result${remark:+  $remark}")")
     [[ $result == passed ]]
 }
 
 # run_tests DIRECTORY COMMAND...: moves Maven's reports to the directory, because the next step may run the same classes.
-# Fails unless a test passed, and none failed or was skipped. Sets the counts of the calling step.
+# Fails unless a test passed, and none failed or was skipped.
 run_tests() {
     local kept=$1 status=0 dir
     shift
@@ -31,7 +31,7 @@ run_tests() {
     done
     local files=("$kept"/*/*/TEST-*.xml)
     report_files+=("${files[@]}")
-    counts=$(.ci/summarize "${summary_options[@]}" "${files[@]}" | tail -n 1) || status=1
+    remark=$(.ci/summarize "${summary_options[@]}" "${files[@]}" | tail -n 1) || status=1
     return "$status"
 }
 

@@ -39,6 +39,9 @@ class ReleasedSurfaceIT {
 
     /// This list is empty unless an election was contested, and its fields can only be compared then.
     private static final String REFUSALS = ".election.refusals[]";
+    /// On a busy machine, one of these can be the right diagnosis of a cluster without a fault.
+    private static final Set<String> CAUSES_OF_LOAD = Set.of("cpu_starved", "paused", "disk_stalled", "log_writer_queue", "slow_network",
+            "apply_stuck", "apply_behind", "behind", "leader_unstable", "link_unstable", "backup_behind");
 
     private static RealCluster cluster;
     private static Member leader;
@@ -91,8 +94,7 @@ class ReleasedSurfaceIT {
         if (facts.stream().noneMatch(fact -> fact.startsWith(REFUSALS))) {
             expected.removeIf(fact -> fact.startsWith(REFUSALS));
         }
-        // On a busy machine, a warning is the right answer. WhyCheckTest has the status and the code of a healthy cluster.
-        if (request.equals("raftctl why --check") && facts.contains("exit=1")) {
+        if (request.equals("raftctl why --check") && CAUSES_OF_LOAD.stream().anyMatch(code -> facts.contains("code=" + code))) {
             expected.removeAll(List.of("exit=0", "code=healthy"));
         }
         return expected.stream().map(fact -> request + " " + fact).toList();

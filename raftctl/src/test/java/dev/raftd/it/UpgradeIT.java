@@ -21,11 +21,13 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clusters with members of this build and of earlier releases.
 @Tag("full")
 @Tag("soak-releases")
+@Timeout(1_800)
 final class UpgradeIT {
     private static final int SIZE = 3;
     /// With this value, about 50 writes fill the log between two snapshots.
@@ -153,6 +155,7 @@ final class UpgradeIT {
     }
 
     private void assertAllWrites(int id) throws IOException, InterruptedException {
+        Map<String, Long> expected = new HashMap<>(acknowledged);
         awaitRead(id);
         Map<String, Long> stored = new HashMap<>();
         for (String page = ""; page != null;) {
@@ -160,7 +163,7 @@ final class UpgradeIT {
             response.get("kvs").forEach(kv -> stored.put(kv.get("key").asText(), kv.get("modRevision").asLong()));
             page = response.hasNonNull("next") ? "&page=" + response.get("next").asText() : null;
         }
-        assertThat(stored).as("member %d", id).containsAllEntriesOf(acknowledged);
+        assertThat(stored).as("member %d", id).containsAllEntriesOf(expected);
     }
 
     @Test
@@ -182,13 +185,19 @@ final class UpgradeIT {
         Future<Void> writes = writer.submit(this::write);
 
         replaceAll(previous, Dist.HOME);
-        replaceAll(Dist.HOME, previous);
+        assertAllData(leases, limits);
+        assertThat(member(1).status().self().version()).isNotEqualTo("0.3.0");
 
+        replaceAll(Dist.HOME, previous);
         isWriting = false;
         writes.get();
+        assertAllData(leases, limits);
+        assertThat(member(1).status().self().version()).isEqualTo("0.3.0");
+    }
+
+    private void assertAllData(JsonNode leases, JsonNode limits) throws IOException, InterruptedException {
         for (int id = 1; id <= SIZE; id++) {
             assertAllWrites(id);
-            assertThat(member(id).status().self().version()).isEqualTo("0.3.0");
             assertThat(member(id).awaitRead("/v1/leases", JsonNode.class)).isEqualTo(leases);
             assertThat(member(id).awaitRead("/v1/limits", JsonNode.class)).isEqualTo(limits);
         }

@@ -311,10 +311,10 @@ class ClusterTest {
 
     @Test
     @Tag("full")
-    @Tag("soak-deadlines")
+    @Tag("gate")
     void outcomeOfAWriteIsUnknownAtTheDeadline() {
         one.stall(PUT);
-        Cluster cluster = new Cluster(transport, List.of(one.endpoint()), Duration.ofMillis(100));
+        Cluster cluster = new Cluster(transport, List.of(one.endpoint()), Duration.ofSeconds(15));
         assertThat(failure(() -> cluster.put(KEY, VALUE, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 
@@ -491,11 +491,11 @@ class ClusterTest {
 
     @Test
     @Tag("full")
-    @Tag("soak-deadlines")
+    @Tag("gate")
     void outcomeIsUnknownIfAWriteIsRejectedWhileAnEarlierAttemptIsRunning() {
         one.stall(PUT);
         two.refuse(PUT, ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
-        Cluster cluster = new Cluster(transport, List.of(one.endpoint(), two.endpoint()), Duration.ofSeconds(2));
+        Cluster cluster = new Cluster(transport, List.of(one.endpoint(), two.endpoint()), Duration.ofSeconds(15));
         assertThat(failure(() -> cluster.put(KEY, VALUE, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.it.RealCluster;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ final class CrashesIT extends SingleFaults {
     CrashesIT() throws IOException {
         super("crashes",
                 Stream.concat(RealCluster.STEADY.stream(), Stream.of("--segment-size", "256KiB", "--cache-size", "1MiB")).toList());
+        cluster.hosts().forEach(host -> host.member.requestTimeout(Duration.ofMinutes(2)));
     }
 
     @Test

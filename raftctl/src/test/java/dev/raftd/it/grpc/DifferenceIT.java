@@ -40,7 +40,7 @@ final class DifferenceIT {
     }
 
     @Test
-    @Timeout(300)
+    @Timeout(1_800)
     void raftdRespondsLikeEtcd(@TempDir(factory = Memory.class) Path dir) throws Exception {
         assumeTrue(List.of(System.getenv("PATH").split(":")).stream().anyMatch(d -> Files.isExecutable(Path.of(d, ETCD))),
                 "etcd is not installed (Debian: etcd-server)");

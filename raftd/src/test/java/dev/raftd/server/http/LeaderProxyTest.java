@@ -183,10 +183,10 @@ class LeaderProxyTest extends ServerTest {
 
     @Test
     @Tag("full")
-    @Tag("soak-deadlines")
+    @Tag("gate")
     void theOutcomeIsUnknownIfTheLeaderDoesNotRespondInTime() throws Exception {
         Times t = LONG_TIMEOUTS;
-        serve(new Times(t.client(), 100, t.journeyMillis(), t.drainMillis()));
+        serve(new Times(t.client(), 15_000, t.journeyMillis(), t.drainMillis()));
         try (ServerSocket silent = new ServerSocket(0)) {
             requests.leaderUrl = "http://127.0.0.1:" + silent.getLocalPort();
             RawClient.Response response = ask("DELETE /v1/members/4");

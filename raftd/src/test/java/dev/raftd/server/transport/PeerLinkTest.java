@@ -37,7 +37,7 @@ class PeerLinkTest {
 
     private static TransportLimits limits() {
         TransportLimits d = TransportLimits.DEFAULT;
-        return new TransportLimits(d.frameBytesMax(), d.queue(), d.admission(),
+        return new TransportLimits(d.frameBytesMax(), d.queue(), TestPeer.LIMITS.admission(),
                 new LinkLimits(d.link().writeTimeoutMillis(), SILENCE_MILLIS, 1, BACKOFF_MILLIS_MAX), d.snapshots());
     }
 
