@@ -120,7 +120,12 @@ final class Assemble {
         Files.createDirectories(dist);
         var arguments = new ArrayList<>(List.of(JLINK));
         arguments.addAll(List.of("--output", runtime.toString()));
-        tool("jlink", arguments);
+        try {
+            tool("jlink", arguments);
+        } catch (IOException e) {
+            throw new IOException("cannot link a runtime with the JDK in " + System.getProperty("java.home")
+                    + "; if that JDK lacks its jmods, install them, or set JAVA_HOME to Temurin 25", e);
+        }
         limitSecurityProviders(runtime.resolve("conf/security/java.security"));
         Files.writeString(stamp, wanted);
     }

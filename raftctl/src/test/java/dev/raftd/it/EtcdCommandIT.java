@@ -97,7 +97,7 @@ final class EtcdCommandIT {
     @Timeout(900)
     void startsRestartsAndGrowsACluster(@TempDir Path dir) throws Exception {
         assumeTrue(List.of(System.getenv("PATH").split(":")).stream().anyMatch(d -> Files.isExecutable(Path.of(d, "etcdctl"))),
-                "etcdctl is not installed (Debian: etcd-client)");
+                "etcdctl is not installed; run .ci/install-tools");
         List<Integer> ports = Dist.freePorts(9);
         List<String> cluster = new ArrayList<>();
         for (int i = 0; i < 3; i++) {

@@ -23,7 +23,7 @@ final class EtcdctlCheckIT {
     @Timeout(900)
     void checksFindNoErrors(@TempDir Path dir) throws Exception {
         assumeTrue(List.of(System.getenv("PATH").split(":")).stream().anyMatch(d -> Files.isExecutable(Path.of(d, "etcdctl"))),
-                "etcdctl is not installed (Debian: etcd-client)");
+                "etcdctl is not installed; run .ci/install-tools");
         try (RealCluster cluster = RealCluster.steady(dir, 1)) {
             assertThat(check(cluster.members.getFirst(), "datascale")).contains("PASS: Approximate system memory used");
             String perf = check(cluster.members.getFirst(), "perf");

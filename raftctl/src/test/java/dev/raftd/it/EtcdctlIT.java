@@ -36,7 +36,7 @@ final class EtcdctlIT {
 
     @BeforeAll
     static void startCluster() throws IOException {
-        assumeTrue(isInstalled(PROGRAM), "etcdctl is not installed (Debian: etcd-client)");
+        assumeTrue(isInstalled(PROGRAM), "etcdctl is not installed; run .ci/install-tools");
         cluster = RealCluster.steady(dir, 3);
     }
 
@@ -229,7 +229,7 @@ final class EtcdctlIT {
         try (Member restored = restored(9, saved)) {
             requireRestored(restored, first, lease);
         }
-        assumeTrue(isInstalled("etcd"), "etcd is not installed (Debian: etcd-server)");
+        assumeTrue(isInstalled("etcd"), "etcd is not installed; run .ci/install-tools");
         String peer = "http://127.0.0.1:" + Dist.freePorts(1).getFirst();
         etcdctl("snapshot", "restore", saved, "--data-dir", dir.resolve("restored-etcd").toString(), "--initial-cluster", "default=" + peer,
                 "--initial-advertise-peer-urls", peer);
@@ -357,7 +357,7 @@ final class EtcdctlIT {
 
     @Test
     void mirrorsToAndFromEtcd() throws Exception {
-        assumeTrue(isInstalled("etcd"), "etcd is not installed (Debian: etcd-server)");
+        assumeTrue(isInstalled("etcd"), "etcd is not installed; run .ci/install-tools");
         try (Member etcd = etcd("etcd", "http://127.0.0.1:" + Dist.freePorts(1).getFirst())) {
             mirror(all(), etcd.clientUrl, "out/");
             mirror(etcd.clientUrl, cluster.members.getFirst().clientUrl, "in/");

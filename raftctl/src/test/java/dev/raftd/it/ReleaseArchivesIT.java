@@ -214,7 +214,7 @@ final class ReleaseArchivesIT extends ArchivedMembers {
     @Test
     void aLeaseKeepsItsRemainingTimeInEtcdsFormat() throws Exception {
         assumeTrue(Stream.of(System.getenv("PATH").split(":", -1)).anyMatch(d -> Files.isExecutable(Path.of(d, "etcdctl"))),
-                "etcdctl is not installed (Debian: etcd-client)");
+                "etcdctl is not installed; run .ci/install-tools");
         Path data = unpack("level-3");
         start(1, data.resolve("m1"), 23_310, 23_311);
         start(2, data.resolve("m2"), 23_320, 23_321);

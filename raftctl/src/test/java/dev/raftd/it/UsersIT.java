@@ -77,7 +77,7 @@ final class UsersIT {
     @ParameterizedTest
     @ValueSource(strings = {"simple", "jwt,sign-method=ES256,priv-key=KEY"})
     void usersWorkOnEveryMember(String tokens) throws Exception {
-        assumeTrue(EtcdctlIT.isInstalled("etcdctl"), "etcdctl is not installed (Debian: etcd-client)");
+        assumeTrue(EtcdctlIT.isInstalled("etcdctl"), "etcdctl is not installed; run .ci/install-tools");
         Path key = Files.write(dir.resolve("key.pem"), Pem.encode(CertificateRequest.client("jwt", Duration.ofDays(1)).issue(null).key()));
         String[] options = {"--auth-token", tokens.replace("KEY", key.toString()), "--bcrypt-cost=4", "--election=4s",
                 "--request-timeout=60s", "--hash-check=200ms"};

@@ -43,7 +43,7 @@ final class DifferenceIT {
     @Timeout(1_800)
     void raftdRespondsLikeEtcd(@TempDir(factory = Memory.class) Path dir) throws Exception {
         assumeTrue(List.of(System.getenv("PATH").split(":")).stream().anyMatch(d -> Files.isExecutable(Path.of(d, ETCD))),
-                "etcd is not installed (Debian: etcd-server)");
+                "etcd is not installed; run .ci/install-tools");
         try (RealCluster cluster = RealCluster.steady(dir, 1, "--bcrypt-cost", "4");
                 EtcdServer server = new EtcdServer(ETCD, dir);
                 EtcdClient raftd = new EtcdClient("raftd", cluster.awaitLeader().clientPort());

@@ -66,7 +66,7 @@ final class GatewayIT {
     @Timeout(300)
     void raftdRespondsLikeEtcd(@TempDir(factory = DifferenceIT.Memory.class) Path dir) throws Exception {
         assumeTrue(List.of(System.getenv("PATH").split(":")).stream().anyMatch(d -> Files.isExecutable(Path.of(d, "etcd"))),
-                "etcd is not installed (Debian: etcd-server)");
+                "etcd is not installed; run .ci/install-tools");
         try (RealCluster cluster = RealCluster.steady(dir, 1);
                 EtcdServer etcd = new EtcdServer("etcd", dir);
                 EtcdClient probe = new EtcdClient("etcd", etcd.port())) {

@@ -46,7 +46,7 @@ final class MemberChangesIT {
     @Test
     void inEtcd(@TempDir(factory = DifferenceIT.Memory.class) Path dir) throws Exception {
         assumeTrue(Stream.of(System.getenv("PATH").split(":", -1)).anyMatch(d -> Files.isExecutable(Path.of(d, "etcd"))),
-                "etcd is not installed (Debian: etcd-server)");
+                "etcd is not installed; run .ci/install-tools");
         changeMembers(List.of("etcd"), dir);
     }
 

@@ -143,7 +143,7 @@ final class RareRequestsIT {
     @Timeout(300)
     void raftdRespondsLikeEtcd(@TempDir(factory = DifferenceIT.Memory.class) Path dir) throws Exception {
         assumeTrue(List.of(System.getenv("PATH").split(":")).stream().anyMatch(d -> Files.isExecutable(Path.of(d, "etcd"))),
-                "etcd is not installed (Debian: etcd-server)");
+                "etcd is not installed; run .ci/install-tools");
         List<Request> requests = new ArrayList<>(members());
         requests.addAll(compactions());
         requests.addAll(hashes());
