@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What an archive can restore, and what is wrong with it.
@@ -12,9 +13,30 @@ import org.jspecify.annotations.Nullable;
 /// @param ranges       every state within one of these can be restored; oldest first
 /// @param faults       gaps, and files that cannot be used
 /// @param verification null if the files were only listed
+/// @param timeline     the one that the ranges and snapshots describe: the cluster's own, or else the newest; null from release 0.3.0
+/// @param timelines    oldest first
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ArchiveReport(String location, String clusterId, long files, long sizeBytes, List<ListedRange> ranges,
-        List<ListedSnapshot> snapshots, List<ArchiveProblem> faults, @Nullable Verification verification) {
+        List<ListedSnapshot> snapshots, List<ArchiveProblem> faults, @Nullable Verification verification, @Nullable String timeline,
+        List<ListedTimeline> timelines) {
+    public ArchiveReport {
+        timelines = List.copyOf(Objects.requireNonNullElse(timelines, List.of()));
+    }
+
+    public ArchiveReport(String location, String clusterId, long files, long sizeBytes, List<ListedRange> ranges,
+            List<ListedSnapshot> snapshots, List<ArchiveProblem> faults, @Nullable Verification verification) {
+        this(location, clusterId, files, sizeBytes, ranges, snapshots, faults, verification, null, List.of());
+    }
+
+    /// One unbranched history.
+    ///
+    /// @param cause          why it began: `first`, `restore`, `rollback` or `unproven`
+    /// @param parent         null for the first timeline
+    /// @param branchRevision the last revision that it is known to share with its parent
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record ListedTimeline(String id, String clusterId, String cause, @Nullable String parent, long branchRevision, long files,
+            long sizeBytes, List<ListedRange> ranges) {}
+
     /// The state of the store after a log entry.
     ///
     /// @param time RFC 3339, in UTC
@@ -55,6 +77,10 @@ public record ArchiveReport(String location, String clusterId, long files, long 
             lines.add("snapshot: revision " + snapshot.at.revision + "  " + snapshot.at.time + "  " + size(snapshot.sizeBytes) + "  "
                     + snapshot.file);
         }
+        if (timelines.size() > 1) {
+            timelines.stream().filter(each -> timelines.stream().noneMatch(other -> other.id.equals(each.parent)))
+                    .forEach(root -> addTree(root, "", lines));
+        }
         faults.forEach(fault -> lines.add(fault.code + ": " + fault.detail));
         if (verification != null) {
             lines.add("replayed " + verification.entries + " entries, up to revision " + verification.revision + " (index "
@@ -66,6 +92,13 @@ public record ArchiveReport(String location, String clusterId, long files, long 
                             : "verified: all files are intact, and the hash equals the cluster's at index " + verification.comparedIndex);
         }
         return lines;
+    }
+
+    private void addTree(ListedTimeline root, String indent, List<String> lines) {
+        lines.add(indent + "timeline " + root.id + "  " + root.cause + (root.parent == null ? "" : " at revision " + root.branchRevision)
+                + "  cluster " + root.clusterId + "  " + size(root.sizeBytes) + (root.id.equals(timeline) ? "  (current)" : ""));
+        root.ranges.forEach(range -> lines.add(indent + "  " + range.text()));
+        timelines.stream().filter(child -> root.id.equals(child.parent)).forEach(child -> addTree(child, indent + "  ", lines));
     }
 
     private static String size(long bytes) {

@@ -1,26 +1,58 @@
 package dev.raftd.api;
 
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The state of the continuous backup on one member. Only the leader writes the archive; on other members, all numbers are 0.
 ///
 /// @param location   the value of `--backup-to`
-/// @param index      the last archived entry; 0 until this leader has reached the archive
-/// @param revision   the revision up to which the archive is known to reach
-/// @param lagEntries applied entries that are not known to be archived
+/// @param index      the last entry that can be restored; 0 if this leader knows of none
+/// @param revision   the newest revision that can be restored
+/// @param lagEntries applied entries that are not known to be restorable
 /// @param lagMillis  the age of the oldest of them, or the time for which the archive has been unusable, whichever is longer
 /// @param problem    the fault and the next step; null if the last attempts succeeded
+/// @param checking   true for at most a few seconds, while a new leader reads the archive for the first time
+/// @param timeline   the id of the timeline that the leader writes; null if there is none
+/// @param notice     a weakness of the target that does not stop the backup; null for none
+/// @param lost       what the cluster lost by rollbacks, until an operator clears the alarm
 public record BackupStatus(String location, boolean writing, long index, long revision, long lagEntries, long lagMillis,
-        @Nullable String problem) {
+        @Nullable String problem, boolean checking, @Nullable String timeline, @Nullable String notice, List<LostRevisions> lost) {
     /// A healthy backup lags by about a second.
     private static final long LAG_MILLIS_MAX = 10_000;
+
+    /// Revisions that a timeline holds and the cluster lacks. There are none if the lost entries changed no key.
+    ///
+    /// @param restore the steps that bring them back
+    public record LostRevisions(String timeline, long firstRevision, long lastRevision, List<String> restore) {
+        public long count() {
+            return Math.max(0, lastRevision - firstRevision + 1);
+        }
+
+        public String sentence() {
+            return "the cluster was rolled back, and lacks " + (count() == 0
+                    ? "entries of timeline " + timeline + ", in which the archive has no change of a key"
+                    : "the revisions " + firstRevision + " to " + lastRevision + " of timeline " + timeline + ", which the archive holds");
+        }
+    }
+
+    public BackupStatus {
+        // earlier releases do not send it
+        lost = List.copyOf(Objects.requireNonNullElse(lost, List.of()));
+    }
+
+    public BackupStatus(String location, boolean writing, long index, long revision, long lagEntries, long lagMillis,
+            @Nullable String problem) {
+        this(location, writing, index, revision, lagEntries, lagMillis, problem, false, null, null, List.of());
+    }
 
     /// The status of a member that does not lead.
     public static BackupStatus standby(String location) {
         return new BackupStatus(location, false, 0, 0, 0, 0, null);
     }
 
+    /// Whether the backup fails, lags, or has nothing to restore.
     public boolean needsAttention() {
-        return problem != null || lagMillis > LAG_MILLIS_MAX;
+        return problem != null || (!checking && (lagMillis > LAG_MILLIS_MAX || (timeline != null && index == 0)));
     }
 }

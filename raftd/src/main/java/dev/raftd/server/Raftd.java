@@ -35,8 +35,9 @@ import dev.raftd.server.process.RepeatedTask;
 import dev.raftd.server.process.ServiceManager;
 import dev.raftd.server.process.StopSignal;
 import dev.raftd.server.recording.RecordingWriter;
-import dev.raftd.server.replica.Replica.FlightRecording;
+import dev.raftd.server.replica.ArchivedReplica;
 import dev.raftd.server.replica.Replica;
+import dev.raftd.server.replica.Replica.FlightRecording;
 import dev.raftd.server.replica.ReplicaThreads;
 import dev.raftd.server.replica.SnapshotFiles;
 import dev.raftd.server.replica.SnapshotPreload;
@@ -65,9 +66,11 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -221,7 +224,8 @@ public final class Raftd {
             replica.onLevel(level -> background.execute(() -> markFormatLevel(level)));
             timer.scheduleWithFixedDelay(new RepeatedTask("the watch progress report", etcd::tick), EtcdServices.TICK.toMillis(),
                     EtcdServices.TICK.toMillis(), TimeUnit.MILLISECONDS);
-            List<Route> routes = Stream.concat(etcd.routes().stream(), archiveRoutes(gate, replica, disk).stream()).toList();
+            ArchivedReplica archived = new ArchivedReplica(identity.clusterId(), replica, recovered, knownPeers, CompletableFuture::join);
+            List<Route> routes = Stream.concat(etcd.routes().stream(), archiveRoutes(gate, archived, disk).stream()).toList();
             clients = opened.add(ClientPort.create(http, gate, etcd.methods(), etcd.jsonPaths(), routes, registry));
             budgets.exportTo(registry);
             audit.exportTo(registry);
@@ -229,10 +233,7 @@ public final class Raftd {
             warnAboutTheEnvironment(indexBytes(replica));
             replica.inspection().exportTo(registry);
             ArchiveSettings archive = config.storage().archive();
-            archiving = archive == null
-                    ? null
-                    : archiving(new ArchivedReplica(identity.clusterId(), replica, recovered, knownPeers).archiver(archive), replica,
-                            registry);
+            archiving = archive == null ? null : archiving(archive, archived, registry);
             transport.serve(clients);
             addresses.selfSign(disk);
             addresses.listen(transport, clients);
@@ -278,20 +279,22 @@ public final class Raftd {
         }
     }
 
-    private static ArchiveThreads archiving(Archiver archiver, Replica replica, PrometheusRegistry registry) {
+    private ArchiveThreads archiving(ArchiveSettings settings, ArchivedReplica archived, PrometheusRegistry registry) {
+        Archiver archiver = archived.archiver(settings, new Archiver.Environment(InstantSource.system(), () -> System.nanoTime() / 1_000_000,
+                new SecureRandom()::nextLong, _ -> List.of()));
         ArchiveMetrics.register(archiver::status, registry);
-        replica.inspection().reportBackup(archiver::status);
+        archived.replica().inspection().reportBackup(archiver::status);
         return new ArchiveThreads(archiver);
     }
 
-    private List<Route> archiveRoutes(Gate gate, Replica replica, Disk disk) {
+    private List<Route> archiveRoutes(Gate gate, ArchivedReplica archived, Disk disk) {
         ArchiveSettings archive = config.storage().archive();
         RevisionTimes times = new RevisionTimes();
         if (archive == null) {
-            replica.listen(times);
+            archived.replica().listen(times);
             return ArchiveEndpoint.routes(gate, null, times);
         }
-        MemberArchive.ReadingMember member = new MemberArchive.ReadingMember(identity.clusterId(), replica.comparison().hashes(), disk,
+        MemberArchive.ReadingMember member = new MemberArchive.ReadingMember(archived, disk,
                 plan.bytes(MemoryPlan.Share.SPARE_STORE));
         return ArchiveEndpoint.routes(gate, new MemberArchive(archive.target(), member, MemberArchive.LAG_MAX), times);
     }

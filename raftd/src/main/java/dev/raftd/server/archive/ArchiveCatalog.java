@@ -1,93 +1,98 @@
 package dev.raftd.server.archive;
 
-import dev.raftd.server.archive.ArchiveException.ArchiveFault;
-import dev.raftd.server.archive.ArchiveTarget.StoredFile;
 import dev.raftd.server.kv.KvStore;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
-/// What an archive contains, according to the names of its files. Immutable.
+/// What a timeline contains, according to the names of its files. Its size does not depend on the number of chunks. Immutable.
 ///
 /// @param snapshots all snapshot files, by index
-/// @param chunks    all chunks, by last index, including those that no range needs
 /// @param ranges    oldest first; empty if nothing can be restored
 /// @param gaps      between the ranges, and after the last one if the archive is known to have reached further
-public record ArchiveCatalog(long clusterId, List<ArchivedSnapshot> snapshots, List<ArchivedChunk> chunks, List<RestorableRange> ranges,
-        List<ArchiveGap> gaps) {
+/// @param files     the number of snapshots and chunks
+/// @param lastIndex the last entry in any chunk
+public record ArchiveCatalog(List<ArchivedSnapshot> snapshots, List<RestorableRange> ranges, List<ArchiveGap> gaps, long files,
+        long sizeBytes, long lastIndex) {
     private static final long ORIGIN_REVISION = new KvStore().publish().revision();
+    private static final int LISTINGS_MAX = 5;
 
-    /// Lists the archive, which the cluster may be writing meanwhile.
-    ///
-    /// @throws ArchiveException MISSING, DAMAGED, NEWER_FORMAT
+    /// Lists the files of a timeline, which the cluster may be writing meanwhile.
     public static ArchiveCatalog read(ArchiveTarget target) throws IOException {
-        return read(target, Long.MAX_VALUE);
+        ArchiveCatalog catalog = list(target);
+        // A listing is not atomic. It can miss files that are created, merged or expired meanwhile, but not the same ones twice.
+        List<Long> confirmed = List.of();
+        for (int i = 1; i < LISTINGS_MAX && !confirmed.containsAll(catalog.missingEntries()); i++) {
+            confirmed = catalog.missingEntries();
+            catalog = list(target);
+        }
+        return catalog;
     }
 
-    /// @throws ArchiveException also TOO_LARGE, if there are more than `chunksMax` chunks
-    public static ArchiveCatalog read(ArchiveTarget target, long chunksMax) throws IOException {
-        ArchiveOwner owner = ArchiveOwner.read(target);
-        if (owner == null) {
-            throw new ArchiveException(ArchiveFault.MISSING, target.location() + " is not an archive, because it has no file '"
-                    + ArchiveOwner.NAME + "'; use the value of the cluster's --backup-to");
-        }
+    private List<Long> missingEntries() {
+        return ranges.isEmpty() ? List.of(0L) : gaps.stream().filter(gap -> !gap.isRecorded()).map(ArchiveGap::firstIndex).toList();
+    }
+
+    private static ArchiveCatalog list(ArchiveTarget target) throws IOException {
         // Marks and snapshots are written after the chunks that they cover. In this order, a running writer causes no apparent gap.
-        List<CompletionMark> marks = list(target, ArchiveNames.COMPLETE, "", CompletionMark::parse);
-        List<ArchivedSnapshot> snapshots = list(target, ArchiveNames.SNAPSHOTS, "", ArchivedSnapshot::parse);
-        List<ArchivedChunk> chunks = listChunks(target, chunksMax);
-        List<ArchiveGap> recorded = list(target, ArchiveNames.GAPS, "", ArchiveGap::parse);
-        ArchiveCatalog catalog = of(owner.clusterId(), snapshots, chunks, marks, recorded);
-        if (chunks.isEmpty() || catalog.gaps.stream().allMatch(ArchiveGap::isRecorded)) {
-            return catalog;
-        }
-        // A listing can miss a file that is created meanwhile and still show a later one. Retention may also have deleted files.
-        long lastIndex = chunks.getLast().lastIndex();
-        chunks = listChunks(target, chunksMax).stream().filter(c -> c.lastIndex() <= lastIndex).toList();
-        Set<ArchivedSnapshot> remaining = Set.copyOf(list(target, ArchiveNames.SNAPSHOTS, "", ArchivedSnapshot::parse));
-        return of(owner.clusterId(), snapshots.stream().filter(remaining::contains).toList(), chunks, marks, recorded);
-    }
-
-    private static List<ArchivedChunk> listChunks(ArchiveTarget target, long chunksMax) throws IOException {
-        List<ArchivedChunk> chunks = new ArrayList<>();
-        target.list(ArchiveNames.CHANGES, "", file -> {
-            ArchivedChunk chunk = ArchivedChunk.parse(file);
-            return chunk == null || (chunks.add(chunk) && chunks.size() <= chunksMax);
-        });
-        if (chunks.size() > chunksMax) {
-            throw new ArchiveException(ArchiveFault.TOO_LARGE, target.location() + " has more than " + chunksMax
-                    + " chunks, which do not fit into memory; use 'raftd backup' or 'raftd restore', or a larger heap");
-        }
-        return List.copyOf(chunks);
-    }
-
-    static <T> List<T> list(ArchiveTarget target, String folder, String after, Function<StoredFile, @Nullable T> parser)
-            throws IOException {
-        List<T> found = new ArrayList<>();
-        target.list(folder, after, file -> {
-            T parsed = parser.apply(file);
-            if (parsed != null) {
-                found.add(parsed);
-            }
+        CompletionMark[] lastMark = {new CompletionMark(0, 0)};
+        ArchiveNames.visit(target, ArchiveNames.COMPLETE, 0, CompletionMark::parse, mark -> {
+            lastMark[0] = mark;
             return true;
         });
-        return List.copyOf(found);
+        List<ArchivedSnapshot> snapshots = ArchiveNames.list(target, ArchiveNames.SNAPSHOTS, ArchivedSnapshot::parse);
+        ChunkSpans spans = spans(target);
+        List<RestorableRange> ranges = ranges(snapshots, spans);
+        ranges.replaceAll(range -> range.with(lastMark[0]));
+        ArchiveNames.visit(target, ArchiveNames.COMPLETE, 0, CompletionMark::parse, mark -> {
+            ranges.replaceAll(range -> range.with(mark));
+            return true;
+        });
+        List<ArchiveGap> gaps = gaps(ranges, Math.max(lastMark[0].index(), spans.lastIndex()),
+                ArchiveNames.list(target, ArchiveNames.GAPS, ArchiveGap::parse));
+        return new ArchiveCatalog(snapshots, List.copyOf(ranges), gaps, snapshots.size() + spans.count(),
+                snapshots.stream().mapToLong(ArchivedSnapshot::sizeBytes).sum() + spans.sizeBytes(), spans.lastIndex());
     }
 
-    static ArchiveCatalog of(long clusterId, List<ArchivedSnapshot> snapshots, List<ArchivedChunk> chunks, List<CompletionMark> marks,
-            List<ArchiveGap> recorded) {
-        List<ArchivedChunk> byFirst = chunks.stream().sorted(Comparator.comparingLong(ArchivedChunk::firstIndex)).toList();
+    /// Lists again from each hole, because a merged chunk may have filled it meanwhile. While the leader works off a backlog of small
+    /// chunks, every listing of the whole folder could have such a hole.
+    private static ChunkSpans spans(ArchiveTarget target) throws IOException {
+        ChunkSpans spans = new ChunkSpans();
+        boolean[] isAtHole = {false};
+        do {
+            long listed = spans.lastIndex();
+            isAtHole[0] = false;
+            ArchiveNames.visit(target, ArchiveNames.CHANGES, listed + 1, ArchivedChunk::parse, chunk -> {
+                isAtHole[0] = spans.lastIndex() > listed && chunk.firstIndex() > spans.lastIndex() + 1;
+                if (!isAtHole[0]) {
+                    spans.add(chunk);
+                }
+                return !isAtHole[0];
+            });
+        } while (isAtHole[0]);
+        return spans;
+    }
+
+    private static List<RestorableRange> ranges(List<ArchivedSnapshot> snapshots, ChunkSpans spans) {
         List<ArchivedSnapshot> bases = new ArrayList<>(snapshots);
-        if (!byFirst.isEmpty() && byFirst.getFirst().firstIndex() == 1) {
-            long millis = byFirst.getFirst().time().earliestMillis();
-            bases.addFirst(new ArchivedSnapshot(0, 0, ORIGIN_REVISION, 0,
-                    new CommitTime(millis, millis > 0 ? millis : byFirst.getFirst().time().latestMillis()), 0));
+        if (spans.after(0) != null) {
+            bases.addFirst(new ArchivedSnapshot(0, 0, ORIGIN_REVISION, 0, new CommitTime(0, spans.originMillis()), 0));
         }
-        List<RestorableRange> ranges = ranges(bases, byFirst, marks);
-        long reached = Math.max(marks.isEmpty() ? 0 : marks.getLast().index(), chunks.isEmpty() ? 0 : chunks.getLast().lastIndex());
+        List<RestorableRange> ranges = new ArrayList<>();
+        for (int next = 0; next < bases.size(); next += ranges.getLast().snapshots().size()) {
+            ArchivedSnapshot base = bases.get(next);
+            ArchivedChunk span = spans.after(base.index());
+            long end = span == null ? base.index() : span.lastIndex();
+            List<ArchivedSnapshot> inside = bases.stream().skip(next).takeWhile(snapshot -> snapshot.index() <= end).toList();
+            ranges.add(span == null
+                    ? new RestorableRange(inside, end, base.revision(), false, base.time().latestMillis())
+                    : new RestorableRange(inside, end, Math.max(inside.getLast().revision(), span.revision()), span.hash() == 0,
+                            span.time().latestMillis()));
+        }
+        return ranges;
+    }
+
+    private static List<ArchiveGap> gaps(List<RestorableRange> ranges, long reached, List<ArchiveGap> recorded) {
         List<ArchiveGap> gaps = new ArrayList<>();
         for (int i = 0; i < ranges.size(); i++) {
             long first = ranges.get(i).lastIndex() + 1;
@@ -97,33 +102,6 @@ public record ArchiveCatalog(long clusterId, List<ArchivedSnapshot> snapshots, L
                 gaps.add(new ArchiveGap(first, last, isRecorded));
             }
         }
-        return new ArchiveCatalog(clusterId, snapshots, chunks, ranges, List.copyOf(gaps));
-    }
-
-    private static List<RestorableRange> ranges(List<ArchivedSnapshot> bases, List<ArchivedChunk> byFirst, List<CompletionMark> marks) {
-        List<RestorableRange> ranges = new ArrayList<>();
-        int nextChunk = 0;
-        int nextBase = 0;
-        while (nextBase < bases.size()) {
-            int firstBase = nextBase;
-            long end = bases.get(firstBase).index();
-            List<ArchivedChunk> chain = new ArrayList<>();
-            for (; nextChunk < byFirst.size() && byFirst.get(nextChunk).firstIndex() <= end + 1; nextChunk++) {
-                ArchivedChunk chunk = byFirst.get(nextChunk);
-                if (chunk.lastIndex() > end) {
-                    chain.add(chunk);
-                    end = chunk.lastIndex();
-                }
-            }
-            while (nextBase < bases.size() && bases.get(nextBase).index() <= end) {
-                nextBase++;
-            }
-            long completeMillis = (chain.isEmpty() ? bases.get(firstBase).time() : chain.getLast().time()).latestMillis();
-            for (CompletionMark mark : marks) {
-                completeMillis = mark.index() <= end ? Math.max(completeMillis, mark.millis()) : completeMillis;
-            }
-            ranges.add(new RestorableRange(bases.subList(firstBase, nextBase), chain, completeMillis));
-        }
-        return List.copyOf(ranges);
+        return List.copyOf(gaps);
     }
 }

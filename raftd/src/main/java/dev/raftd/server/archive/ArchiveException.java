@@ -11,9 +11,7 @@ public final class ArchiveException extends IOException {
         MISSING,
         NEWER_FORMAT,
         DAMAGED,
-        OTHER_CLUSTER,
-        /// The list of files does not fit into the reader's memory.
-        TOO_LARGE
+        OTHER_CLUSTER
     }
 
     private final ArchiveFault fault;

@@ -1,8 +1,15 @@
 package dev.raftd.server.archive;
 
+import dev.raftd.server.archive.ArchiveTarget.StoredFile;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The parts of the names of an archive's files.
 final class ArchiveNames {
@@ -12,6 +19,8 @@ final class ArchiveNames {
     static final String COMPLETE = "complete";
     static final String GAPS = "gaps";
     static final String CLOCK = "clock";
+    static final String TENURES = "tenures";
+    static final String TIMELINES = "timelines";
     private static final int DIGITS = 16;
 
     private ArchiveNames() {}
@@ -36,5 +45,24 @@ final class ArchiveNames {
 
     static long hex(Matcher name, int group) {
         return HexFormat.fromHexDigitsToLong(name.group(group));
+    }
+
+    /// Visits the files of a folder whose names the parser accepts. Other files are not the archive's.
+    ///
+    /// @param from    the lowest number with which a name may start; 0 for all names
+    /// @param visitor returns false to stop
+    static <T> void visit(ArchiveTarget target, String folder, long from, Function<StoredFile, @Nullable T> parser, Predicate<T> visitor)
+            throws IOException {
+        target.list(folder, from == 0 ? "" : folder + "/" + decimal(from), file -> {
+            T parsed = parser.apply(file);
+            return parsed == null || visitor.test(parsed);
+        });
+    }
+
+    /// Only for folders with few files.
+    static <T> List<T> list(ArchiveTarget target, String folder, Function<StoredFile, @Nullable T> parser) throws IOException {
+        List<T> found = new ArrayList<>();
+        visit(target, folder, 0, parser, found::add);
+        return List.copyOf(found);
     }
 }

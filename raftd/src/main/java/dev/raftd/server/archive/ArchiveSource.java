@@ -1,6 +1,8 @@
 package dev.raftd.server.archive;
 
 import dev.raftd.raft.Storage;
+import dev.raftd.server.kv.Ancestry;
+import dev.raftd.server.kv.TimelineCommand;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,6 +36,18 @@ public interface ArchiveSource {
     boolean awaitCommitted();
 
     AppliedState applied();
+
+    /// The store's hash after an entry; 0 if this member does not remember it.
+    long hashAt(long index);
+
+    Ancestry ancestry();
+
+    /// Why the cluster must keep to archive format 1 for now; null if it need not.
+    @Nullable
+    String timelinesObstacle() throws IOException;
+
+    /// Waits until the command is applied.
+    void commit(TimelineCommand.BeginTenure command) throws IOException;
 
     /// Contains the applied entries, except for those that were truncated.
     Storage log();

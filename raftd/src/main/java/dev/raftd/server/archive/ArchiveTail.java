@@ -1,42 +1,69 @@
 package dev.raftd.server.archive;
 
+import dev.raftd.server.archive.ArchiveSource.AppliedState;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The snapshots of an archive, and a summary of the chunks after the newest one. Its size does not depend on the number of chunks.
-final class ArchiveTail {
+/// The snapshots of a timeline, and a summary of the chunks after the newest one. Its size does not depend on the number of chunks.
+public final class ArchiveTail {
     /// A request for a small file takes as long as replaying this much.
     private static final long CHUNK_COST_BYTES_MIN = 64 << 10;
+    /// Marks pile up only where deleting is forbidden.
+    private static final int MARKS_MAX = 1_000;
 
-    private final List<ArchivedSnapshot> snapshots;
+    private final List<CompletionMark> marks = new ArrayList<>();
+    private final List<ArchivedSnapshot> snapshots = new ArrayList<>();
+    private final ChunkSpans spans = new ChunkSpans();
     private @Nullable ArchivedChunk lastChunk;
-    private long restorableIndex;
     private long replayCostBytes;
 
-    private ArchiveTail(List<ArchivedSnapshot> snapshots) {
-        this.snapshots = snapshots;
-        restorableIndex = snapshots.isEmpty() ? 0 : snapshots.getLast().index();
+    private ArchiveTail() {}
+
+    public static ArchiveTail read(ArchiveTarget target) throws IOException {
+        return read(target, Set.of());
     }
 
-    static ArchiveTail read(ArchiveTarget target) throws IOException {
-        ArchiveTail tail = new ArchiveTail(ArchiveCatalog.list(target, ArchiveNames.SNAPSHOTS, "", ArchivedSnapshot::parse));
-        target.list(ArchiveNames.CHANGES, ArchiveNames.CHANGES + "/" + ArchiveNames.decimal(tail.restorableIndex), file -> {
-            ArchivedChunk chunk = ArchivedChunk.parse(file);
-            if (chunk != null) {
-                tail.add(chunk);
-            }
-            return true;
-        });
+    /// @param damaged the names of files that count as missing
+    static ArchiveTail read(ArchiveTarget target, Set<String> damaged) throws IOException {
+        ArchiveTail tail = new ArchiveTail();
+        ArchiveNames.visit(target, ArchiveNames.COMPLETE, 0, CompletionMark::parse, tail::add);
+        ArchiveNames.visit(target, ArchiveNames.SNAPSHOTS, 0, ArchivedSnapshot::parse,
+                snapshot -> damaged.contains(snapshot.name()) || tail.snapshots.add(snapshot));
+        ArchiveNames.visit(target, ArchiveNames.CHANGES, tail.base().index(), ArchivedChunk::parse,
+                chunk -> damaged.contains(chunk.name()) || tail.add(chunk));
         return tail;
     }
 
-    private void add(ArchivedChunk chunk) {
+    private boolean add(CompletionMark mark) {
+        if (marks.size() == MARKS_MAX) {
+            marks.removeFirst();
+        }
+        return marks.add(mark);
+    }
+
+    private boolean add(ArchivedChunk chunk) {
         lastChunk = chunk;
         replayCostBytes += Math.max(CHUNK_COST_BYTES_MIN, chunk.sizeBytes());
-        if (chunk.firstIndex() <= restorableIndex + 1) {
-            restorableIndex = chunk.lastIndex();
-        }
+        spans.add(chunk);
+        return true;
+    }
+
+    private ArchivedSnapshot base() {
+        return snapshots.isEmpty() ? new ArchivedSnapshot(0, 0, 0, 0, CommitTime.NONE, 0) : snapshots.getLast();
+    }
+
+    private AppliedState stateAfter(@Nullable ArchivedChunk chunk) {
+        ArchivedSnapshot base = base();
+        return chunk == null
+                ? new AppliedState(base.index(), base.revision(), base.hash())
+                : new AppliedState(chunk.lastIndex(), Math.max(base.revision(), chunk.revision()), chunk.hash());
+    }
+
+    List<CompletionMark> marks() {
+        return marks;
     }
 
     List<ArchivedSnapshot> snapshots() {
@@ -54,14 +81,40 @@ final class ArchiveTail {
         return lastChunk;
     }
 
-    /// The last entry in any file; 0 if there is none.
-    long lastIndex() {
-        return lastChunk == null ? restorableIndex : lastChunk.lastIndex();
+    /// The state after the last entry in any file; index 0 if there is none.
+    public AppliedState last() {
+        return stateAfter(lastChunk);
     }
 
-    /// The last entry that follows the newest snapshot, or else the origin, without a gap.
-    long restorableIndex() {
-        return restorableIndex;
+    /// The times before which no later entry was committed.
+    CommitTime lastTime() {
+        long marked = markedMillis(last().index());
+        return (lastChunk == null ? base().time() : lastChunk.time()).notBefore(new CommitTime(marked, marked));
+    }
+
+    /// The last entry that the cluster is known to have had, even if no file holds it.
+    public long reachedIndex() {
+        return Math.max(last().index(), marks.isEmpty() ? 0 : marks.getLast().index());
+    }
+
+    /// When the timeline was last written.
+    public long lastMillis() {
+        return Math.max(lastTime().latestMillis(), markedMillis(Long.MAX_VALUE));
+    }
+
+    /// The state after the last entry that follows the newest snapshot, or else the origin, without a gap.
+    public AppliedState restorable() {
+        return stateAfter(spans.after(base().index()));
+    }
+
+    /// Every entry that was committed before this time can be restored; 0 if no such time is known.
+    long restorableMillis() {
+        ArchivedChunk span = spans.after(base().index());
+        return Math.max((span == null ? base().time() : span.time()).earliestMillis(), markedMillis(restorable().index()));
+    }
+
+    private long markedMillis(long lastIndex) {
+        return marks.stream().filter(mark -> mark.index() <= lastIndex).mapToLong(CompletionMark::millis).max().orElse(0);
     }
 
     long replayCostBytes() {

@@ -3,10 +3,12 @@ package dev.raftd.server.archive;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.nio.file.NoSuchFileException;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
-/// The place that holds the files of an archive. A name is `FILE` or `FOLDER/FILE`. The message of each `IOException` names the place, the
+/// The place that holds the files of an archive. A name is a path with slashes. The message of each `IOException` names the place, the
 /// fault and, if known, the next step. Thread-safe.
 public interface ArchiveTarget extends AutoCloseable {
     /// @param name includes the folder
@@ -41,6 +43,21 @@ public interface ArchiveTarget extends AutoCloseable {
 
     /// Deletes what writers that crashed have left behind in a folder.
     default void deleteUnfinished(String folder) throws IOException {}
+
+    /// Runs calls that may overlap, to hide their latency.
+    default Executor executor() {
+        return Thread::startVirtualThread;
+    }
+
+    /// Waits before the caller looks at the target again.
+    default void pause(long millis) throws IOException {
+        try {
+            Thread.sleep(millis);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+    }
 
     @Override
     default void close() {}

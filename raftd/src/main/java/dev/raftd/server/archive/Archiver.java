@@ -1,10 +1,18 @@
 package dev.raftd.server.archive;
 
+import static dev.raftd.server.archive.ArchiveNames.hex;
+
 import dev.raftd.api.BackupStatus;
+import dev.raftd.api.BackupStatus.LostRevisions;
 import dev.raftd.server.archive.ArchiveSource.AppliedState;
+import dev.raftd.server.kv.Ancestry.LostChanges;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,197 +25,213 @@ public final class Archiver {
     /// A call that takes longer counts as lag, even if no entry waits.
     private static final long SILENCE_MILLIS_MAX = 5_000;
     private static final long UPKEEP_INTERVAL_MILLIS_MAX = 60_000;
-    private static final long UPKEEP_RETRY_MILLIS = 5_000;
+    private static final String REPLACES_FILES = "the server ignores If-None-Match, so two clusters that start an archive at the same "
+            + "moment can overwrite each other's files; give each cluster its own prefix";
 
-    /// The last failure of a repeated task. Only its start and its end are logged, so that an outage does not fill the log.
-    private static final class TaskFailure {
-        private final String task;
-        private volatile @Nullable String message;
-
-        TaskFailure(String task) {
-            this.task = task;
-        }
-
-        void failed(Exception e) {
-            String text = e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString();
-            if (message == null) {
-                LOG.warn("{} fails and will be retried: {}", task, text);
-            }
-            message = text;
-        }
-
-        void succeeded() {
-            if (message != null) {
-                LOG.warn("{} works again", task);
-            }
-            message = null;
+    /// @param restoreSteps the steps that bring lost changes back
+    public record Environment(InstantSource clock, LongSupplier monotonicMillis, LongSupplier random,
+            Function<LostChanges, List<String>> restoreSteps) {
+        /// Never 0.
+        long newId() {
+            return random.getAsLong() | 1;
         }
     }
 
-    /// @param owner the archive that contradicted the log
-    private record Contradiction(ArchiveOwner owner, String message) {}
+    /// The tasks of [#keepUp] for one writer.
+    private record Upkeep(ChunkWriter writer, SnapshotUploader snapshots, ChunkMerger merger, ExpiredFiles expired) {}
+
+    private interface ArchiveTask {
+        /// Returns false if the task has neither failed nor succeeded yet.
+        boolean run() throws IOException;
+    }
 
     private final ArchiveSettings settings;
-    private final ArchiveTarget target;
     private final ArchiveSource source;
-    private final CommitTimeline timeline;
+    private final CommitHistory times;
+    private final Environment environment;
     private final InstantSource clock;
-    private final LongSupplier monotonicMillis;
-    private final ArchiveUpkeep upkeep;
-    private final TaskFailure writing = new TaskFailure("the backup");
-    private final TaskFailure marking = new TaskFailure("the removal of old marks from the archive");
-    private final TaskFailure snapshotting = new TaskFailure("the upload of a snapshot to the archive");
-    private final TaskFailure deleting = new TaskFailure("the removal of old files from the archive");
+    private final TimelineChoice timelines;
+    private final long startMillis;
+    private final TaskFailure writing;
+    private final TaskFailure marking;
+    private final TaskFailure snapshotting;
+    private final TaskFailure merging;
+    private final TaskFailure deleting;
     private volatile @Nullable ChunkWriter writer;
     private volatile boolean isClosed;
     /// When the target last accepted everything it was given, or this member last found that it does not lead.
     private volatile long lastSuccessMillis;
-    /// The last applied entry when this member last found that it does not lead.
-    private volatile long standbyIndex;
-    /// Since when the newest chunks lack a snapshot; 0 if they have one.
-    private volatile long unrestorableMillis;
-
+    /// The last term in which the target has accepted something.
+    private volatile long checkedTerm;
+    /// Null until the target has been tested.
+    private volatile @Nullable Boolean replacesFiles;
     // confined to the thread of writeChanges
     private long lastMarkMillis;
-    /// Remembered, because the log may later be truncated and no longer show it.
-    private @Nullable Contradiction contradiction;
-
     // confined to the thread of keepUp
-    private @Nullable ChunkWriter keptWriter;
-    private long keptRangeStart;
-    private long lastUpkeepMillis;
+    private @Nullable Upkeep upkeep;
+    private long nextUpkeepMillis;
+    private boolean isSnapshotWaiting;
+    private boolean hasBacklog;
 
-    public Archiver(ArchiveSettings settings, ArchiveSource source, CommitTimeline timeline, InstantSource clock,
-            LongSupplier monotonicMillis) {
-        this.monotonicMillis = monotonicMillis;
+    public Archiver(ArchiveSettings settings, ArchiveSource source, CommitHistory times, Environment environment) {
         this.settings = settings;
         this.source = source;
-        this.timeline = timeline;
-        this.clock = clock;
-        target = settings.target();
-        upkeep = new ArchiveUpkeep(settings, source, timeline, clock);
-        lastSuccessMillis = clock.millis();
+        this.times = times;
+        this.environment = environment;
+        clock = environment.clock;
+        timelines = new TimelineChoice(settings.target(), source, environment);
+        writing = new TaskFailure("the backup", environment.monotonicMillis);
+        marking = new TaskFailure("the removal of old marks from the archive", environment.monotonicMillis);
+        snapshotting = new TaskFailure("the upload of a snapshot to the archive", environment.monotonicMillis);
+        merging = new TaskFailure("the merging of old chunks in the archive", environment.monotonicMillis);
+        deleting = new TaskFailure("the removal of old files from the archive", environment.monotonicMillis);
+        startMillis = clock.millis();
+        lastSuccessMillis = startMillis;
     }
 
     /// Archives the entries that are applied now. Returns false if this member does not lead.
     ///
     /// @param isLast whether the member is about to stop
-    boolean writeChanges(boolean isLast) {
+    public boolean writeChanges(boolean isLast) {
         long term = source.leadingTerm();
         if (term == 0) {
             writer = null;
-            writing.message = null;
-            marking.message = null;
-            standbyIndex = source.applied().index();
+            writing.forget();
+            marking.forget();
             lastSuccessMillis = clock.millis();
             return false;
         }
-        try {
-            write(writerFor(term), isLast);
-            lastSuccessMillis = clock.millis();
-            writing.succeeded();
-        } catch (IOException | RuntimeException e) {
-            report(writing, e);
-        }
+        attempt(writing, () -> write(writerFor(term), isLast));
         return true;
     }
 
     private ChunkWriter writerFor(long term) throws IOException {
         ChunkWriter current = writer;
-        if (current != null && current.term() == term && current.claim().isValid()) {
+        if (current != null && current.claim().term() == term && current.claim().isValid()) {
             return current;
         }
-        if (current != null) {
-            standbyIndex = current.archived().index();
-        }
         writer = null;
-        if (contradiction != null && contradiction.owner.equals(ArchiveOwner.read(target))) {
-            throw new IOException(contradiction.message);
-        }
-        try {
-            current = new ChunkWriter(target, source, timeline, term, clock.millis(), monotonicMillis);
-        } catch (ArchiveClaim.OtherHistoryException e) {
-            ArchiveOwner owner = ArchiveOwner.read(target);
-            contradiction = owner == null ? null : new Contradiction(owner, String.valueOf(e.getMessage()));
-            throw e;
-        }
-        LOG.info("writing the backup to {}, after entry {}", target.location(), current.archived().index());
+        current = new ChunkWriter(timelines.claim(term, archivedMillis()), source, times, environment);
+        LOG.info("writing the backup to {}, after entry {}", current.claim().files().location(), current.archived().index());
         lastMarkMillis = 0;
         writer = current;
         return current;
     }
 
-    private void write(ChunkWriter current, boolean isLast) throws IOException {
-        current.claim().registerMembers();
-        long startMillis = clock.millis();
-        current.checkClock(startMillis);
+    private boolean write(ChunkWriter current, boolean isLast) throws IOException {
+        ArchiveClaim claim = current.claim();
+        claim.register();
+        testTarget(claim);
+        long roundMillis = clock.millis();
+        current.checkClock(roundMillis);
         // without the confirmation of a quorum, a newer leader may have committed entries that this member lacks
-        boolean isMarkDue = (isLast || Math.abs(startMillis - lastMarkMillis) >= MARK_INTERVAL_MILLIS) && source.awaitCommitted();
+        boolean isMarkDue = (isLast || Math.abs(roundMillis - lastMarkMillis) >= MARK_INTERVAL_MILLIS) && source.awaitCommitted();
         AppliedState end = source.applied();
         for (boolean isFirst = true; current.archived().index() < end.index(); isFirst = false) {
-            if (!isFirst && (source.leadingTerm() != current.term() || !current.claim().isValid())) {
-                return;
+            // a tenure does not cover the entries of a later term
+            if (source.leadingTerm() != claim.term() || (!isFirst && !claim.isValid())) {
+                return false;
             }
-            current.writeChunk(end);
-            lastSuccessMillis = clock.millis();
-            writing.succeeded();
+            if (current.writeChunk(end)) {
+                succeeded(claim);
+            }
         }
         if (isMarkDue) {
-            current.markComplete(startMillis);
-            lastMarkMillis = startMillis;
+            current.markComplete(roundMillis);
+            lastMarkMillis = roundMillis;
             attempt(marking, current::deleteOldMarks);
         }
+        // a round without a file to write does not show that a fault has ended
+        if (isMarkDue || writing.message() == null) {
+            succeeded(claim);
+        }
+        return isMarkDue;
     }
 
-    /// Uploads a snapshot and deletes old files, if that is due.
-    void keepUp() {
-        ChunkWriter current = writer;
-        if (current == null || !current.equals(keptWriter) || writing.message != null) {
-            snapshotting.message = null;
-            deleting.message = null;
-            attempt(snapshotting, upkeep::cancel);
-            keptWriter = current;
-            lastUpkeepMillis = 0;
-            unrestorableMillis = current == null ? 0 : unrestorableMillis;
+    private void succeeded(ArchiveClaim claim) {
+        lastSuccessMillis = clock.millis();
+        checkedTerm = claim.term();
+        writing.succeeded();
+    }
+
+    private void testTarget(ArchiveClaim claim) throws IOException {
+        if (replacesFiles == null) {
+            boolean replaces = claim.targetReplacesFiles();
+            replacesFiles = replaces;
+            if (replaces) {
+                LOG.warn("{}: {}", settings.target().location(), REPLACES_FILES);
+            }
         }
-        if (current == null || current.archived().index() == 0 || writing.message != null || !isUpkeepDue(current)) {
+    }
+
+    /// Uploads a snapshot, merges chunks and deletes old files, as far as that is due.
+    public void keepUp() {
+        Upkeep tasks = upkeepFor(writer);
+        if (tasks == null || tasks.writer.archived().index() == 0) {
             return;
         }
-        keptRangeStart = current.rangeStart();
-        attempt(snapshotting, () -> {
-            upkeep.saveSnapshot(current, () -> unrestorableMillis = unrestorableMillis == 0 ? clock.millis() : unrestorableMillis);
-            unrestorableMillis = upkeep.isWaiting() ? unrestorableMillis : 0;
-        });
-        if (!upkeep.isWaiting()) {
-            attempt(deleting, () -> upkeep.deleteExpired(current));
+        long nowMillis = environment.monotonicMillis.getAsLong();
+        boolean isScheduled = nowMillis >= nextUpkeepMillis;
+        if (isScheduled) {
+            nextUpkeepMillis = nowMillis + Math.min(settings.retention().toMillis() / 4, UPKEEP_INTERVAL_MILLIS_MAX);
         }
-        lastUpkeepMillis = clock.millis();
+        boolean mayWrite = checkedTerm == tasks.writer.claim().term() && writing.message() == null;
+        if (snapshotting.isDue(isScheduled || isSnapshotWaiting || tasks.writer.needsSnapshot()) && (mayWrite || isScheduled)) {
+            isSnapshotWaiting = true;
+            attempt(snapshotting, () -> {
+                ArchiveTail tail = tasks.snapshots.check();
+                isSnapshotWaiting = !(mayWrite && tasks.snapshots.upload(tail));
+                return !isSnapshotWaiting;
+            });
+        }
+        // also while writing fails, because the target may be full
+        if (deleting.isDue(isScheduled)) {
+            attempt(deleting, () -> {
+                tasks.expired.delete(tasks.writer.reachedMillis(clock.millis()), tasks.writer.archived().index());
+                return true;
+            });
+        }
+        if (mayWrite && merging.isDue(isScheduled || hasBacklog)) {
+            attempt(merging, () -> {
+                hasBacklog = tasks.merger.mergeNext(tasks.writer.archived().index());
+                return true;
+            });
+        }
     }
 
-    private boolean isUpkeepDue(ChunkWriter current) {
-        long intervalMillis = Math.min(settings.retention().toMillis() / 4,
-                snapshotting.message == null && deleting.message == null ? UPKEEP_INTERVAL_MILLIS_MAX : UPKEEP_RETRY_MILLIS);
-        return upkeep.isWaiting() || current.rangeStart() != keptRangeStart
-                || Math.abs(clock.millis() - lastUpkeepMillis) >= intervalMillis;
-    }
-
-    private interface ArchiveTask {
-        void run() throws IOException;
+    private @Nullable Upkeep upkeepFor(@Nullable ChunkWriter current) {
+        Upkeep former = upkeep;
+        if (former != null && former.writer.equals(current)) {
+            return former;
+        }
+        upkeep = null;
+        if (former != null) {
+            attempt(snapshotting, () -> {
+                former.snapshots.cancel();
+                return false;
+            });
+            List.of(snapshotting, merging, deleting).forEach(TaskFailure::forget);
+        }
+        if (current != null) {
+            DamagedFiles damaged = new DamagedFiles();
+            RetentionRules rules = new RetentionRules(settings.retention());
+            upkeep = new Upkeep(current, new SnapshotUploader(current, settings.retention(), source, times, clock, damaged),
+                    new ChunkMerger(current.claim(), rules, damaged), new ExpiredFiles(settings.target(), current.claim(), rules, damaged));
+            nextUpkeepMillis = Long.MIN_VALUE;
+        }
+        return upkeep;
     }
 
     private void attempt(TaskFailure failure, ArchiveTask task) {
         try {
-            task.run();
-            failure.succeeded();
+            if (task.run()) {
+                failure.succeeded();
+            }
         } catch (IOException | RuntimeException e) {
-            report(failure, e);
-        }
-    }
-
-    /// A member that stops or loses its leadership fails the requests of the backup, which is not a fault.
-    private void report(TaskFailure failure, Exception e) {
-        if (!isClosed && source.leadingTerm() != 0) {
-            failure.failed(e);
+            // a member that stops or loses its leadership fails the requests of the backup, which is not a fault
+            if (!isClosed && source.leadingTerm() != 0) {
+                failure.failed(e);
+            }
         }
     }
 
@@ -215,34 +239,44 @@ public final class Archiver {
         isClosed = true;
     }
 
+    /// What a member that has not read the archive must assume: no change after this time is in it.
+    private long archivedMillis() {
+        long recorded = source.ancestry().archivedMillis();
+        return recorded > 0 ? recorded : startMillis;
+    }
+
+    /// Every number derives from the newest state that can be restored. While that is unknown, the lag is an upper bound.
     public BackupStatus status() {
-        if (source.leadingTerm() == 0) {
-            return BackupStatus.standby(target.location());
+        String location = settings.target().location();
+        long term = source.leadingTerm();
+        if (term == 0) {
+            return new BackupStatus(location, false, 0, 0, 0, 0, null, false, null, null, lost(List.of()));
         }
         long now = clock.millis();
         ChunkWriter current = writer;
-        AppliedState archived = current == null ? new AppliedState(0, 0, 0) : current.archived();
-        long safeIndex = current == null ? standbyIndex : archived.index();
-        long lagEntries = Math.max(0, source.applied().index() - safeIndex);
-        long sinceMillis = lagEntries == 0 ? now : timeline.timeOf(safeIndex + 1).latestMillis();
-        if (writing.message != null || now - lastSuccessMillis > SILENCE_MILLIS_MAX) {
+        ChunkWriter.Restorable safe = current == null ? ChunkWriter.Restorable.NOTHING : current.restorable();
+        long lagEntries = Math.max(0, source.applied().index() - safe.index());
+        // the archive's times are ahead after a clock has jumped
+        long knownMillis = Math.max(safe.millis() <= now ? safe.millis() : 0, times.timeOf(safe.index() + 1).earliestMillis());
+        long sinceMillis = lagEntries == 0 ? now : safe.index() > 0 && knownMillis > 0 ? knownMillis : archivedMillis();
+        boolean isStuck = writing.message() != null || now - lastSuccessMillis > SILENCE_MILLIS_MAX;
+        if (isStuck) {
             sinceMillis = Math.min(sinceMillis, lastSuccessMillis);
         }
-        long unrestorable = unrestorableMillis;
-        if (unrestorable != 0) {
-            sinceMillis = Math.min(sinceMillis, unrestorable);
-        }
-        return new BackupStatus(target.location(), true, archived.index(), archived.revision(), lagEntries, Math.max(0, now - sinceMillis),
-                problem());
+        return new BackupStatus(location, true, safe.index(), safe.revision(), lagEntries, Math.max(0, now - sinceMillis), problem(current),
+                checkedTerm != term && !isStuck, current == null ? null : current.claim().proof().timeline().label(),
+                Objects.equals(replacesFiles, true) ? REPLACES_FILES : null, lost(timelines.uncommittedLosses()));
     }
 
-    private @Nullable String problem() {
-        for (TaskFailure failure : new TaskFailure[]{writing, snapshotting, deleting, marking}) {
-            String message = failure.message;
-            if (message != null) {
-                return message;
-            }
-        }
-        return null;
+    private List<LostRevisions> lost(List<LostChanges> uncommitted) {
+        return Stream.concat(source.ancestry().losses().stream(), uncommitted.stream()).distinct()
+                .map(loss -> new LostRevisions(hex(loss.timeline()), loss.afterRevision() + 1, loss.lastRevision(),
+                        environment.restoreSteps.apply(loss)))
+                .toList();
+    }
+
+    private @Nullable String problem(@Nullable ChunkWriter current) {
+        return Stream.of(writing, snapshotting, deleting, merging, marking).map(TaskFailure::message).filter(Objects::nonNull).findFirst()
+                .orElse(current == null ? null : current.claim().proof().tree().ownerFault());
     }
 }

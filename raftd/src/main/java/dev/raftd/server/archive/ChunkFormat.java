@@ -70,6 +70,13 @@ public final class ChunkFormat {
         }
     }
 
+    /// The cluster in a chunk's header, which [#read] verifies.
+    static long clusterId(ArchiveTarget target, ArchivedChunk chunk) throws IOException {
+        try (InputStream in = target.read(chunk.name())) {
+            return ByteBuffer.allocate(HEADER_BYTES).put(in.readNBytes(HEADER_BYTES)).getLong(Long.BYTES);
+        }
+    }
+
     private static List<ArchivedEntry> decode(byte[] bytes, long clusterId, ArchivedChunk chunk) throws CodecException {
         require(bytes.length >= HEADER_BYTES + TRAILER_BYTES, "it has only " + bytes.length + " bytes");
         ByteBuffer in = ByteBuffer.wrap(bytes);

@@ -10,26 +10,38 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Appends the log to one archive during one leadership. It queues nothing and does not hold back the truncation of the log. Confined to one
-/// thread, except for the accessors.
+/// Appends the log to one timeline during one leadership. It queues nothing and does not hold back the truncation of the log. Confined to one
+/// thread, except for the accessors and [#observed].
 final class ChunkWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkWriter.class);
     private static final long CHUNK_BYTES = 2 << 20;
     /// Small entries take much more memory than their size.
-    private static final long CHUNK_ENTRIES_MAX = 16_384;
+    static final long CHUNK_ENTRIES_MAX = 16_384;
     /// The clocks of members may differ by this much.
     private static final long CLOCK_SKEW_MILLIS_MAX = 30_000;
 
+    /// The newest state that can be restored.
+    ///
+    /// @param millis no later entry was committed before this time; 0 if none is known
+    record Restorable(long index, long revision, long millis) {
+        static final Restorable NOTHING = new Restorable(0, 0, 0);
+
+        Restorable(ArchiveTail tail) {
+            this(tail.restorable().index(), tail.restorable().revision(), tail.restorableMillis());
+        }
+    }
+
     private final ArchiveTarget target;
     private final ArchiveSource source;
-    private final CommitTimeline timeline;
+    private final CommitHistory times;
     private final ArchiveClaim claim;
-    private final long term;
     /// Marks that the next one replaces.
     private final List<CompletionMark> oldMarks;
     /// No later entry has earlier times.
-    private CommitTime floor = CommitTime.NONE;
-    private volatile AppliedState archived = new AppliedState(0, 0, 0);
+    private CommitTime floor;
+    /// The end of the chunks, which may lack the snapshot that they continue.
+    private volatile AppliedState archived;
+    private volatile Restorable restorable;
     private volatile long rangeStart;
     private final LongSupplier monotonicMillis;
     /// The archive's time minus the monotonic time, when this writer took over.
@@ -37,36 +49,21 @@ final class ChunkWriter {
     /// The end of the last recorded [ClockJump].
     private long jumpEndMillis;
 
-    ChunkWriter(ArchiveTarget target, ArchiveSource source, CommitTimeline timeline, long term, long nowMillis,
-            LongSupplier monotonicMillis) throws IOException {
-        this.monotonicMillis = monotonicMillis;
-        this.target = target;
+    ChunkWriter(ArchiveClaim claim, ArchiveSource source, CommitHistory times, Archiver.Environment environment) throws IOException {
+        this.claim = claim;
         this.source = source;
-        this.timeline = timeline;
-        this.term = term;
-        claim = new ArchiveClaim(target, source);
-        ArchivedChunk chunk = claim.tail().lastChunk();
-        ArchivedSnapshot snapshot = claim.tail().newestSnapshot();
-        if (chunk != null) {
-            archived = new AppliedState(chunk.lastIndex(), chunk.revision(), chunk.hash());
-            floor = chunk.time();
-        } else if (snapshot != null) {
-            archived = new AppliedState(snapshot.index(), snapshot.revision(), snapshot.hash());
-            floor = snapshot.time();
-        }
-        CompletionMark mark = claim.lastMark();
-        if (mark != null) {
-            floor = floor.notBefore(new CommitTime(mark.millis(), mark.millis()));
-        }
-        offsetMillis = (floor.latestMillis() > 0 ? floor.latestMillis() : nowMillis) - monotonicMillis.getAsLong();
+        this.times = times;
+        monotonicMillis = environment.monotonicMillis();
+        target = claim.files();
+        ArchiveTail tail = claim.proof().tail();
+        archived = tail.last();
+        restorable = new Restorable(tail);
+        floor = tail.lastTime();
+        offsetMillis = (floor.latestMillis() > 0 ? floor.latestMillis() : environment.clock().millis()) - monotonicMillis.getAsLong();
         // a mark before a gap tells how long the range before it stayed current
-        List<ArchiveGap> gaps = ArchiveCatalog.list(target, ArchiveNames.GAPS, "", ArchiveGap::parse);
-        oldMarks = new ArrayList<>(claim.marks());
+        List<ArchiveGap> gaps = ArchiveNames.list(target, ArchiveNames.GAPS, ArchiveGap::parse);
+        oldMarks = new ArrayList<>(tail.marks());
         oldMarks.removeIf(old -> !gaps.isEmpty() && old.index() < gaps.getLast().firstIndex());
-    }
-
-    long term() {
-        return term;
     }
 
     ArchiveClaim claim() {
@@ -75,6 +72,31 @@ final class ChunkWriter {
 
     AppliedState archived() {
         return archived;
+    }
+
+    Restorable restorable() {
+        return restorable;
+    }
+
+    synchronized boolean needsSnapshot() {
+        return restorable.index < archived.index();
+    }
+
+    /// Corrects [#restorable] with a listing.
+    ///
+    /// @param archivedIndex the end of the chunks before the listing began
+    synchronized void observed(ArchiveTail tail, long archivedIndex) {
+        Restorable listed = new Restorable(tail);
+        boolean isContinued = listed.index >= Math.max(archivedIndex, rangeStart) && listed.index < archived.index();
+        restorable = isContinued ? new Restorable(archived.index(), Math.max(listed.revision, archived.revision()), listed.millis) : listed;
+    }
+
+    /// @param millis no entry after the state was committed before this time
+    private synchronized void advance(AppliedState state, long millis) {
+        if (!needsSnapshot() && state.index() >= restorable.index) {
+            restorable = new Restorable(state.index(), Math.max(restorable.revision, state.revision()), Math.max(restorable.millis, millis));
+        }
+        archived = state;
     }
 
     /// The index of the local snapshot that the chunks continue, because the log lacked earlier entries; 0 if it never did.
@@ -98,35 +120,41 @@ final class ChunkWriter {
         }
     }
 
-    /// Writes the next chunk of the entries up to `end`, which must be ahead of the archive.
-    void writeChunk(AppliedState end) throws IOException {
+    /// Writes the next chunk of the entries up to `end`, which must be ahead of the archive. Returns false if it only skipped entries
+    /// that the log has lost.
+    boolean writeChunk(AppliedState end) throws IOException {
         long first = archived.index() + 1;
         // the first chunk ends with the founding entries, because its last time is when the archive starts
-        long last = Math.min(end.index(), first == 1 ? timeline.endOfRow(1) : first + CHUNK_ENTRIES_MAX - 1);
+        long last = Math.min(end.index(), first == 1 ? times.endOfRow(1) : first + CHUNK_ENTRIES_MAX - 1);
         List<Entry> entries = source.log().entries(first, last + 1, CHUNK_BYTES);
         if (entries == null) {
             skipTruncated();
-            return;
+            return false;
         }
         last = entries.getLast().index();
-        AppliedState known = last == end.index() ? end : timeline.lastState(first, last);
+        AppliedState known = last == end.index() ? end : times.lastState(first, last);
         AppliedState state = known != null ? known : new AppliedState(last, archived.revision(), 0);
         List<ArchivedEntry> timed = new ArrayList<>();
         CommitTime time = floor;
         for (Entry entry : entries.subList(0, (int) (state.index() - first + 1))) {
-            time = timeline.timeOf(entry.index()).notBefore(time);
+            time = times.timeOf(entry.index()).notBefore(time);
             timed.add(new ArchivedEntry(entry, time));
         }
         ChunkFormat.write(target, source.clusterId(), timed, state.revision(), state.hash());
         floor = time;
-        archived = state;
+        advance(state, time.earliestMillis());
+        return true;
     }
 
-    /// Continues after the oldest snapshot that the log follows. [ArchiveUpkeep] uploads it.
+    /// Continues after the oldest snapshot that the log follows. [SnapshotUploader] uploads it.
     private void skipTruncated() throws IOException {
         long start = source.oldestSnapshotIndex();
         if (start <= archived.index()) {
             throw new IOException("the log no longer has entry " + (archived.index() + 1) + "; the backup continues at the next snapshot");
+        }
+        if (source.leadingTerm() != claim.term()) {
+            // the snapshot may be from a later term
+            return;
         }
         if (archived.index() > 0) {
             ArchiveGap gap = new ArchiveGap(archived.index() + 1, start, true);
@@ -135,9 +163,11 @@ final class ChunkWriter {
                     target.location(), archived.revision(), gap.firstIndex(), gap.lastIndex());
         }
         oldMarks.clear();
-        rangeStart = start;
-        AppliedState known = timeline.lastState(start, start);
-        archived = known != null ? known : new AppliedState(start, archived.revision(), 0);
+        AppliedState known = times.lastState(start, start);
+        synchronized (this) {
+            rangeStart = start;
+            archived = known != null ? known : new AppliedState(start, archived.revision(), 0);
+        }
     }
 
     /// Records that the archive has all entries that were committed before a time.
@@ -146,13 +176,17 @@ final class ChunkWriter {
         target.create(mark.name(), new byte[0]);
         oldMarks.remove(mark);
         oldMarks.add(mark);
+        advance(archived, millis);
         floor = floor.notBefore(new CommitTime(millis, millis));
     }
 
-    void deleteOldMarks() throws IOException {
+    /// Returns false if there were none.
+    boolean deleteOldMarks() throws IOException {
+        boolean hasOld = oldMarks.size() > 1;
         while (oldMarks.size() > 1) {
             // Only one attempt: if deleting is forbidden, the list must not grow.
             target.delete(oldMarks.removeFirst().name());
         }
+        return hasOld;
     }
 }

@@ -23,7 +23,7 @@ public record ClockJump(long fromMillis, long toMillis) {
     }
 
     public static List<ClockJump> list(ArchiveTarget target) throws IOException {
-        return ArchiveCatalog.list(target, ArchiveNames.CLOCK, "", ClockJump::parse);
+        return ArchiveNames.list(target, ArchiveNames.CLOCK, ClockJump::parse);
     }
 
     private static @Nullable ClockJump parse(StoredFile file) {

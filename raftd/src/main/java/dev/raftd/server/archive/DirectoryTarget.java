@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 /// An archive in a directory, which several members may share. Only the owner can read the files and the directories that it creates.
 public final class DirectoryTarget implements ArchiveTarget {
     /// A directory is not sorted, so each page reads all its names.
-    private static final int PAGE_FILES = 20_000;
+    private static final int PAGE_FILES = 50_000;
     private static final String UNFINISHED_PREFIX = ".unfinished-";
     private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
     private static final int BUFFER_BYTES = 64 << 10;
@@ -83,7 +83,8 @@ public final class DirectoryTarget implements ArchiveTarget {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(root.resolve(folder))) {
             for (Path file : files) {
                 String name = folder + "/" + file.getFileName();
-                if (name.compareTo(after) > 0 && !name.startsWith(folder + "/.") && page.add(name) && page.size() > pageFiles) {
+                boolean isInPage = name.compareTo(after) > 0 && (page.size() < pageFiles || name.compareTo(page.last()) < 0);
+                if (isInPage && !name.startsWith(folder + "/.") && page.add(name) && page.size() > pageFiles) {
                     page.pollLast();
                 }
             }
@@ -129,7 +130,11 @@ public final class DirectoryTarget implements ArchiveTarget {
             if (folder.equals(root)) {
                 createRoot();
             } else {
-                createDirectory(folder, false);
+                Path created = root;
+                for (Path part : root.relativize(folder)) {
+                    created = created.resolve(part);
+                    createDirectory(created, false);
+                }
             }
             Path unfinished = Files.createTempFile(folder, UNFINISHED_PREFIX, "");
             boolean isCreated;

@@ -1,34 +1,25 @@
 package dev.raftd.server.archive;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /// A snapshot and the entries that follow it without a gap. Every state in the range can be restored.
 ///
 /// @param snapshots      by index, at least one; the first may be the [origin][ArchivedSnapshot#isOrigin]
-/// @param chunks         by last index; each one continues or overlaps the previous one, and ends after it
+/// @param lastRevision   the highest revision that the names show
+/// @param mayReachFurther whether the entries may have higher revisions, because the last chunk has no hash
 /// @param completeMillis no entry after the range was committed before this time
-public record RestorableRange(List<ArchivedSnapshot> snapshots, List<ArchivedChunk> chunks, long completeMillis) {
+public record RestorableRange(List<ArchivedSnapshot> snapshots, long lastIndex, long lastRevision, boolean mayReachFurther,
+        long completeMillis) {
     public RestorableRange {
         snapshots = List.copyOf(snapshots);
-        chunks = List.copyOf(chunks);
     }
 
     public long firstIndex() {
         return snapshots.getFirst().index();
     }
 
-    public long lastIndex() {
-        return chunks.isEmpty() ? firstIndex() : chunks.getLast().lastIndex();
-    }
-
     public long firstRevision() {
         return snapshots.getFirst().revision();
-    }
-
-    /// The highest revision that the names show. The entries can reach further if the last chunk has no hash.
-    public long lastRevision() {
-        return Math.max(snapshots.getLast().revision(), chunks.stream().mapToLong(ArchivedChunk::revision).max().orElse(0));
     }
 
     /// The first time at which the store is known to have been in a state of this range.
@@ -36,10 +27,9 @@ public record RestorableRange(List<ArchivedSnapshot> snapshots, List<ArchivedChu
         return snapshots.getFirst().time().latestMillis();
     }
 
-    /// The chunks with the entries after an index. A chunk may start with entries that precede the index or are in the previous chunk.
-    public List<ArchivedChunk> chunksAfter(long index) {
-        List<ArchivedChunk> after = new ArrayList<>(chunks);
-        after.removeIf(chunk -> chunk.lastIndex() <= index);
-        return after;
+    RestorableRange with(CompletionMark mark) {
+        return mark.index() <= lastIndex && mark.millis() > completeMillis
+                ? new RestorableRange(snapshots, lastIndex, lastRevision, mayReachFurther, mark.millis())
+                : this;
     }
 }

@@ -12,6 +12,7 @@ import dev.raftd.server.kv.OperationResult;
 import dev.raftd.server.kv.RangeQuery;
 import dev.raftd.server.kv.RangeResult;
 import dev.raftd.server.kv.StoreRefusal;
+import dev.raftd.server.kv.TimelineCommand;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.kv.WriteResult;
 import java.util.ArrayList;
@@ -129,7 +130,7 @@ public final class StoreModel {
             case Command.CheckpointLeases checkpoint -> checkpoint.term() == term ? applied() : refused(StoreRefusal.LEASE_NOT_FOUND);
             case Command.OpenSession open -> applied();
             // the model does not reject puts while an alarm is active, or beyond a quota
-            case Command.SetAlarm _,Command.Announce _,AuthCommand _,LimitCommand _ -> applied();
+            case Command.SetAlarm _,Command.Announce _,AuthCommand _,LimitCommand _,TimelineCommand _ -> applied();
         };
     }
 

@@ -3,6 +3,8 @@ package dev.raftd.server.etcd;
 import com.google.protobuf.ByteString;
 import dev.raftd.api.Bytes;
 import dev.raftd.server.bolt.BoltWriter;
+import dev.raftd.server.kv.Ancestry;
+import dev.raftd.server.kv.Ancestry.StorePoint;
 import dev.raftd.server.kv.AuthRole;
 import dev.raftd.server.kv.AuthState;
 import dev.raftd.server.kv.AuthUser;
@@ -10,11 +12,14 @@ import dev.raftd.server.kv.KeyPermission;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.Lease;
 import dev.raftd.server.kv.LeaseCheckpoints;
+import dev.raftd.server.kv.StoreImport;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.mvcc.KeyVersion;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 
 /// The store as etcd's database file, for `etcdctl snapshot save`. etcd can restore it, and so can raftd.
@@ -97,6 +102,11 @@ final class EtcdDatabase {
             byte[] revision = revision(view.compactedRevision());
             meta.add(new BucketItem(ascii("finishedCompactRev"), revision));
             meta.add(new BucketItem(ascii("scheduledCompactRev"), revision));
+        }
+        Ancestry ancestry = view.ancestry().inheritedAt(new StorePoint(view.appliedIndex(), view.revision()));
+        if (!ancestry.equals(Ancestry.NONE)) {
+            meta.add(new BucketItem(ascii(StoreImport.ANCESTRY_KEY), ancestry.encode()));
+            meta.sort(Comparator.comparing(BucketItem::key, Arrays::compareUnsigned));
         }
         return meta;
     }

@@ -7,6 +7,7 @@ import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.Lease;
 import dev.raftd.server.kv.LimitCommand;
 import dev.raftd.server.kv.Requirement;
+import dev.raftd.server.kv.TimelineCommand;
 import dev.raftd.server.kv.Write;
 import java.util.List;
 import java.util.Locale;
@@ -41,11 +42,11 @@ sealed interface Action {
                 case Command.RevokeLease _ -> "revoke_lease";
                 case Command.OpenSession _ -> "open_session";
                 case Command.Compact _ -> "compact";
-                case Command.SetAlarm _ -> "set_alarm";
+                case Command.SetAlarm _,TimelineCommand.ClearLosses _ -> "set_alarm";
                 case AuthCommand.Login _ -> "authenticate";
                 case AuthCommand _ -> "change_users";
                 case LimitCommand _ -> "change_limits";
-                case Command.ExpireLease _,Command.CheckpointLeases _,Command.Announce _ ->
+                case Command.ExpireLease _,Command.CheckpointLeases _,Command.Announce _,TimelineCommand.BeginTenure _ ->
                     throw new IllegalArgumentException("only members propose " + command);
             };
         }

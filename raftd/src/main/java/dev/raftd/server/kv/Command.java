@@ -4,7 +4,7 @@ import java.util.List;
 
 /// A command in a log entry.
 public sealed interface Command permits Write, Command.GrantLease, Command.RevokeLease, Command.ExpireLease, Command.Compact,
-        Command.OpenSession, Command.Announce, Command.SetAlarm, Command.CheckpointLeases, AuthCommand, LimitCommand {
+        Command.OpenSession, Command.Announce, Command.SetAlarm, Command.CheckpointLeases, AuthCommand, LimitCommand, TimelineCommand {
     /// Creates a lease. Rejected if the id is already used.
     ///
     /// @param id         chosen by the proposer, never 0

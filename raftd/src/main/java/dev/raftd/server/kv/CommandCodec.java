@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 ///       kinds 10 to 21       see [AuthCodec]                                                                    since format 3
 ///       kind 22 set limit    limit                      see [LimitCodec]                                        since format 4
 ///       kind 23 remove limit limit                                                                              since format 4
+///       kind 24 begin tenure timeline(8 bytes) id(8 bytes) term row     an [Ancestry] without tenures           since format 5
+///       kind 25 clear losses                                                                                    since format 5
 ///
 /// The format is a [FormatLevel]. [LegacyCodec] reads format 1.
 ///
@@ -67,6 +69,8 @@ public final class CommandCodec {
     private static final int CHECKPOINT_LEASES = 9;
     private static final int SET_LIMIT = 22;
     private static final int REMOVE_LIMIT = 23;
+    private static final int BEGIN_TENURE = 24;
+    private static final int CLEAR_LOSSES = 25;
     private static final int NO_REQUEST_ID = 0;
     private static final int IDEMPOTENCY_KEY = 1;
     private static final int SESSION = 2;
@@ -151,6 +155,8 @@ public final class CommandCodec {
             case AuthCommand c -> AuthCodec.kind(c);
             case LimitCommand.SetLimit c -> SET_LIMIT;
             case LimitCommand.RemoveLimit c -> REMOVE_LIMIT;
+            case TimelineCommand.BeginTenure c -> BEGIN_TENURE;
+            case TimelineCommand.ClearLosses c -> CLEAR_LOSSES;
         };
     }
 
@@ -164,6 +170,9 @@ public final class CommandCodec {
         }
         if (kind == SET_LIMIT || kind == REMOVE_LIMIT) {
             return FormatLevel.LIMITS;
+        }
+        if (kind == BEGIN_TENURE || kind == CLEAR_LOSSES) {
+            return FormatLevel.TIMELINES;
         }
         return kind == CHECKPOINT_LEASES ? FormatLevel.LEASE_CHECKPOINTS : Integer.MAX_VALUE;
     }
@@ -201,6 +210,8 @@ public final class CommandCodec {
             case AuthCommand c -> AuthCodec.encode(c, out);
             case LimitCommand.SetLimit c -> LimitCodec.write(out, c.limit());
             case LimitCommand.RemoveLimit c -> LimitCodec.write(out, c.selector());
+            case TimelineCommand.BeginTenure c -> c.write(out);
+            case TimelineCommand.ClearLosses c -> {}
             case Command.SetAlarm c -> {
                 out.writeFixed64NoTag(c.alarm().member());
                 out.writeUInt32NoTag(c.alarm().cause().ordinal());
@@ -321,6 +332,8 @@ public final class CommandCodec {
                     format < FormatLevel.INDEX_LIMITS || in.isAtEnd() ? 0 : in.readUInt64());
             case SET_LIMIT -> new LimitCommand.SetLimit(LimitCodec.read(in));
             case REMOVE_LIMIT -> new LimitCommand.RemoveLimit(LimitCodec.read(in));
+            case BEGIN_TENURE -> TimelineCommand.BeginTenure.read(in);
+            case CLEAR_LOSSES -> new TimelineCommand.ClearLosses();
             default -> AuthCodec.decode(kind, in);
         };
     }

@@ -6,6 +6,7 @@ import dev.raftd.api.Limit;
 import dev.raftd.raft.EntryFormatter;
 import dev.raftd.server.kv.CommandCodec.DecodedEntry;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -62,6 +63,8 @@ public final class CommandText {
             case AuthCommand c -> authText(c);
             case LimitCommand.SetLimit c -> limitText(c.limit());
             case LimitCommand.RemoveLimit c -> "limit remove " + c.selector().subject();
+            case TimelineCommand.BeginTenure c -> "backup to timeline " + HexFormat.of().toHexDigits(c.timeline());
+            case TimelineCommand.ClearLosses _ -> "backup clear-alarm";
         };
     }
 
@@ -101,6 +104,7 @@ public final class CommandText {
             case Command.Announce _ -> "announce";
             case AuthCommand _ -> "auth";
             case LimitCommand _ -> "limit";
+            case TimelineCommand _ -> "backup";
         };
     }
 

@@ -2,6 +2,8 @@ package dev.raftd.server.kv;
 
 import dev.raftd.Invariant;
 import dev.raftd.api.Bytes;
+import dev.raftd.server.kv.Ancestry.StorePoint;
+import dev.raftd.server.kv.Ancestry.Tenure;
 import dev.raftd.server.mvcc.Position;
 import dev.raftd.server.mvcc.SnapshotLoader;
 import dev.raftd.server.mvcc.SystemTable;
@@ -30,11 +32,17 @@ public final class FoundingStore {
         long revision = Math.addExact(before.revision(), revisions);
         long compacted = markCompacted ? revision : before.compacted();
         versions.compact(compacted, 0);
-        long content = new KvStore(versions, new Position(before.index(), before.term(), revision, 0, compacted), loader.keysHash())
-                .content();
-        long hash = StateHash.roll(before.hash(), before.index(), revision, content, 0);
+        KvStore unhashed = new KvStore(versions, new Position(before.index(), before.term(), revision, 0, compacted), loader.keysHash());
+        unhashed.setAncestry(former.publish().ancestry().inheritedAt(new StorePoint(before.index(), before.revision())));
+        long hash = StateHash.roll(before.hash(), before.index(), revision, unhashed.content(), 0);
         return new KvStore(versions, new Position(before.index(), before.term(), revision, hash, compacted), loader.keysHash())
                 .attach(former.files());
+    }
+
+    /// Records that a store was replayed from a timeline of an archive. It must apply no further entries.
+    public static void markReplayed(KvStore former, long timeline) {
+        Tenure origin = new Tenure(timeline, 0, 0, new StorePoint(former.appliedIndex(), former.revision()), true);
+        former.setAncestry(new Ancestry(List.of(origin), former.publish().ancestry().losses(), 0));
     }
 
     private static void copy(View view, SnapshotLoader loader) {

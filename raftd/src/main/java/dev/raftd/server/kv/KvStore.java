@@ -5,6 +5,7 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.Limit;
 import dev.raftd.raftpb.ConfChangeI;
 import dev.raftd.raftpb.Entry;
+import dev.raftd.server.kv.Ancestry.StorePoint;
 import dev.raftd.server.kv.CommandCodec.DecodedEntry;
 import dev.raftd.server.kv.Evaluation.StoreChange;
 import dev.raftd.server.mvcc.KeyVersion;
@@ -42,6 +43,7 @@ public final class KvStore {
     private final LimitTable limits;
     private volatile List<Limit> publishedLimits;
     private Membership membership;
+    private Ancestry ancestry;
     private long appliedIndex;
     private long appliedTerm;
     private long revision;
@@ -80,6 +82,7 @@ public final class KvStore {
             proposals = new ProposalTable(view);
             sessions = new Sessions(contents, view);
             membership = Membership.of(view);
+            ancestry = Ancestry.of(view);
             auth = new AuthTable(contents, view);
             publishedAuth = auth.state();
             limits = new LimitTable(contents, view);
@@ -120,6 +123,15 @@ public final class KvStore {
         if (!header.equals(AuthState.Header.INITIAL) || !users.isEmpty() || !roles.isEmpty()) {
             setLevel(FormatLevel.AUTH);
             auth.load(header, users, roles);
+        }
+    }
+
+    /// A store without a timeline stays at its level.
+    void setAncestry(Ancestry next) {
+        if (!next.equals(ancestry)) {
+            ancestry = next;
+            setLevel(Math.max(level, FormatLevel.TIMELINES));
+            contents.set(SystemTable.ANCESTRY, Bytes.EMPTY, Bytes.of(next.encode()));
         }
     }
 
@@ -171,7 +183,8 @@ public final class KvStore {
         publishedAuth = auth.state();
         publishedLimits = limits.settings();
         try (View view = versions.publish(position)) {
-            return new StoreState(position, view.usage(), membership, leaseCount, hasSpaceAlarm, hasCorruptAlarm, level, auth.state());
+            return new StoreState(position, view.usage(), membership, leaseCount, hasSpaceAlarm, hasCorruptAlarm, level, auth.state(),
+                    ancestry);
         }
     }
 
@@ -199,7 +212,7 @@ public final class KvStore {
 
     /// Applies a normal entry.
     public ApplyResult apply(Entry e) {
-        requireNext(e);
+        begin(e);
         ApplyResult applied = e.data().length == 0 ? ApplyResult.NOTHING : decodeAndApply(e);
         if (!(applied instanceof ApplyResult.NewerFormat)) {
             advance(e, 0);
@@ -207,9 +220,12 @@ public final class KvStore {
         return applied;
     }
 
-    private void requireNext(Entry e) {
+    private void begin(Entry e) {
         if (e.index() != appliedIndex + 1) {
             throw new InvariantError("entry " + e.index() + " cannot be applied after entry " + appliedIndex);
+        }
+        if (e.term() != appliedTerm) {
+            setAncestry(ancestry.afterTerm(new StorePoint(appliedIndex, revision)));
         }
     }
 
@@ -379,7 +395,7 @@ public final class KvStore {
         Command command = legacy == null ? proposed : legacy.effect(e, proposed);
         boolean isMaintenance = command instanceof Command.SetAlarm || command instanceof Command.Compact
                 || command instanceof Command.OpenSession || command instanceof Command.CheckpointLeases || command instanceof AuthCommand
-                || command instanceof LimitCommand;
+                || command instanceof LimitCommand || command instanceof TimelineCommand;
         if (hasCorruptAlarm && !isMaintenance) {
             return new WriteResult.WriteRefused(revision, StoreRefusal.CORRUPT);
         }
@@ -397,6 +413,10 @@ public final class KvStore {
             case Command.SetAlarm alarm -> setAlarm(alarm);
             case AuthCommand change -> runAuth(e, change);
             case LimitCommand change -> changeLimit(change);
+            case TimelineCommand change -> {
+                setAncestry(ancestry.after(change, e.term()));
+                yield new WriteResult.Applied(revision);
+            }
             case Command.Announce a -> throw new InvariantError("an announcement cannot have a request id");
         };
     }
@@ -630,14 +650,14 @@ public final class KvStore {
     ///
     /// A member that is removed by a joint change still votes until the change is complete, so its address is kept until then.
     public void applyConfChange(Entry e, ConfChangeI change) {
-        requireNext(e);
+        begin(e);
         membership = new MemberChanges(contents, membership).apply(change, e.index());
         advance(e, StateHash.of(change.asV2()));
     }
 
     /// Advances past an entry without applying it.
     public void skip(Entry e) {
-        requireNext(e);
+        begin(e);
         advance(e, 0);
     }
 }

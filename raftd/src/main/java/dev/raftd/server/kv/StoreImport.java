@@ -14,6 +14,8 @@ import java.util.List;
 
 /// Builds a store from key versions, leases, users and roles imported from etcd, and keeps their revisions.
 public final class StoreImport {
+    /// The key in the bucket `meta` under which raftd's backups in etcd's format keep their [Ancestry]. etcd ignores it.
+    public static final String ANCESTRY_KEY = "raftdAncestry";
     /// By key, then oldest first.
     private static final Comparator<KeyVersion> ORDER = Comparator.comparing(KeyVersion::key).thenComparingLong(KeyVersion::modRevision)
             .thenComparingInt(KeyVersion::sub);
@@ -26,6 +28,7 @@ public final class StoreImport {
     private AuthState.Header auth = AuthState.Header.INITIAL;
     private List<AuthUser> users = List.of();
     private List<AuthRole> roles = List.of();
+    private Ancestry ancestry = Ancestry.NONE;
 
     /// @param files the files from which the store reads its large values
     public StoreImport(ValueFiles files) {
@@ -66,6 +69,10 @@ public final class StoreImport {
         roles = List.copyOf(allRoles);
     }
 
+    public void descendFrom(Ancestry inherited) {
+        ancestry = inherited;
+    }
+
     /// The store, at index 1 of a new log.
     ///
     /// @param compacted the oldest revision that is readable; 0 if nothing was compacted
@@ -84,6 +91,7 @@ public final class StoreImport {
         KvStore store = KvStore.imported(loaded, position, loader.keysHash(), leases).attach(files);
         store.importCheckpoints(checkpoints);
         store.importAuth(auth, users, roles);
+        store.setAncestry(ancestry);
         return store;
     }
 

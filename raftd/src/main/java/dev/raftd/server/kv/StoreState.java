@@ -10,7 +10,7 @@ import java.util.SortedMap;
 /// @param corruptAlarm whether a CORRUPT alarm is active: the store rejects all changes until a client clears the alarm
 /// @param level        see [FormatLevel]
 public record StoreState(Position position, Usage usage, Membership membership, long leaseCount, boolean spaceAlarm, boolean corruptAlarm,
-        int level, AuthState auth) {
+        int level, AuthState auth, Ancestry ancestry) {
     /// Version of the algorithm that computes [#hash]. Hashes with different versions cannot be compared.
     public static final int HASH_FORMAT = StateHash.FORMAT;
 

@@ -237,6 +237,10 @@ public final class StoreView implements AutoCloseable {
         return AlarmTable.all(view);
     }
 
+    public Ancestry ancestry() {
+        return Ancestry.of(view);
+    }
+
     /// The limits on clients, and then those on prefixes.
     public List<Limit> limits() {
         return LimitTable.withSizes(view);

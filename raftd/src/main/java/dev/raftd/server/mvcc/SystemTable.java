@@ -37,7 +37,9 @@ public enum SystemTable {
     /// How large an index each member can hold, by member id.
     INDEX_LIMITS,
     /// The limits that operators set on clients and prefixes.
-    LIMITS;
+    LIMITS,
+    /// One row: the timelines of archives from which the store descends. Empty if it never had a continuous backup.
+    ANCESTRY;
 
     /// Whether the table counts towards the quota, because clients can add any number of rows.
     boolean isCounted() {

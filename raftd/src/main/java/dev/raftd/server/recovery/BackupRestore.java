@@ -130,6 +130,11 @@ public final class BackupRestore {
         return report;
     }
 
+    /// The id that the new cluster would get.
+    public static long clusterId(FormerStore former, TargetDirectory target) throws RecoveryException {
+        return ClusterSeed.of(former.store(), former.term(), target).identity().clusterId();
+    }
+
     private static RecoveryException refusal(String path, BackupException e) {
         return switch (e.kind()) {
             case NOT_A_SNAPSHOT -> new RecoveryException(RecoveryFault.NOT_A_SNAPSHOT,

@@ -7,6 +7,7 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
 import dev.raftd.server.bolt.BoltException;
 import dev.raftd.server.bolt.BoltReader;
+import dev.raftd.server.kv.Ancestry;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.StoreImport;
 import dev.raftd.server.storage.DiskFile;
@@ -41,6 +42,7 @@ record EtcdBackup(KvStore store, long appliedIndex) {
             database.visitPlaced("key", (revision, encoded, offset) -> importVersion(revision, encoded, offset, store));
             database.visit("lease", (id, encoded) -> importLease(encoded, store));
             EtcdUsers.read(database, store);
+            store.descendFrom(Ancestry.decode(meta.getOrDefault(StoreImport.ANCESTRY_KEY, Ancestry.NONE.encode())));
             // etcd deletes old versions between scheduling a compaction and finishing it
             long compacted = Math.max(number(meta, "finishedCompactRev"), number(meta, "scheduledCompactRev"));
             return new EtcdBackup(store.finish(compacted), number(meta, "consistent_index"));

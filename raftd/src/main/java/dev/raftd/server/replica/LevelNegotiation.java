@@ -61,36 +61,36 @@ final class LevelNegotiation {
         return isActive.test(id) ? peers.getOrDefault(id, 0) : 0;
     }
 
-    /// Why a leader may not propose at [FormatLevel#LIMITS]; null if it may. The parameters are those of [#agreed].
+    /// Why a leader may not propose at a level; null if it may. The other parameters are those of [#agreed].
     @Nullable
-    Failure limitsObstacle(StoreState store, LongPredicate isActive) {
-        if (agreed(store, isActive) >= FormatLevel.LIMITS) {
+    Failure obstacle(int needed, StoreState store, LongPredicate isActive) {
+        if (agreed(store, isActive) >= needed) {
             return null;
         }
         List<String> reasons = new ArrayList<>();
         for (long id : store.members().keySet()) {
             int level = id == self ? supported : levelOfPeer(id, isActive);
-            if (level < FormatLevel.LIMITS) {
+            if (level < needed) {
                 reasons.add(reason(id, level));
             }
         }
-        return limitsRefusal(String.join(", and ", reasons));
+        return refusal(needed, String.join(", and ", reasons));
     }
 
     /// Null unless the leader's handshake shows that it does not support limits.
     @Nullable
     Failure unsupportedByLeader(StoreState store, long leader) {
         int level = peers.getOrDefault(leader, FormatLevel.LIMITS);
-        return Math.max(level, store.level()) >= FormatLevel.LIMITS ? null : limitsRefusal(reason(leader, level));
+        return Math.max(level, store.level()) >= FormatLevel.LIMITS ? null : refusal(FormatLevel.LIMITS, reason(leader, level));
     }
 
     private static String reason(long member, int level) {
         return MemberIds.member(member) + (level == 0 ? " is not running" : " supports only level " + level);
     }
 
-    static Failure limitsRefusal(String reason) {
-        return Failure.notApplied(ErrorCode.UPGRADE_PENDING,
-                "the first limit needs format level " + FormatLevel.LIMITS + " on all members, but " + reason);
+    static Failure refusal(int needed, String reason) {
+        String feature = needed == FormatLevel.LIMITS ? "the first limit" : "a new timeline";
+        return Failure.notApplied(ErrorCode.UPGRADE_PENDING, feature + " needs format level " + needed + " on all members, but " + reason);
     }
 
     /// Reports a level that is new to this process.

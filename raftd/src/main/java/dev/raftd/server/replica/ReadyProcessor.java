@@ -234,6 +234,11 @@ final class ReadyProcessor implements ReadyHandler {
         }
     }
 
+    @Nullable
+    Failure levelObstacle(int level) {
+        return closed == null ? upkeep.levelObstacle(level) : Failure.notApplied(closed, closedDetail(closed, view));
+    }
+
     void backup(Reply<Backup> reply) {
         if (closed == null) {
             storage.backups.add(reply, view, applier.term(), tick);
@@ -350,7 +355,7 @@ final class ReadyProcessor implements ReadyHandler {
         tick = now;
         proposals.ticked(now, view.leader());
         upgrades.ticked(now, () -> PendingUpgrades.authObstacle(view.store().level()));
-        requestedUpgrades.ticked(now, upkeep::limitsObstacle);
+        requestedUpgrades.ticked(now, () -> levelObstacle(FormatLevel.LIMITS));
         reads.ticked(now, view.leader());
         if (diskFull) {
             reads.cannotCatchUp(Failure.notApplied(ErrorCode.NO_SPACE,

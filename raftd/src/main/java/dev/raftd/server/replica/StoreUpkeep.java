@@ -86,19 +86,19 @@ final class StoreUpkeep {
         return parts.inbox().isActive(member, processor.tick());
     }
 
-    /// Why this member may not propose at [FormatLevel#LIMITS] now; null if it may.
+    /// Why this member may not propose at a level above [FormatLevel#AUTOMATIC_MAX] now; null if it may.
     @Nullable
-    Failure limitsObstacle() {
+    Failure levelObstacle(int level) {
         StoreState store = processor.view().store();
-        if (store.level() >= FormatLevel.LIMITS) {
+        if (store.level() >= level) {
             return null;
         }
         if (!processor.view().leads() || applier.term() != processor.view().term()) {
-            return Failure.notApplied(ErrorCode.LEADER_CHANGED, "only an established leader can set the first limit");
+            return Failure.notApplied(ErrorCode.LEADER_CHANGED, "only an established leader can raise the format level");
         }
         return processor.changes().pending(store.appliedIndex()) != null
-                ? LevelNegotiation.limitsRefusal("a membership change is in progress")
-                : processor.levels().limitsObstacle(store, this::isActive);
+                ? LevelNegotiation.refusal(level, "a membership change is in progress")
+                : processor.levels().obstacle(level, store, this::isActive);
     }
 
     /// Announces this member's name, client URLs and storage limits, unless the store already contains them. A leader also announces itself

@@ -8,15 +8,15 @@ import dev.raftd.raftpb.ConfState;
 import dev.raftd.server.archive.ArchiveException;
 import dev.raftd.server.archive.ArchiveTarget;
 import dev.raftd.server.archive.ArchivedChunk;
-import dev.raftd.server.archive.ArchivedEntry;
 import dev.raftd.server.archive.ArchivedSnapshot;
+import dev.raftd.server.archive.ArchivedTimeline;
+import dev.raftd.server.archive.ChunkCursor;
 import dev.raftd.server.archive.ChunkFormat;
-import dev.raftd.server.archive.ClockJump;
 import dev.raftd.server.archive.StreamBytes;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.SnapshotDecoder;
-import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
 import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
 import dev.raftd.server.storage.Identity;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +24,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Reads and checks the files of an archive, and reports the progress. Each error names its file.
+/// Reads and checks the files of a timeline, and reports the progress. Each error names its file.
 final class ArchiveFiles {
     private static final String OTHER_SNAPSHOT = "; replace it with an intact copy, or move it out of the archive, so that a restore "
             + "starts from an earlier snapshot if there is one";
@@ -33,14 +33,20 @@ final class ArchiveFiles {
     record LoadedSnapshot(KvStore store, ConfState configuration) {}
 
     private final ArchiveTarget target;
+    private final ArchivedTimeline timeline;
     private final long clusterId;
     private final Consumer<ArchiveProgress> listener;
     private ArchiveProgress progress = new ArchiveProgress("reading", 0, 0);
 
-    ArchiveFiles(ArchiveTarget target, long clusterId, Consumer<ArchiveProgress> listener) {
-        this.target = target;
-        this.clusterId = clusterId;
+    ArchiveFiles(ArchiveTarget archive, ArchivedTimeline timeline, Consumer<ArchiveProgress> listener) {
+        this.timeline = timeline;
+        target = timeline.filesIn(archive);
+        clusterId = timeline.clusterId();
         this.listener = listener;
+    }
+
+    ArchivedTimeline timeline() {
+        return timeline;
     }
 
     String location() {
@@ -62,24 +68,43 @@ final class ArchiveFiles {
         listener.accept(progress);
     }
 
-    List<ClockJump> clockJumps() throws RecoveryException {
+    ArchiveTarget target() {
+        return target;
+    }
+
+    ChunkCursor chunks(long afterIndex, long lastIndex) {
+        return new ChunkCursor(target, clusterId, afterIndex, lastIndex);
+    }
+
+    ChunkCursor.ChunkContent read(ChunkCursor chunks) throws RecoveryException {
         try {
-            return ClockJump.list(target);
+            ChunkCursor.ChunkContent content = chunks.read();
+            advance(content.chunk().sizeBytes());
+            return content;
+        } catch (ArchiveException e) {
+            throw damagedChunk(call(chunks::peek), e);
         } catch (IOException e) {
             throw failure(e);
         }
     }
 
-    List<ArchivedEntry> read(ArchivedChunk chunk) throws RecoveryException {
+    /// Verifies a chunk that no replay has read.
+    void check(ArchivedChunk chunk) throws RecoveryException {
         advance(chunk.sizeBytes());
         try {
-            return ChunkFormat.read(target, clusterId, chunk);
+            ChunkFormat.read(target, clusterId, chunk);
         } catch (ArchiveException e) {
-            throw new RecoveryException(RecoveryFault.CORRUPT, e.getMessage() + "; it holds the entries " + chunk.firstIndex() + " to "
-                    + chunk.lastIndex() + "; replace it with an intact copy, or restore a moment before it or after the next snapshot");
+            throw damagedChunk(chunk, e);
+        } catch (NoSuchFileException e) {
+            // it has just been merged, or has expired
         } catch (IOException e) {
             throw failure(e);
         }
+    }
+
+    private static RecoveryException damagedChunk(ArchivedChunk chunk, ArchiveException e) {
+        return new RecoveryException(RecoveryFault.CORRUPT, e.getMessage() + "; it holds the entries " + chunk.firstIndex() + " to "
+                + chunk.lastIndex() + "; replace it with an intact copy, or restore a moment before it or after the next snapshot");
     }
 
     /// Loads a snapshot, and leaves its large values in `values`, which must be empty.
@@ -120,6 +145,18 @@ final class ArchiveFiles {
                 : new RecoveryException(RecoveryFault.CORRUPT, path + " is damaged: " + reason + OTHER_SNAPSHOT);
     }
 
+    interface Reading<T> {
+        T run() throws IOException;
+    }
+
+    static <T> T call(Reading<T> reading) throws RecoveryException {
+        try {
+            return reading.run();
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
     /// Converts an error of the target or of its catalog.
     static RecoveryException failure(IOException e) {
         String message = String.valueOf(e.getMessage());
@@ -129,7 +166,6 @@ final class ArchiveFiles {
                 case NEWER_FORMAT -> RecoveryFault.NEWER_FORMAT;
                 case DAMAGED -> RecoveryFault.CORRUPT;
                 case OTHER_CLUSTER -> RecoveryFault.MIXED;
-                case TOO_LARGE -> RecoveryFault.NO_ROOM;
             }, message);
             case NoSuchFileException _ -> new RecoveryException(RecoveryFault.MISSING,
                     message + "; its retention period may have ended just now; run the command again");

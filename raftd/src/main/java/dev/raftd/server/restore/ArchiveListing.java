@@ -4,32 +4,32 @@ import dev.raftd.api.ArchiveReport.ArchivePoint;
 import dev.raftd.api.ArchiveReport.ArchiveProblem;
 import dev.raftd.api.ArchiveReport.ListedRange;
 import dev.raftd.api.ArchiveReport.ListedSnapshot;
-import dev.raftd.api.ArchiveReport.Verification;
-import dev.raftd.api.ArchiveReport;
+import dev.raftd.api.ArchiveReport.ListedTimeline;
 import dev.raftd.server.archive.ArchiveCatalog;
 import dev.raftd.server.archive.ArchiveGap;
-import dev.raftd.server.archive.ArchivedChunk;
 import dev.raftd.server.archive.ArchivedSnapshot;
+import dev.raftd.server.archive.ArchivedTimeline;
 import dev.raftd.server.archive.RestorableRange;
 import dev.raftd.server.storage.Identity;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
-/// Describes the catalog of an archive to users.
-record ArchiveListing(String location, ArchiveCatalog catalog) {
+/// Describes the catalog of a timeline to users.
+record ArchiveListing(String location, ArchivedTimeline timeline, ArchiveCatalog catalog) {
     static String time(long millis) {
         return Instant.ofEpochMilli(millis).toString();
     }
 
-    ArchiveReport report(List<ArchiveProblem> faults, @Nullable Verification verification) {
-        long sizeBytes = catalog.snapshots().stream().mapToLong(ArchivedSnapshot::sizeBytes).sum()
-                + catalog.chunks().stream().mapToLong(ArchivedChunk::sizeBytes).sum();
-        return new ArchiveReport(location, Identity.hex(catalog.clusterId()), (long) catalog.snapshots().size() + catalog.chunks().size(),
-                sizeBytes, catalog.ranges().stream().map(ArchiveListing::listed).toList(),
-                catalog.snapshots().stream().map(each -> new ListedSnapshot(each.name(), point(each), each.sizeBytes())).toList(), faults,
-                verification);
+    ListedTimeline summary() {
+        return new ListedTimeline(timeline.label(), Identity.hex(timeline.clusterId()), timeline.cause().label(),
+                timeline.isFirst() ? null : Identity.hex(timeline.parent()), timeline.branch().revision(), catalog.files(),
+                catalog.sizeBytes(), catalog.ranges().stream().map(ArchiveListing::listed).toList());
+    }
+
+    List<ListedSnapshot> snapshots() {
+        return catalog.snapshots().stream().map(each -> new ListedSnapshot(timeline.path(each.name()), point(each), each.sizeBytes()))
+                .toList();
     }
 
     private static ListedRange listed(RestorableRange range) {

@@ -2,214 +2,238 @@ package dev.raftd.server.restore;
 
 import dev.raftd.api.ArchiveProgress;
 import dev.raftd.api.ArchiveReport;
-import dev.raftd.server.archive.ArchiveCatalog;
+import dev.raftd.api.ArchiveReport.ArchiveProblem;
+import dev.raftd.api.ArchiveReport.ListedTimeline;
+import dev.raftd.api.ArchiveReport.Verification;
 import dev.raftd.server.archive.ArchiveGap;
+import dev.raftd.server.archive.ArchiveOwner;
 import dev.raftd.server.archive.ArchiveTarget;
-import dev.raftd.server.archive.ArchivedChunk;
-import dev.raftd.server.archive.ArchivedEntry;
-import dev.raftd.server.archive.ArchivedSnapshot;
-import dev.raftd.server.archive.ClockJump;
+import dev.raftd.server.archive.ArchivedTimeline;
 import dev.raftd.server.archive.RestorableRange;
-import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
+import dev.raftd.server.archive.TimelineTree;
+import dev.raftd.server.archive.TimelineTree.Ancestor;
+import dev.raftd.server.kv.Ancestry.StorePoint;
 import dev.raftd.server.recovery.RecoveryException;
-import java.io.IOException;
+import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
+import dev.raftd.server.storage.Identity;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Finds a moment in the files that an archive had when it was opened, and replays them up to that moment.
+/// Reads an archive along one timeline and its ancestors.
 public final class ArchiveReader {
-    /// Where a time lies in a range.
-    ///
-    /// @param index       the last entry that is known to have been committed by then
-    /// @param isUncertain whether the next entry may have been committed by then, too
-    record TimePosition(RestorableRange range, long index, boolean isUncertain) {}
-
-    /// The default retention period at one chunk per second, with the time between two snapshots.
-    private static final long CHUNKS_OF_A_DAY = 150_000;
-    /// An estimate for the catalog of one reader, with room for a second one.
-    private static final long BYTES_PER_CHUNK = 256;
-
-    private final ArchiveCatalog catalog;
-    private final ArchiveFiles files;
+    private final ArchiveTarget target;
+    private final TimelineTree tree;
+    /// The timeline that is followed comes first.
+    private final List<Ancestor> lineage;
     private final ScratchSpace space;
-    private final ArchiveListing listing;
+    private final Consumer<ArchiveProgress> progress;
+    private final Map<ArchivedTimeline, TimelineReader> readers = new HashMap<>();
 
-    private ArchiveReader(ArchiveCatalog catalog, ArchiveFiles files, ScratchSpace space) {
-        this.catalog = catalog;
-        this.files = files;
+    ArchiveReader(ArchiveTarget target, TimelineTree tree, Ancestor followed, ScratchSpace space, Consumer<ArchiveProgress> progress) {
+        this.target = target;
+        this.tree = tree;
         this.space = space;
-        listing = new ArchiveListing(files.location(), catalog);
+        this.progress = progress;
+        lineage = tree.lineage(followed.timeline(), followed.limit());
     }
 
-    /// Lists the files.
+    /// Follows the newest timeline.
     ///
     /// @param progress may throw an unchecked exception to cancel the work
     public static ArchiveReader open(ArchiveTarget target, ScratchSpace space, Consumer<ArchiveProgress> progress)
             throws RecoveryException {
+        return open(target, null, space, progress);
+    }
+
+    /// @param timeline the id of the timeline to follow, or its first digits; null for the newest
+    public static ArchiveReader open(ArchiveTarget target, @Nullable String timeline, ScratchSpace space,
+            Consumer<ArchiveProgress> progress) throws RecoveryException {
         progress.accept(new ArchiveProgress("listing the archive", 0, 0));
-        try {
-            ArchiveCatalog catalog = ArchiveCatalog.read(target, Math.max(CHUNKS_OF_A_DAY, space.indexBytesMax() / BYTES_PER_CHUNK));
-            return new ArchiveReader(catalog, new ArchiveFiles(target, catalog.clusterId(), progress), space);
-        } catch (IOException e) {
-            throw ArchiveFiles.failure(e);
+        TimelineTree tree = ArchiveFiles.call(() -> TimelineTree.read(target));
+        ArchivedTimeline chosen = timeline == null ? ArchiveFiles.call(() -> tree.newest(target)) : named(tree, timeline);
+        return new ArchiveReader(target, tree, new Ancestor(chosen, StorePoint.UNBOUNDED), space, progress);
+    }
+
+    private static ArchivedTimeline named(TimelineTree tree, String id) throws RecoveryException {
+        List<ArchivedTimeline> matches = tree.timelines().stream()
+                .filter(each -> !id.isEmpty() && each.label().startsWith(id.toLowerCase(Locale.ROOT))).toList();
+        if (matches.size() != 1) {
+            throw new RecoveryException(RecoveryFault.NOT_IN_ARCHIVE, "--timeline: '" + id + "' matches "
+                    + (matches.isEmpty() ? "no timeline" : "several timelines") + " of the archive; choose " + labels(tree.timelines()));
         }
+        return matches.getFirst();
     }
 
-    public ArchiveReport list() {
-        return listing.report(listing.faults(), null);
+    static String labels(List<ArchivedTimeline> timelines) {
+        return timelines.stream().map(ArchivedTimeline::label).collect(Collectors.joining(" or "));
     }
 
-    ArchiveCatalog catalog() {
-        return catalog;
+    /// The archive as it was before a timeline began.
+    ArchiveReader without(ArchivedTimeline later) throws RecoveryException {
+        TimelineTree earlier = new TimelineTree(tree.timelines().stream().filter(each -> !each.equals(later)).toList(), tree.ownerText(),
+                tree.ownerFault());
+        ArchivedTimeline chosen = timeline().equals(later) ? ArchiveFiles.call(() -> earlier.newest(target)) : timeline();
+        return new ArchiveReader(target, earlier, new Ancestor(chosen, StorePoint.UNBOUNDED), space, progress);
     }
 
-    ArchiveFiles files() {
-        return files;
+    ArchiveTarget target() {
+        return target;
     }
 
-    ArchiveListing listing() {
-        return listing;
+    TimelineTree tree() {
+        return tree;
     }
 
-    /// The last entry that can be restored; 0 if there is none.
-    long lastIndex() {
-        return catalog.ranges().isEmpty() ? 0 : catalog.ranges().getLast().lastIndex();
+    /// The timeline that is followed.
+    ArchivedTimeline timeline() {
+        return lineage.getFirst().timeline();
     }
 
-    ArchiveReplay load(ArchivedSnapshot snapshot) throws RecoveryException {
-        return new ArchiveReplay(files, space, snapshot);
+    /// Lists a timeline's files at the first call.
+    TimelineReader reader(ArchivedTimeline timeline) throws RecoveryException {
+        TimelineReader reader = readers.get(timeline);
+        if (reader == null) {
+            reader = new TimelineReader(new ArchiveFiles(target, timeline, progress), space);
+            readers.put(timeline, reader);
+        }
+        return reader;
+    }
+
+    /// The last range of the timeline that is followed; null if it has none, or if it ends in another history.
+    @Nullable
+    RestorableRange lastRange() throws RecoveryException {
+        RestorableRange last = reader(timeline()).lastRange();
+        return last != null && last.lastIndex() <= lineage.getFirst().limit().index() ? last : null;
+    }
+
+    public ArchiveReport list() throws RecoveryException {
+        return report(faults(), null);
+    }
+
+    /// The faults that the names of the files show. In a timeline that the cluster has left, only missing files count.
+    List<ArchiveProblem> faults() throws RecoveryException {
+        List<ArchiveProblem> faults = new ArrayList<>(reader(timeline()).listing().faults());
+        for (ArchivedTimeline other : tree.timelines()) {
+            for (ArchiveGap gap : reader(other).catalog().gaps()) {
+                if (!gap.isRecorded() && !other.equals(timeline())) {
+                    faults.add(new ArchiveProblem("gap", null, reader(other).listing().describe(gap)));
+                }
+            }
+        }
+        if (tree.ownerFault() != null) {
+            faults.add(new ArchiveProblem("damaged", ArchiveOwner.NAME, tree.ownerFault()));
+        }
+        return faults;
+    }
+
+    ArchiveReport report(List<ArchiveProblem> faults, @Nullable Verification verification) throws RecoveryException {
+        List<ListedTimeline> timelines = new ArrayList<>();
+        for (ArchivedTimeline each : tree.timelines()) {
+            boolean isParent = tree.timelines().stream().anyMatch(other -> other.parent() == each.id());
+            if (isParent || each.equals(timeline()) || reader(each).catalog().files() > 0) {
+                timelines.add(reader(each).listing().summary());
+            }
+        }
+        ArchiveListing followed = reader(timeline()).listing();
+        return new ArchiveReport(target.location(), Identity.hex(timeline().clusterId()),
+                timelines.stream().mapToLong(ListedTimeline::files).sum(), timelines.stream().mapToLong(ListedTimeline::sizeBytes).sum(),
+                followed.summary().ranges(), followed.snapshots(), faults, verification, timeline().label(), timelines);
     }
 
     /// The store at a moment. The caller must close the result.
-    public ArchiveReplay replayTo(RestoreTarget target) throws RecoveryException {
-        return switch (target) {
-            case RestoreTarget.AtRevision(long revision) -> replayToRevision(revision);
-            case RestoreTarget.AtTime(long millis) -> replayTo(locate(millis));
+    public ArchiveReplay replayTo(RestoreTarget moment) throws RecoveryException {
+        return switch (moment) {
+            case RestoreTarget.AtRevision revision -> replayToRevision(revision);
+            case RestoreTarget.AtTime(long millis) -> locate(millis).replay();
             case RestoreTarget.AtEnd() -> {
-                if (catalog.ranges().isEmpty() || gapAfter(catalog.ranges().getLast()) != null) {
-                    throw outside("its last entry", catalog.ranges().isEmpty() ? null : catalog.ranges().getLast());
+                RestorableRange range = reader(timeline()).rangeOf(moment);
+                if (range == null) {
+                    throw outside(moment);
                 }
-                yield replayTo(new TimePosition(catalog.ranges().getLast(), lastIndex(), false));
+                yield reader(timeline()).replayToIndex(range, range.lastIndex());
             }
         };
     }
 
-    ArchiveReplay replayTo(TimePosition position) throws RecoveryException {
-        long index = position.index();
-        return replay(position.range(), snapshot -> snapshot.index() <= index, chunk -> chunk.firstIndex() <= index,
-                replay -> replay.index() >= index);
-    }
-
-    private ArchiveReplay replayToRevision(long revision) throws RecoveryException {
-        // of two ranges with this revision, the earlier one has its creation
-        RestorableRange range = catalog.ranges().stream()
-                .filter(each -> each.firstRevision() <= revision && revision <= each.lastRevision())
-                .findFirst().orElse(last(catalog.ranges(), each -> each.firstRevision() <= revision));
-        if (range == null || (revision > range.lastRevision() && (range.chunks().isEmpty() || range.chunks().getLast().hash() != 0))) {
-            throw outside("revision " + revision, range);
-        }
-        // a cluster cannot start before the first entry
-        ArchiveReplay replay = replay(range, snapshot -> snapshot.revision() < revision, chunk -> chunk.revision() <= revision,
-                each -> each.revision() >= revision && each.index() > 0);
-        if (replay.revision() != revision) {
-            replay.close();
-            throw outside("revision " + revision, range);
-        }
-        return replay;
-    }
-
-    /// @param isBase     selects the snapshots from which the replay can start
-    /// @param isExpected selects the chunks that the replay will probably read, to show the progress
-    private ArchiveReplay replay(RestorableRange range, Predicate<ArchivedSnapshot> isBase, Predicate<ArchivedChunk> isExpected,
-            Predicate<ArchiveReplay> isDone) throws RecoveryException {
-        ArchivedSnapshot newest = last(range.snapshots(), isBase);
-        ArchivedSnapshot base = newest == null ? range.snapshots().getFirst() : newest;
-        List<ArchivedChunk> chunks = range.chunksAfter(base.index());
-        files.begin("replaying", base.sizeBytes() + chunks.stream().filter(isExpected).mapToLong(ArchivedChunk::sizeBytes).sum());
-        ArchiveReplay replay = load(base);
-        try {
-            for (int i = 0; i < chunks.size() && !isDone.test(replay); i++) {
-                replay.apply(chunks.get(i), () -> isDone.test(replay));
+    private ArchiveReplay replayToRevision(RestoreTarget.AtRevision moment) throws RecoveryException {
+        for (Ancestor each : lineage) {
+            RestorableRange range = moment.revision() > each.limit().revision() ? null : reader(each.timeline()).rangeOf(moment);
+            if (range != null && range.firstIndex() <= each.limit().index()) {
+                ArchiveReplay replay = reader(each.timeline()).replayToRevision(range, moment.revision());
+                if (replay.revision() == moment.revision()) {
+                    return replay;
+                }
+                replay.close();
             }
-            return replay;
-        } catch (RecoveryException | RuntimeException e) {
-            replay.close();
-            throw e;
         }
+        throw outside(moment);
     }
 
-    TimePosition locate(long millis) throws RecoveryException {
-        RestorableRange range = last(catalog.ranges(), each -> each.firstMillis() <= millis);
-        if (range == null || millis > range.completeMillis()) {
-            throw outside("the time " + ArchiveListing.time(millis), range);
+    TimelineReader.TimePosition locate(long millis) throws RecoveryException {
+        RestoreTarget moment = new RestoreTarget.AtTime(millis);
+        for (Ancestor each : lineage) {
+            RestorableRange range = reader(each.timeline()).rangeOf(moment);
+            TimelineReader.TimePosition position = range == null ? null : reader(each.timeline()).locate(range, millis);
+            if (position != null && position.index() <= each.limit().index()) {
+                return position;
+            }
         }
-        return locate(range, millis);
+        throw outside(moment);
     }
 
-    /// Like [#locate(long)], if the caller knows that the archive has every entry that was committed by then.
-    TimePosition locateInComplete(long millis) throws RecoveryException {
-        boolean isAfterEnd = !catalog.ranges().isEmpty() && millis > catalog.ranges().getLast().completeMillis();
-        return isAfterEnd ? locate(catalog.ranges().getLast(), millis) : locate(millis);
+    /// The other timelines that have the moment, except those that share it with the timeline that is followed.
+    ///
+    /// @param found where the followed timeline has the moment; null if it lacks it
+    List<ArchivedTimeline> othersWith(RestoreTarget moment, @Nullable StorePoint found) throws RecoveryException {
+        List<ArchivedTimeline> others = new ArrayList<>();
+        for (ArchivedTimeline other : tree.timelines()) {
+            RestorableRange range = moment instanceof RestoreTarget.AtEnd ? reader(other).lastRange() : reader(other).rangeOf(moment);
+            long sharedIndex = sharedIndex(other);
+            if (range != null && range.lastIndex() > sharedIndex
+                    && (found == null || found.index() > sharedIndex || moment instanceof RestoreTarget.AtEnd)) {
+                others.add(other);
+            }
+        }
+        return others;
     }
 
-    private TimePosition locate(RestorableRange range, long millis) throws RecoveryException {
-        ClockJump jump = last(files.clockJumps(), each -> each.contains(millis));
-        if (jump != null) {
-            throw new RecoveryException(RecoveryFault.NOT_IN_ARCHIVE,
-                    "the archive " + files.location() + " has no reliable times from " + ArchiveListing.time(jump.fromMillis()) + " to "
-                            + ArchiveListing.time(jump.toMillis()) + ", because a member's clock was wrong; choose a revision instead");
-        }
-        // a cluster cannot start before the first entry
-        long index = Math.max(1, range.firstIndex());
-        for (ArchivedChunk chunk : range.chunks()) {
-            if (chunk.time().latestMillis() <= millis) {
-                index = chunk.lastIndex();
-            } else if (chunk.time().earliestMillis() > millis) {
-                break;
-            } else {
-                for (ArchivedEntry next : files.read(chunk)) {
-                    if (next.entry().index() > index && next.time().latestMillis() > millis) {
-                        return new TimePosition(range, index, next.time().earliestMillis() <= millis);
-                    }
-                    index = Math.max(index, next.entry().index());
+    private long sharedIndex(ArchivedTimeline other) {
+        for (Ancestor theirs : tree.lineage(other, StorePoint.UNBOUNDED)) {
+            for (Ancestor ours : lineage) {
+                if (ours.timeline().equals(theirs.timeline())) {
+                    return ours.limit().min(theirs.limit()).index();
                 }
             }
         }
-        return new TimePosition(range, index, false);
+        return 0;
     }
 
-    /// The store's revision at a position. Replays the archive only if the names of the files do not show it.
-    long revisionAt(TimePosition position) throws RecoveryException {
-        for (ArchivedChunk chunk : position.range().chunks()) {
-            if (chunk.lastIndex() == position.index() && chunk.hash() != 0) {
-                return chunk.revision();
-            }
-        }
-        try (ArchiveReplay replay = replayTo(position)) {
-            return replay.revision();
-        }
-    }
-
-    /// @param before the range that precedes the moment; null if none does
-    private RecoveryException outside(String moment, @Nullable RestorableRange before) {
-        ArchiveGap gap = before == null ? null : gapAfter(before);
+    private RecoveryException outside(RestoreTarget moment) throws RecoveryException {
+        String text = switch (moment) {
+            case RestoreTarget.AtRevision(long revision) -> "revision " + revision;
+            case RestoreTarget.AtTime(long millis) -> "the time " + ArchiveListing.time(millis);
+            case RestoreTarget.AtEnd() -> "its last entry";
+        };
+        String archive = "the archive " + target.location();
+        TimelineReader reader = reader(timeline());
+        String choices = reader.listing().choices()
+                + (tree.timelines().size() == 1 ? "" : ", or from another timeline that 'raftd backup list' shows");
+        RestorableRange before = reader.startedBy(moment);
+        ArchiveGap gap = before == null ? null : reader.gapAfter(before);
         if (gap != null) {
             return new RecoveryException(RecoveryFault.GAP,
-                    "the archive " + files.location() + " cannot restore " + moment + ": " + listing.describe(gap) + "; "
-                            + listing.choices());
+                    archive + " cannot restore " + text + ": " + reader.listing().describe(gap) + "; " + choices);
         }
-        return new RecoveryException(RecoveryFault.NOT_IN_ARCHIVE,
-                "the archive " + files.location() + " does not reach " + (before == null ? "back to " : "") + moment + "; "
-                        + listing.choices());
-    }
-
-    private @Nullable ArchiveGap gapAfter(RestorableRange range) {
-        return last(catalog.gaps(), gap -> gap.firstIndex() == range.lastIndex() + 1);
-    }
-
-    private static <T> @Nullable T last(List<T> items, Predicate<T> matches) {
-        return items.reversed().stream().filter(matches).findFirst().orElse(null);
+        List<ArchivedTimeline> others = othersWith(moment, null);
+        return new RecoveryException(RecoveryFault.NOT_IN_ARCHIVE, others.isEmpty()
+                ? archive + " does not reach " + (before == null ? "back to " : "") + text + "; " + choices
+                : archive + " has " + text + " only in another history, from which this one has branched; use 'raftd restore' with "
+                        + "--timeline " + labels(others));
     }
 }

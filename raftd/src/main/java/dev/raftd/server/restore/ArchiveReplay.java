@@ -11,11 +11,13 @@ import dev.raftd.raftpb.EntryType;
 import dev.raftd.server.archive.ArchivedChunk;
 import dev.raftd.server.archive.ArchivedEntry;
 import dev.raftd.server.archive.ArchivedSnapshot;
+import dev.raftd.server.archive.ArchivedTimeline;
+import dev.raftd.server.archive.ChunkCursor;
 import dev.raftd.server.archive.CommitTime;
 import dev.raftd.server.kv.ApplyResult;
 import dev.raftd.server.kv.KvStore;
-import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
 import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
 import dev.raftd.server.storage.Identity;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -54,6 +56,10 @@ public final class ArchiveReplay implements AutoCloseable {
         return store;
     }
 
+    ArchivedTimeline timeline() {
+        return files.timeline();
+    }
+
     ArchivedSnapshot base() {
         return base;
     }
@@ -81,8 +87,9 @@ public final class ArchiveReplay implements AutoCloseable {
     }
 
     /// Applies the entries of a chunk that are not applied yet, and stops as soon as the condition holds.
-    void apply(ArchivedChunk chunk, BooleanSupplier isDone) throws RecoveryException {
-        List<ArchivedEntry> entries = files.read(chunk);
+    void apply(ChunkCursor.ChunkContent content, BooleanSupplier isDone) throws RecoveryException {
+        ArchivedChunk chunk = content.chunk();
+        List<ArchivedEntry> entries = content.entries();
         for (int i = Math.toIntExact(index() + 1 - chunk.firstIndex()); i < entries.size() && !isDone.getAsBoolean(); i++) {
             apply(chunk, entries.get(i).entry());
             time = entries.get(i).time().notBefore(time);

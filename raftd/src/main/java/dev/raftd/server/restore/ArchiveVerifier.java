@@ -1,85 +1,106 @@
 package dev.raftd.server.restore;
 
+import dev.raftd.api.ArchiveReport;
 import dev.raftd.api.ArchiveReport.ArchiveProblem;
 import dev.raftd.api.ArchiveReport.Verification;
-import dev.raftd.api.ArchiveReport;
-import dev.raftd.server.archive.ArchiveCatalog;
 import dev.raftd.server.archive.ArchivedChunk;
 import dev.raftd.server.archive.ArchivedSnapshot;
+import dev.raftd.server.archive.ArchivedTimeline;
+import dev.raftd.server.archive.ChunkCover;
+import dev.raftd.server.archive.ChunkCursor;
 import dev.raftd.server.archive.RestorableRange;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.storage.Identity;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Reads every file of an archive, and replays from each snapshot to the next. A fault is noted, and the check continues.
 public final class ArchiveVerifier {
-    private final ArchiveReader archive;
+    /// The entries after one index and up to another.
+    private record Replayed(long afterIndex, long lastIndex) {}
+
+    private final TimelineReader timeline;
     private final @Nullable ClusterPosition cluster;
     private final List<ArchiveProblem> faults;
-    private final Set<ArchivedChunk> checked = new HashSet<>();
+    private final List<Replayed> replayed = new ArrayList<>();
     private long entries;
     private ClusterPosition reached = new ClusterPosition(0, 0, 0, 0);
     private @Nullable Long comparedIndex;
 
-    private ArchiveVerifier(ArchiveReader archive, @Nullable ClusterPosition cluster) {
-        this.archive = archive;
+    private ArchiveVerifier(TimelineReader timeline, @Nullable ClusterPosition cluster, List<ArchiveProblem> faults) {
+        this.timeline = timeline;
         this.cluster = cluster;
-        faults = new ArrayList<>(archive.listing().faults());
+        this.faults = faults;
     }
 
-    /// @param cluster a state that the replay must pass through; null without a running cluster
+    /// Checks all timelines.
+    ///
+    /// @param cluster a state that the replay of the followed timeline must pass through; null without a running cluster
     /// @throws RecoveryException if the check cannot be completed, which says nothing about the archive
     public static ArchiveReport verify(ArchiveReader archive, @Nullable ClusterPosition cluster) throws RecoveryException {
-        return new ArchiveVerifier(archive, cluster).run();
+        List<ArchiveProblem> faults = archive.faults();
+        ArchiveVerifier followed = new ArchiveVerifier(archive.reader(archive.timeline()), cluster, faults);
+        long entries = followed.run();
+        for (ArchivedTimeline other : archive.tree().timelines()) {
+            if (!other.equals(archive.timeline())) {
+                entries += new ArchiveVerifier(archive.reader(other), null, faults).run();
+            }
+        }
+        ClusterPosition end = followed.reached;
+        return archive.report(List.copyOf(faults),
+                new Verification(faults.isEmpty(), entries, end.index(), end.revision(), Identity.hex(end.hash()), followed.comparedIndex));
     }
 
-    private ArchiveReport run() throws RecoveryException {
-        ArchiveCatalog catalog = archive.catalog();
-        archive.files().begin("verifying", archive.list().sizeBytes());
-        for (RestorableRange range : catalog.ranges()) {
+    /// Returns the number of replayed entries.
+    private long run() throws RecoveryException {
+        timeline.files().begin("verifying", timeline.catalog().sizeBytes());
+        for (RestorableRange range : timeline.catalog().ranges()) {
             List<ArchivedSnapshot> snapshots = range.snapshots();
             for (int i = 0; i < snapshots.size(); i++) {
                 replay(range, snapshots.get(i), i + 1 < snapshots.size() ? snapshots.get(i + 1) : null);
             }
         }
-        for (ArchivedChunk chunk : catalog.chunks()) {
-            if (!checked.contains(chunk)) {
-                try {
-                    archive.files().read(chunk);
-                } catch (RecoveryException e) {
-                    note(chunk.name(), e);
-                }
-            }
+        for (long index = 0; index < timeline.catalog().lastIndex();) {
+            index = checkOtherChunks(index);
         }
         if (cluster != null && comparedIndex == null) {
             faults.add(new ArchiveProblem("not_compared", null, "the replay did not reach the cluster's index " + cluster.index()
                     + " (revision " + cluster.revision() + "); if the archive is behind, 'raftctl why' shows the cause"));
         }
-        return archive.listing().report(List.copyOf(faults),
-                new Verification(faults.isEmpty(), entries, reached.index(), reached.revision(),
-                        Identity.hex(reached.hash()), comparedIndex));
+        return entries;
+    }
+
+    /// Checks those chunks of a page that no replay has read. Returns the page's last index.
+    private long checkOtherChunks(long afterIndex) throws RecoveryException {
+        List<ChunkCover> page = ArchiveFiles.call(() -> ChunkCover.page(timeline.files().target(), afterIndex));
+        for (ChunkCover cover : page) {
+            long last = cover.chunk().lastIndex();
+            boolean wasRead = replayed.stream().anyMatch(part -> part.afterIndex < last && last <= part.lastIndex);
+            for (ArchivedChunk chunk : wasRead ? cover.covered() : cover.all()) {
+                try {
+                    timeline.files().check(chunk);
+                } catch (RecoveryException e) {
+                    note(chunk.name(), e);
+                }
+            }
+        }
+        return page.isEmpty() ? Long.MAX_VALUE : page.getLast().chunk().lastIndex();
     }
 
     /// @param next the snapshot at which to stop; null for the end of the range
     private void replay(RestorableRange range, ArchivedSnapshot base, @Nullable ArchivedSnapshot next) throws RecoveryException {
         long end = next == null ? range.lastIndex() : next.index();
+        long index = base.index();
         String file = base.name();
-        try (ArchiveReplay replay = archive.load(base)) {
+        try (ArchiveReplay replay = timeline.load(base)) {
             compare(replay);
-            List<ArchivedChunk> chunks = range.chunksAfter(base.index());
-            for (int i = 0; replay.index() < end; i++) {
-                file = chunks.get(i).name();
-                checked.add(chunks.get(i));
-                long before = replay.index();
-                replay.apply(chunks.get(i), () -> {
+            for (ChunkCursor chunks = timeline.files().chunks(index, end); chunks.hasNext(); index = replay.index()) {
+                file = ArchiveFiles.call(chunks::peek).name();
+                replay.apply(timeline.files().read(chunks), () -> {
                     compare(replay);
                     return replay.index() == end;
                 });
-                entries += replay.index() - before;
                 compare(replay);
             }
             if (next != null) {
@@ -89,6 +110,8 @@ public final class ArchiveVerifier {
         } catch (RecoveryException e) {
             note(file, e);
         }
+        entries += index - base.index();
+        replayed.add(new Replayed(base.index(), index));
     }
 
     private void compare(ArchiveReplay replay) {
@@ -111,7 +134,7 @@ public final class ArchiveVerifier {
             case MISSING -> "missing";
             default -> throw e;
         };
-        ArchiveProblem fault = new ArchiveProblem(code, file, String.valueOf(e.getMessage()));
+        ArchiveProblem fault = new ArchiveProblem(code, timeline.files().timeline().path(file), String.valueOf(e.getMessage()));
         // a chunk is read twice if a snapshot lies inside it
         if (!faults.contains(fault)) {
             faults.add(fault);

@@ -4,23 +4,25 @@ import dev.raftd.api.ArchiveProgress;
 import dev.raftd.api.ArchiveReport;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
+import dev.raftd.server.archive.ArchiveSource;
 import dev.raftd.server.archive.ArchiveTarget;
-import dev.raftd.server.archive.ArchivedChunk;
+import dev.raftd.server.archive.ArchivedTimeline;
+import dev.raftd.server.archive.Descent;
+import dev.raftd.server.archive.RestorableRange;
+import dev.raftd.server.archive.TimelineTree;
+import dev.raftd.server.archive.TimelineTree.Ancestor;
+import dev.raftd.server.kv.Ancestry.StorePoint;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.KeyValueScan;
 import dev.raftd.server.kv.RangeQuery;
 import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
 import dev.raftd.server.recovery.RecoveryException;
-import dev.raftd.server.statecheck.HashRequest;
-import dev.raftd.server.statecheck.HashResponse;
-import dev.raftd.server.statecheck.HashRing;
 import dev.raftd.server.storage.Disk;
-import dev.raftd.server.storage.Identity;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Answers questions about the archive of a running member. Each method blocks; its `progress` may throw to cancel it. Thread-safe.
 public final class MemberArchive {
@@ -34,7 +36,7 @@ public final class MemberArchive {
     /// The member that reads.
     ///
     /// @param indexBytesMax the part of the heap that is set aside for a second store
-    public record ReadingMember(long clusterId, HashRing hashes, Disk dataDir, long indexBytesMax) {}
+    public record ReadingMember(ArchiveSource source, Disk dataDir, long indexBytesMax) {}
 
     private interface Replaying<T> {
         T run() throws RecoveryException;
@@ -54,11 +56,14 @@ public final class MemberArchive {
     }
 
     public ArchiveReport list(ClusterPosition now, Consumer<ArchiveProgress> progress) throws RecoveryException {
-        return open(now, progress).list();
+        // needs no quorum, because it returns no keys
+        TimelineTree tree = ArchiveFiles.call(() -> TimelineTree.read(target));
+        ArchivedTimeline home = ArchiveFiles.call(() -> new Descent(target, member.source(), tree).home());
+        return new ArchiveReader(target, tree, new Ancestor(home, StorePoint.UNBOUNDED), space(now), progress).list();
     }
 
     public ArchiveReport verify(ClusterPosition now, Consumer<ArchiveProgress> progress) throws RecoveryException, InterruptedException {
-        ArchiveReader archive = awaitPosition(now, progress);
+        ArchiveReader archive = await(now, progress, _ -> false);
         return alone(progress, () -> ArchiveVerifier.verify(archive, now));
     }
 
@@ -67,23 +72,19 @@ public final class MemberArchive {
     /// @param now the result of a linearizable read that started after that time
     public long revisionAt(long millis, ClusterPosition now, Consumer<ArchiveProgress> progress)
             throws RecoveryException, InterruptedException {
-        ArchiveReader first = open(now, progress);
-        boolean isRecent = first.catalog().ranges().isEmpty() || first.catalog().ranges().getLast().completeMillis() < millis;
-        ArchiveReader archive = isRecent && first.lastIndex() < now.index() ? awaitPosition(now, progress) : first;
-        requireOwnHistory(archive);
-        ArchiveReader.TimePosition position = archive.lastIndex() >= now.index()
-                ? archive.locateInComplete(millis)
+        ArchiveReader archive = await(now, progress, range -> range.completeMillis() >= millis);
+        RestorableRange last = archive.lastRange();
+        // an archive that has reached the cluster has every entry that was committed by then
+        TimelineReader.TimePosition position = last != null && last.lastIndex() >= now.index() && millis > last.completeMillis()
+                ? archive.reader(archive.timeline()).locate(last, millis)
                 : archive.locate(millis);
-        return alone(progress, () -> archive.revisionAt(position));
+        return alone(progress, position::findRevision);
     }
 
     /// Visits the keys with a prefix as of a revision, in key order.
     public void keys(Bytes prefix, long revision, ClusterPosition now, Consumer<ArchiveProgress> progress, Consumer<KeyValue> visitor)
             throws RecoveryException, InterruptedException {
-        ArchiveReader first = open(now, progress);
-        boolean isRecent = first.catalog().ranges().isEmpty() || first.catalog().ranges().getLast().lastRevision() < revision;
-        ArchiveReader archive = isRecent && revision <= now.revision() ? awaitPosition(now, progress) : first;
-        requireOwnHistory(archive);
+        ArchiveReader archive = await(now, progress, range -> range.lastRevision() >= revision || revision > now.revision());
         alone(progress, () -> {
             try (ArchiveReplay replay = archive.replayTo(new RestoreTarget.AtRevision(revision)); StoreView view = replay.store().view()) {
                 KeyValueScan scan = view.scan(RangeQuery.of(KeyRange.prefix(prefix)));
@@ -93,46 +94,33 @@ public final class MemberArchive {
         });
     }
 
-    private ArchiveReader open(ClusterPosition now, Consumer<ArchiveProgress> progress) throws RecoveryException {
+    private ScratchSpace space(ClusterPosition now) {
         // the member may write a snapshot meanwhile
-        ScratchSpace space = new ScratchSpace(member::dataDir, RESERVED_BYTES + now.bytes(), member.indexBytesMax(), OFFLINE);
-        ArchiveReader archive = ArchiveReader.open(target, space, progress);
-        if (archive.catalog().clusterId() != member.clusterId()) {
-            throw foreign("cluster " + Identity.hex(archive.catalog().clusterId()));
-        }
-        return archive;
+        return new ScratchSpace(member::dataDir, RESERVED_BYTES + now.bytes(), member.indexBytesMax(), OFFLINE);
     }
 
-    /// Returns the archive as it is once it has reached the position, or when the time is up.
-    private ArchiveReader awaitPosition(ClusterPosition now, Consumer<ArchiveProgress> progress)
+    /// The cluster's own history in the archive.
+    private ArchiveReader open(ClusterPosition now, Consumer<ArchiveProgress> progress) throws RecoveryException {
+        progress.accept(new ArchiveProgress("listing the archive", 0, 0));
+        TimelineTree tree = ArchiveFiles.call(() -> TimelineTree.read(target));
+        Ancestor past = ArchiveFiles.call(() -> new Descent(target, member.source(), tree).ownPast());
+        return new ArchiveReader(target, tree, past, space(now), progress);
+    }
+
+    /// Returns the archive as it is once its last range suffices or has reached the position, or when the time is up.
+    private ArchiveReader await(ClusterPosition now, Consumer<ArchiveProgress> progress, Predicate<RestorableRange> suffices)
             throws RecoveryException, InterruptedException {
         long startNanos = System.nanoTime();
         for (long pauseMillis = POLL_MILLIS;; pauseMillis += POLL_MILLIS) {
             ArchiveReader archive = open(now, progress);
-            if (archive.lastIndex() >= now.index() || System.nanoTime() - startNanos >= lagMax.toNanos()) {
+            RestorableRange last = archive.lastRange();
+            if ((last != null && (last.lastIndex() >= now.index() || suffices.test(last)))
+                    || System.nanoTime() - startNanos >= lagMax.toNanos()) {
                 return archive;
             }
             progress.accept(new ArchiveProgress("waiting for the archive to reach revision " + now.revision(), 0, 0));
             Thread.sleep(pauseMillis);
         }
-    }
-
-    /// A cluster that is founded again with the same members has the same id, so the id alone does not show whose keys these are.
-    private void requireOwnHistory(ArchiveReader archive) throws RecoveryException {
-        for (ArchivedChunk chunk : archive.catalog().chunks().reversed()) {
-            HashResponse own = member.hashes().answer(new HashRequest(chunk.lastIndex(), 1, 1), "", 0, 0);
-            if (chunk.hash() != 0 && own.to() == chunk.lastIndex() && !own.hashes().isEmpty()) {
-                if (own.hashes().getFirst() != chunk.hash()) {
-                    throw foreign("an earlier cluster with the same id");
-                }
-                return;
-            }
-        }
-    }
-
-    private RecoveryException foreign(String owner) {
-        return new RecoveryException(RecoveryFault.MIXED, "the archive " + target.location() + " belongs to " + owner
-                + "; read it with 'raftd backup' or 'raftd restore', and give this cluster another --backup-to");
     }
 
     private <T> T alone(Consumer<ArchiveProgress> progress, Replaying<T> job) throws RecoveryException, InterruptedException {

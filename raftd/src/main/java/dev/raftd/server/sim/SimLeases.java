@@ -6,13 +6,14 @@ import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
 import dev.raftd.server.kv.AuthCommand;
 import dev.raftd.server.kv.Command;
-import dev.raftd.server.kv.CommandCodec.DecodedEntry;
 import dev.raftd.server.kv.CommandCodec;
+import dev.raftd.server.kv.CommandCodec.DecodedEntry;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.LimitCommand;
 import dev.raftd.server.kv.Operation;
 import dev.raftd.server.kv.RangeQuery;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.kv.TimelineCommand;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.lease.LeaseClock.LeaseTime;
 import dev.raftd.server.reply.Result;
@@ -185,7 +186,7 @@ final class SimLeases {
                 ended(expire.id(), world.node(world.rules.logs.leader(e.term())).clockRate());
             }
             case Command.CheckpointLeases checkpoint -> checkpointed(checkpoint);
-            case AuthCommand _,LimitCommand _ -> {}
+            case AuthCommand _,LimitCommand _,TimelineCommand _ -> {}
             case Command.Compact c -> {}
             case Command.OpenSession s -> {}
             case Command.SetAlarm a -> {}

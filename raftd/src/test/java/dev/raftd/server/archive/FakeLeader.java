@@ -29,7 +29,7 @@ final class FakeLeader implements ArchiveSource {
     int openSnapshots;
 
     private final MemoryStorage log = new MemoryStorage();
-    final CommitTimeline timeline = new CommitTimeline(log::firstIndex);
+    final CommitHistory times = new CommitHistory(log::firstIndex);
     private final KvStore store = new KvStore();
     private final NavigableMap<Long, byte[]> snapshots = new TreeMap<>();
     private final InstantSource clock;
@@ -44,10 +44,10 @@ final class FakeLeader implements ArchiveSource {
             Entry entry = new Entry(2, index, EntryType.NORMAL,
                     CommandCodec.encode(new Proposal(new ProposalOrigin(1, 7, index), null, Write.put(Bytes.utf8(key), Bytes.utf8("v")))));
             log.append(List.of(entry));
-            timeline.committed(index, new CommitTime(clock.millis(), clock.millis()));
+            times.committed(index, new CommitTime(clock.millis(), clock.millis()));
             store.apply(entry);
             store.publish();
-            timeline.applied(applied());
+            times.applied(applied());
         }
         return this;
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A row describes the entries after the previous row. When the table is full, it drops the rows of truncated entries, and then merges
 /// neighbours in its older half. Their times become wider, but stay true.
-public final class CommitTimeline {
+public final class CommitHistory {
     /// 2.5 MiB.
     private static final int ROWS_MAX = 1 << 16;
 
@@ -23,11 +23,11 @@ public final class CommitTimeline {
     private final long[] hashes;
     private int count;
 
-    public CommitTimeline(LongSupplier firstLogIndex) {
+    public CommitHistory(LongSupplier firstLogIndex) {
         this(firstLogIndex, ROWS_MAX);
     }
 
-    CommitTimeline(LongSupplier firstLogIndex, int rowsMax) {
+    CommitHistory(LongSupplier firstLogIndex, int rowsMax) {
         this.firstLogIndex = firstLogIndex;
         indexes = new long[rowsMax];
         earliest = new long[rowsMax];

@@ -1,4 +1,4 @@
-package dev.raftd.server;
+package dev.raftd.server.replica;
 
 import dev.raftd.raft.Storage;
 import dev.raftd.raftpb.SnapshotMetadata;
@@ -6,45 +6,99 @@ import dev.raftd.server.archive.ArchiveSettings;
 import dev.raftd.server.archive.ArchiveSource;
 import dev.raftd.server.archive.Archiver;
 import dev.raftd.server.archive.CommitTime;
-import dev.raftd.server.archive.CommitTimeline;
+import dev.raftd.server.archive.CommitHistory;
 import dev.raftd.server.incarnation.KnownPeers;
+import dev.raftd.server.kv.Ancestry;
+import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.kv.TimelineCommand;
 import dev.raftd.server.membership.MemberView;
-import dev.raftd.server.replica.Backup;
-import dev.raftd.server.replica.CommitListener;
-import dev.raftd.server.replica.Replica;
-import dev.raftd.server.replica.SnapshotFiles;
 import dev.raftd.server.replica.Transport.Snapshots.SnapshotBytes;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
+import dev.raftd.server.statecheck.HashRequest;
+import dev.raftd.server.statecheck.HashResponse;
 import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.SnapshotStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Connects the continuous backup to a replica and its files.
-record ArchivedReplica(long clusterId, Replica replica, Recovery.Recovered stored, KnownPeers peers) implements ArchiveSource {
+///
+/// @param waiter blocks until the replica has answered
+public record ArchivedReplica(long clusterId, Replica replica, Recovery.Recovered stored, KnownPeers peers,
+        Consumer<CompletableFuture<?>> waiter) implements ArchiveSource {
     /// Call it before the raft loop runs.
-    Archiver archiver(ArchiveSettings settings) {
-        CommitTimeline timeline = new CommitTimeline(stored.log()::firstIndex);
+    public Archiver archiver(ArchiveSettings settings, Archiver.Environment environment) {
+        CommitHistory times = new CommitHistory(stored.log()::firstIndex);
         replica.listen(new CommitListener() {
             @Override
             public void committed(long index, long earliestMillis, long latestMillis) {
-                timeline.committed(index, new CommitTime(earliestMillis, latestMillis));
+                times.committed(index, new CommitTime(earliestMillis, latestMillis));
             }
 
             @Override
             public void applied(long index, long revision, long hash) {
-                timeline.applied(new AppliedState(index, revision, hash));
+                times.applied(new AppliedState(index, revision, hash));
             }
         });
-        return new Archiver(settings, this, timeline, InstantSource.system(), () -> System.nanoTime() / 1_000_000);
+        return new Archiver(settings, this, times, environment);
+    }
+
+    private <T> T await(CompletableFuture<T> answer) {
+        waiter.accept(answer);
+        return answer.join();
+    }
+
+    private <T> T onLoop(Consumer<CompletableFuture<T>> action) throws IOException {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        if (!replica.onLoop(_ -> action.accept(answer))) {
+            throw new IOException("the member is overloaded");
+        }
+        return await(answer);
+    }
+
+    @Override
+    public long hashAt(long index) {
+        HashResponse own = replica.comparison().hashes().answer(new HashRequest(index, 1, 1), "", 0, 0);
+        return own.to() == index && !own.hashes().isEmpty() ? own.hashes().getFirst() : 0;
+    }
+
+    @Override
+    public Ancestry ancestry() {
+        return replica.view().store().ancestry();
+    }
+
+    @Override
+    public @Nullable String timelinesObstacle() throws IOException {
+        if (replica.view().store().level() >= FormatLevel.TIMELINES) {
+            return null;
+        }
+        Optional<Failure> obstacle = onLoop(
+                answer -> answer.complete(Optional.ofNullable(replica.processor.levelObstacle(FormatLevel.TIMELINES))));
+        return obstacle.map(Failure::detail).orElse(null);
+    }
+
+    @Override
+    public void commit(TimelineCommand.BeginTenure command) throws IOException {
+        Result<CommandResult> result = onLoop(answer -> {
+            Failure obstacle = replica.processor.levelObstacle(FormatLevel.TIMELINES);
+            if (obstacle == null) {
+                replica.processor.propose(command, Math.max(FormatLevel.TIMELINES, replica.view().store().level()), answer::complete);
+            } else {
+                answer.complete(new Result.Failed<>(obstacle));
+            }
+        });
+        if (result instanceof Result.Failed<CommandResult>(Failure failure)) {
+            throw new IOException("cannot store the backup's timeline in the cluster: " + failure.detail());
+        }
     }
 
     @Override
@@ -67,7 +121,7 @@ record ArchivedReplica(long clusterId, Replica replica, Recovery.Recovered store
             }
             confirmed.complete(result instanceof Result.Ok);
         });
-        return confirmed.join();
+        return await(confirmed);
     }
 
     @Override
@@ -107,7 +161,7 @@ record ArchivedReplica(long clusterId, Replica replica, Recovery.Recovered store
     public LocalSnapshot takeSnapshot() throws IOException {
         CompletableFuture<Result<Backup>> taken = new CompletableFuture<>();
         replica.requests().backup(taken::complete);
-        return switch (taken.join()) {
+        return switch (await(taken)) {
             case Result.Ok<Backup>(Backup backup) -> new OpenSnapshot(backup.file());
             case Result.Failed<Backup>(Failure failure) -> throw new IOException("cannot take a snapshot: " + failure.detail());
         };

@@ -1,0 +1,108 @@
+package dev.raftd.server.archive;
+
+import dev.raftd.server.archive.ArchivedTimeline.BranchCause;
+import dev.raftd.server.archive.TimelineTree.Ancestor;
+import dev.raftd.server.kv.Ancestry;
+import dev.raftd.server.kv.Ancestry.LostChanges;
+import dev.raftd.server.kv.Ancestry.StorePoint;
+import dev.raftd.server.kv.Ancestry.Tenure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Decides from which timeline a cluster descends, and how much of it is the cluster's own past. Writers and readers share these rules.
+///
+/// A leader commits a [Tenure] and writes a [TenureMark] before it appends, and appends only entries up to the end of its term. The store
+/// notes where that term ended. So if the last mark is one of the store's tenures, and the timeline ends no later than that tenure, the
+/// timeline holds only the cluster's own entries, even if the log no longer has them.
+record TimelineRules(long clusterId, Ancestry ancestry) {
+    /// Whether the end of a timeline is a state that the member has gone through.
+    enum Agreement {
+        SAME,
+        DIFFERENT,
+        /// The member's log and hashes do not reach back that far.
+        UNKNOWN
+    }
+
+    /// What was read from a timeline.
+    ///
+    /// @param end    the last entry that any file mentions
+    /// @param marks  those from the term of the store's oldest tenure in the timeline on
+    /// @param agreed the last point at which the member and the timeline are known to have the same hash or entries
+    record Findings(StorePoint end, List<TenureMark> marks, Agreement agreement, StorePoint agreed) {}
+
+    /// @param branch why the cluster needs a new timeline; null if it may append
+    /// @param shared no entry of the timeline up to this point is another history's
+    record Verdict(@Nullable BranchCause branch, StorePoint shared) {}
+
+    /// Returns null if the cluster descends from no timeline. Its id proves nothing, because founding it again gives the same id.
+    ///
+    /// @param registered the ids of the timelines that name a data directory of the cluster's members
+    @Nullable
+    ArchivedTimeline home(List<ArchivedTimeline> timelines, Set<Long> registered) {
+        for (Tenure tenure : ancestry.tenures().reversed()) {
+            for (ArchivedTimeline timeline : timelines) {
+                if (timeline.id() == tenure.timeline()) {
+                    return timeline;
+                }
+            }
+        }
+        return timelines.reversed().stream().filter(each -> each.clusterId() == clusterId && registered.contains(each.id())).findFirst()
+                .orElse(null);
+    }
+
+    Verdict judge(ArchivedTimeline home, Findings found) {
+        List<Tenure> tenures = ancestry.tenuresIn(home.id());
+        if (!tenures.isEmpty() && tenures.getLast().id() == 0) {
+            return new Verdict(BranchCause.RESTORE, tenures.getLast().end());
+        }
+        Verdict verdict = compare(tenures, found);
+        boolean isNewCluster = home.clusterId() != clusterId || (!tenures.isEmpty() && tenures.getLast().isInherited());
+        BranchCause cause = isNewCluster ? BranchCause.RESTORE : verdict.branch;
+        return cause == null ? verdict : new Verdict(cause, verdict.shared.min(found.end));
+    }
+
+    private Verdict compare(List<Tenure> tenures, Findings found) {
+        Tenure last = null;
+        for (TenureMark mark : found.marks) {
+            Tenure own = tenures.stream().filter(tenure -> tenure.id() == mark.id()).findFirst().orElse(null);
+            if (own == null && last != null) {
+                return new Verdict(BranchCause.ROLLBACK, last.end().min(mark.shared()));
+            }
+            if (own == null) {
+                boolean mayBeForgotten = tenures.isEmpty() && ancestry.tenures().size() == Ancestry.ROWS_MAX;
+                return new Verdict(mayBeForgotten ? BranchCause.UNPROVEN : BranchCause.ROLLBACK, found.agreed);
+            }
+            last = own;
+        }
+        if (last == null) {
+            return new Verdict(switch (found.agreement) {
+                case SAME -> null;
+                case DIFFERENT -> BranchCause.ROLLBACK;
+                case UNKNOWN -> BranchCause.UNPROVEN;
+            }, found.agreed);
+        }
+        if (found.end.index() > last.end().index()) {
+            return new Verdict(BranchCause.ROLLBACK, last.end());
+        }
+        // the same entries with another hash: the store of this leader or of an earlier one is wrong
+        boolean differs = found.agreement == Agreement.DIFFERENT && !last.isInherited();
+        return differs ? new Verdict(BranchCause.UNPROVEN, found.agreed) : new Verdict(null, last.end());
+    }
+
+    /// What a cluster that was rolled back has lost: the rest of its timeline, and the timelines that it had started from there.
+    List<LostChanges> losses(TimelineTree tree, Map<ArchivedTimeline, ArchiveTail> tails, Ancestor home) {
+        List<LostChanges> losses = new ArrayList<>();
+        tails.forEach((timeline, tail) -> {
+            boolean descends = tree.lineage(timeline, StorePoint.UNBOUNDED).stream().anyMatch(a -> a.timeline().equals(home.timeline()));
+            StorePoint kept = timeline.equals(home.timeline()) ? home.limit() : timeline.branch().min(home.limit());
+            if (descends && timeline.clusterId() == clusterId && tail.reachedIndex() > kept.index()) {
+                losses.add(new LostChanges(timeline.id(), kept.revision(), tail.restorable().revision(),
+                        tail.reachedIndex() > tail.restorable().index()));
+            }
+        });
+        return losses;
+    }
+}
