@@ -3,8 +3,9 @@ package dev.raftd.server;
 import dev.raftd.MemberIds;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.Problem;
-import dev.raftd.server.archive.ArchiveOwner;
+import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.archive.ArchiveSettings;
+import dev.raftd.server.archive.BackgroundProbe;
 import dev.raftd.server.process.ExitReason;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.LostDataException;
@@ -67,13 +68,13 @@ final class SelfRepairStart {
     private final ListenAddresses addresses;
     private final RepairPlan plan;
     private final SelfRepair repair;
+    private final @Nullable BackgroundProbe probe;
     private final Map<String, String> failures = new ConcurrentHashMap<>();
     private @Nullable WaitingPorts ports;
     private @Nullable String leaderUrl;
     private String lastReport = "";
     private @Nullable String summary;
     private boolean isJoining;
-    private boolean isArchiveUnreadable;
 
     SelfRepairStart(RaftdConfig config, RaftdConfig.RepairSettings settings, MemberTls tls, PeerDialer dialer)
             throws UnavailableException, UsageException {
@@ -93,6 +94,8 @@ final class SelfRepairStart {
         Disk disk = RealDisk.open(config.storage().dataDir());
         addresses.selfSign(disk);
         repair = new SelfRepair(plan, disk);
+        ArchiveSettings archive = config.storage().archive();
+        probe = archive == null ? null : new BackgroundProbe(archive.target());
     }
 
     /// Waits until the member may run, and returns its configuration. Meanwhile, it serves the member's ports.
@@ -133,7 +136,8 @@ final class SelfRepairStart {
             throw new UsageException("--self-repair: the data directory " + config.storage().dataDir()
                     + " is empty, and no other member is listed; list all members of the cluster");
         }
-        StartStep step = repair.decide(survey(id), objection());
+        Map<String, PeerState> peers = survey(id);
+        StartStep step = repair.decide(peers, archive(peers), objection());
         if (!(step instanceof AskLeader ask)) {
             return step;
         }
@@ -174,25 +178,16 @@ final class SelfRepairStart {
         if (ports == null || ports.quietMillis() < QUIET_MILLIS) {
             return "it first listens for members of an existing cluster";
         }
-        return repair.state().phase() == PeerState.Phase.EMPTY ? existingArchive() : null;
+        return null;
     }
 
-    /// An unreachable archive is no objection, because it must never stop the cluster.
-    private @Nullable String existingArchive() {
-        ArchiveSettings archive = config.storage().archive();
-        if (archive == null || isArchiveUnreadable) {
-            return null;
+    /// A member that starts at once, or that finds a leader, does not access the archive.
+    private ArchiveFinding archive(Map<String, PeerState> peers) throws InterruptedException {
+        if (probe == null) {
+            return new ArchiveFinding.Absent();
         }
-        try {
-            return ArchiveOwner.read(archive.target()) == null
-                    ? null
-                    : "the archive " + archive.target().location() + " shows that a cluster existed; attach its volumes, restore it "
-                            + "with 'raftd restore', or use another --backup-to for a new cluster";
-        } catch (IOException e) {
-            isArchiveUnreadable = true;
-            LOG.warn("self-repair: cannot look for an earlier cluster in the archive: {}", e.getMessage());
-            return null;
-        }
+        boolean isNeeded = !repair.isIntact() && peers.values().stream().allMatch(peer -> peer.leaderUrl() == null);
+        return isNeeded ? probe.await(PAUSE) : new ArchiveFinding.Unknown("this member has not looked at it yet", false);
     }
 
     private void report(KeepWaiting waiting) throws UnavailableException {

@@ -35,8 +35,7 @@ public record PeerState(Phase phase, long clusterId, List<Member> members, @Null
     }
 
     /// The peer URL of the leader that this member knows, null for none.
-    @Nullable
-    String leaderUrl() {
+    public @Nullable String leaderUrl() {
         return members.stream().filter(Member::leader).map(Member::peerUrl).findFirst().orElse(null);
     }
 }

@@ -1,5 +1,6 @@
 package dev.raftd.server.repair;
 
+import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.repair.PeerState.Phase;
 import dev.raftd.server.repair.RepairNote.NoteStage;
 import dev.raftd.server.repair.StartStep.AskLeader;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// The start of one process. The caller repeats this round until the step is to run or to exit:
 ///
 ///     long id = repair.inspect();                        // then publish repair.state(), and ask the others about the id
-///     StartStep step = repair.decide(answers, null);
+///     StartStep step = repair.decide(answers, archive, null);
 ///     if (step instanceof AskLeader ask) {
 ///         step = repair.answered(ask, send(ask));
 ///     }
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class SelfRepair {
     /// Why a member that may rejoin waits after its removal.
     public static final String REMOVED_UNTIL_RESTART = "the member was removed from its cluster; stop it, or restart it to join as a new member";
+    /// An operator creates this file in the data directory of a waiting member to permit an empty cluster.
+    public static final String OVERRIDE_FILE = "self-repair-start-empty";
 
     private final RepairPlan plan;
     private final Disk root;
@@ -35,6 +38,11 @@ public final class SelfRepair {
     /// Whether the leader has known this process as a member. A removal is then newer than the start, so the process must not undo it.
     private boolean wasMember;
     private long acknowledgedIndex;
+    private boolean hasInspected;
+    /// Never stored, so that it cannot apply to a later loss.
+    private boolean isOverridden;
+    /// Whether the archive permitted a new cluster at the latest decision. Only then may the others count on this founder.
+    private boolean mayFound;
 
     public SelfRepair(RepairPlan plan, Disk root) {
         this.plan = plan;
@@ -45,6 +53,9 @@ public final class SelfRepair {
     /// Reads the directory, and returns the id that the others should look up.
     public long inspect() {
         volume = files.inspect();
+        // a file that is older than this process may stem from a copy of the volume
+        isOverridden |= files.takeOverride() && hasInspected;
+        hasInspected = true;
         return volume instanceof Volume.Intact intact ? intact.identity().memberId() : plan.founderId();
     }
 
@@ -53,10 +64,15 @@ public final class SelfRepair {
         Phase phase = switch (volume) {
             case Volume.Blank _ -> Phase.EMPTY;
             case Volume.Noted(RepairNote note) when note.stage() == NoteStage.FOUNDING ->
-                note.clusterId() == plan.clusterId() ? Phase.FOUNDING : Phase.EMPTY;
+                note.clusterId() == plan.clusterId() && mayFound ? Phase.FOUNDING : Phase.EMPTY;
+            case Volume.Noted(RepairNote note) when note.stage() == NoteStage.EMPTIED && isOverridden -> Phase.EMPTY;
             case Volume.Noted _,Volume.Intact _ -> Phase.LOST;
         };
         return new PeerState(phase, phase == Phase.LOST ? 0 : plan.clusterId(), List.of(), null, 0);
+    }
+
+    public boolean isIntact() {
+        return volume instanceof Volume.Intact;
     }
 
     /// The state of the data directory in a word, such as `damaged`.
@@ -70,10 +86,14 @@ public final class SelfRepair {
     }
 
     /// @param peers     the answers by peer URL, requested after [#inspect]
+    /// @param archive   a recent finding; absent if the member has no `--backup-to`
     /// @param objection why a cluster may exist although all listed members are empty, null if nothing suggests that
-    public StartStep decide(Map<String, PeerState> peers, @Nullable String objection) {
+    public StartStep decide(Map<String, PeerState> peers, ArchiveFinding archive, @Nullable String objection) {
         acknowledgedIndex = volume instanceof Volume.Intact intact ? acknowledgedIndex(peers, intact.identity().clusterId()) : 0;
-        StartRules.StartDecision decision = new StartRules(plan, peers).decide(volume, objection);
+        isOverridden &= peers.values().stream().noneMatch(peer -> peer.phase() == Phase.RUNNING);
+        StartRules rules = new StartRules(plan, peers, archive, isOverridden);
+        mayFound = rules.mayFound();
+        StartRules.StartDecision decision = rules.decide(volume, objection);
         if (decision.note() != null) {
             store(decision.note());
         }
@@ -148,6 +168,7 @@ public final class SelfRepair {
 
     /// Call it when the member has opened its data, and before it contacts the others.
     public void opened() {
+        isOverridden = false;
         files.deleteNote();
     }
 

@@ -2,6 +2,7 @@ package dev.raftd.server.repair;
 
 import dev.raftd.api.Member;
 import dev.raftd.quorum.MajorityConfig;
+import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.incarnation.IncarnationHistory;
 import dev.raftd.server.repair.PeerState.Phase;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// The starting member's decision, from its volume and the answers of the other listed members.
 ///
 /// @param peers the answers by peer URL; a member that did not answer is missing
-record StartRules(RepairPlan plan, Map<String, PeerState> peers) {
+/// @param isOverridden whether an operator has asked for an empty cluster, whatever the archive holds
+record StartRules(RepairPlan plan, Map<String, PeerState> peers, ArchiveFinding archive, boolean isOverridden) {
     /// @param note what the member must store before it takes the step, null for nothing
     record StartDecision(@Nullable RepairNote note, StartStep step) {}
 
@@ -31,9 +33,30 @@ record StartRules(RepairPlan plan, Map<String, PeerState> peers) {
     StartDecision decide(Volume volume, @Nullable String objection) {
         return switch (volume) {
             case Volume.Intact intact -> intact(intact);
+            case Volume.Noted(RepairNote note) when note.stage() == NoteStage.EMPTIED && isOverridden -> blank(objection);
             case Volume.Noted(RepairNote note) when note.stage() != NoteStage.FOUNDING -> new StartDecision(null, repair(note));
-            case Volume.Noted(RepairNote note) when note.clusterId() == plan.clusterId() -> founder();
+            case Volume.Noted(RepairNote note) when note.clusterId() == plan.clusterId() -> founder(objection);
             case Volume.Noted _,Volume.Blank _ -> blank(objection);
+        };
+    }
+
+    /// Whether the archive permits a new cluster. A target that fails or hangs does not.
+    boolean mayFound() {
+        return isOverridden || archive instanceof ArchiveFinding.Absent;
+    }
+
+    /// A member that has seen files of an archive stores that, because the target may look empty later, or to the other members.
+    private StartDecision stoppedByArchive() {
+        return archive.showsCluster()
+                ? lost(new RepairNote(NoteStage.EMPTIED, 0, 0))
+                : new StartDecision(null, new KeepWaiting("a cluster may have existed" + archiveDetail()));
+    }
+
+    private String archiveDetail() {
+        return switch (archive) {
+            case ArchiveFinding.Absent _ -> "";
+            case ArchiveFinding.Present present -> "; the archive " + present.location() + " shows that a cluster existed";
+            case ArchiveFinding.Unknown unknown -> "; the archive cannot be read: " + unknown.reason();
         };
     }
 
@@ -77,6 +100,9 @@ record StartRules(RepairPlan plan, Map<String, PeerState> peers) {
         if (witness != null) {
             return lost(new RepairNote(NoteStage.EMPTIED, witness.clusterId(), 0));
         }
+        if (!mayFound()) {
+            return stoppedByArchive();
+        }
         if (plan.clusterId() == 0 || answers().anyMatch(peer -> peer.phase() == Phase.LOST)) {
             return new StartDecision(null, withoutLeader());
         }
@@ -98,15 +124,23 @@ record StartRules(RepairPlan plan, Map<String, PeerState> peers) {
                         + "; start all listed members, because a new cluster is created only if all of them are empty");
     }
 
-    private StartDecision founder() {
+    private StartDecision founder(@Nullable String objection) {
         PeerState witness = answers().filter(peer -> peer.phase() == Phase.RUNNING)
                 .filter(peer -> peer.clusterId() != plan.clusterId() || hasSeenFounder(peer)).findFirst().orElse(null);
         if (witness != null) {
             return lost(new RepairNote(NoteStage.EMPTIED, witness.clusterId(), 0));
         }
+        RunMember found = new RunMember(plan.founderId(), plan.clusterId(), StartKind.FOUND);
+        if (running(plan.clusterId()).findAny().isPresent()) {
+            return new StartDecision(null, found);
+        }
+        // the note proves nothing about the archive, because the volume may be a copy from the cluster's first start
+        if (!mayFound()) {
+            return stoppedByArchive();
+        }
         List<String> missing = othersExcept(peer -> peer.phase() == Phase.FOUNDING && peer.clusterId() == plan.clusterId());
-        if (missing.isEmpty() || running(plan.clusterId()).findAny().isPresent()) {
-            return new StartDecision(null, new RunMember(plan.founderId(), plan.clusterId(), StartKind.FOUND));
+        if (missing.isEmpty()) {
+            return new StartDecision(null, objection == null ? found : new KeepWaiting(objection));
         }
         return new StartDecision(null, answers().anyMatch(peer -> peer.phase() == Phase.LOST)
                 ? withoutLeader()
@@ -161,7 +195,8 @@ record StartRules(RepairPlan plan, Map<String, PeerState> peers) {
         List<String> survivors = voters.stream().filter(url -> !lost.contains(url)).toList();
         return new KeepWaiting(lost.size() + " of " + voters.size() + " voters have lost their data (" + String.join(", ", lost)
                 + "), so no quorum can form; "
-                + (survivors.isEmpty() ? "no member has intact data" : "data may remain at " + String.join(", ", survivors)), true);
+                + (survivors.isEmpty() ? "no member has intact data" : "data may remain at " + String.join(", ", survivors))
+                + archiveDetail(), true);
     }
 
     private boolean hasNoData(String url) {

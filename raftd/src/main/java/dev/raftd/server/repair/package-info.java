@@ -7,7 +7,8 @@
 ///
 /// 1. Founding has two phases. A member stores that it is a founder only if all others are empty or founders, and starts only if all others
 ///    are founders or one of them has started. So an empty member that finds a running cluster never takes a founder's id.
-/// 2. A member that has data, or has seen a cluster, never reports that it is empty.
+/// 2. A member that has data, or has seen a cluster or its archive, never reports that it is empty. It founds, and reports that it is a
+///    founder, only while its target answers that it holds no archive. An operator can override this for one waiting process without data.
 /// 3. The leader offers each id to one request, and only the directory that stored the offer uses the id.
 /// 4. Old data is moved only after the new member is committed, or the old one is removed. Until then, `raftd recover` can use it.
 /// 5. The leader admits a member only with a healthy quorum, while no other new member is catching up, and within the limit per hour.

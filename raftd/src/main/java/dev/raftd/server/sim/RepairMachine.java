@@ -1,6 +1,7 @@
 package dev.raftd.server.sim;
 
 import dev.raftd.api.Member;
+import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairPlan;
@@ -124,7 +125,7 @@ final class RepairMachine {
         for (String url : plan.others()) {
             world.send(this, url, other -> other.state(id, state -> world.send(other, plan.peerUrl(), _ -> answers.put(url, state))));
         }
-        after(TIMEOUT_NANOS, () -> take(current, current.decide(Map.copyOf(answers), null)));
+        after(TIMEOUT_NANOS, () -> take(current, current.decide(Map.copyOf(answers), new ArchiveFinding.Absent(), null)));
     }
 
     private void state(long asker, Consumer<PeerState> reply) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.api.Member;
+import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.repair.PeerState.Phase;
 import dev.raftd.server.repair.RepairAnswer.Verdict;
 import dev.raftd.server.repair.StartStep.AskLeader;
@@ -20,6 +21,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -29,9 +31,16 @@ class SelfRepairTest {
     private static final String ONE = "http://peer1";
     private static final String TWO = "http://peer2";
     private static final String THREE = "http://peer3";
+    private static final ArchiveFinding ABSENT = new ArchiveFinding.Absent();
+    private static final ArchiveFinding PRESENT = new ArchiveFinding.Present("/backup", CLUSTER, Set.of(), null);
+    private static final ArchiveFinding FAILING = new ArchiveFinding.Unknown("the server answered 503", false);
+    private static final ArchiveFinding DAMAGED = new ArchiveFinding.Unknown("owner is damaged", true);
+    private static final Map<String, PeerState> FOUNDERS = Map.of(ONE, waiting(Phase.FOUNDING, CLUSTER), THREE,
+            waiting(Phase.FOUNDING, CLUSTER));
     private static final RepairPlan PLAN = new RepairPlan("m2", TWO, List.of(ONE, THREE), "token", 2, CLUSTER);
     private static final RepairPlan REJOINING = new RepairPlan("m2", TWO, List.of(ONE, THREE), "token", 2, CLUSTER, true);
 
+    private ArchiveFinding archive = ABSENT;
     private SimDisk disk = new SimDisk();
     private SelfRepair repair = new SelfRepair(PLAN, disk);
 
@@ -48,7 +57,7 @@ class SelfRepairTest {
 
     private StartStep round(Map<String, PeerState> peers) {
         var _ = repair.inspect();
-        return repair.decide(peers, null);
+        return repair.decide(peers, archive, null);
     }
 
     private void restartOn(SimDisk volume) {
@@ -78,9 +87,76 @@ class SelfRepairTest {
     void anotherListOrAnUnlistedMemberPreventsFounding() {
         assertThat(round(Map.of(ONE, waiting(Phase.EMPTY, CLUSTER), THREE, waiting(Phase.EMPTY, 43))).toString())
                 .contains(THREE + " have another list of members or another token");
-        assertThat(repair.decide(Map.of(ONE, waiting(Phase.EMPTY, CLUSTER), THREE, waiting(Phase.EMPTY, CLUSTER)), "a member connects"))
+        assertThat(repair.decide(Map.of(ONE, waiting(Phase.EMPTY, CLUSTER), THREE, waiting(Phase.EMPTY, CLUSTER)), archive,
+                "a member connects"))
                 .isEqualTo(new KeepWaiting("a member connects"));
         assertThat(repair.state().phase()).isEqualTo(Phase.EMPTY);
+    }
+
+    /// Whether the member founds in the two rounds that this takes.
+    private boolean foundsWith(ArchiveFinding finding) {
+        archive = finding;
+        return round(FOUNDERS) instanceof RunMember || round(FOUNDERS) instanceof RunMember;
+    }
+
+    @Test
+    void foundingWaitsUntilTheTargetAnswers() {
+        assertThat(foundsWith(FAILING)).isFalse();
+        assertThat(round(FOUNDERS).toString()).contains("the server answered 503");
+        assertThat(foundsWith(ABSENT)).isTrue();
+    }
+
+    @Test
+    void anArchiveThatVanishesPreventsFoundingAfterARestart() {
+        for (ArchiveFinding seen : List.of(PRESENT, DAMAGED)) {
+            restartOn(new SimDisk());
+            archive = seen;
+            var _ = round(Map.of());
+            restartOn(disk.crash(new SplittableRandom(1)));
+            assertThat(foundsWith(ABSENT)).isFalse();
+            assertThat(repair.state().phase()).as("which stops the members that see no archive").isEqualTo(Phase.LOST);
+        }
+    }
+
+    @Test
+    void aStaleFoundingNoteLetsNoMemberFound() {
+        assertThat(foundsWith(ABSENT)).isTrue();
+        SimDisk stale = disk;
+        for (ArchiveFinding finding : List.of(PRESENT, DAMAGED, FAILING)) {
+            restartOn(stale.copy());
+            var _ = repair.inspect();
+            assertThat(repair.state().phase()).isNotEqualTo(Phase.FOUNDING);
+            assertThat(foundsWith(finding)).isFalse();
+            assertThat(repair.state().phase()).isNotEqualTo(Phase.FOUNDING);
+        }
+    }
+
+    @Test
+    void aLateFounderJoinsTheClusterThatWroteTheArchive() {
+        var _ = round(FOUNDERS);
+        archive = PRESENT;
+        assertThat(round(Map.of(ONE, ledByOne(CLUSTER)))).isEqualTo(new RunMember(2, CLUSTER, StartKind.FOUND));
+    }
+
+    @Test
+    void theOverrideAppliesOnlyToTheProcessThatWaits() {
+        assertThat(foundsWith(PRESENT)).isFalse();
+        disk.replace(SelfRepair.OVERRIDE_FILE, new byte[0]);
+        SimDisk withFile = disk.copy();
+        assertThat(foundsWith(PRESENT)).isTrue();
+        for (SimDisk copy : List.of(withFile, disk.copy())) {
+            restartOn(copy);
+            assertThat(foundsWith(PRESENT)).isFalse();
+        }
+    }
+
+    @Test
+    void theOverrideDoesNotDiscardData() throws IOException {
+        storeDamagedData();
+        var _ = repair.inspect();
+        disk.replace(SelfRepair.OVERRIDE_FILE, new byte[0]);
+        assertThat(foundsWith(ABSENT)).isFalse();
+        assertThat(repair.state().phase()).isEqualTo(Phase.LOST);
     }
 
     @Test

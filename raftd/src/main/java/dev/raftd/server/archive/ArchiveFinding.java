@@ -1,0 +1,38 @@
+package dev.raftd.server.archive;
+
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// What a member has found out about its archive.
+public sealed interface ArchiveFinding {
+    /// The target has answered that it holds no archive, or the member has no target.
+    record Absent() implements ArchiveFinding {}
+
+    /// @param directoryIds the data directories of the cluster that wrote it; they distinguish clusters that were founded with the same options
+    /// @param end          null if nothing can be restored
+    record Present(String location, long clusterId, Set<Long> directoryIds, @Nullable RestorableEnd end) implements ArchiveFinding {
+        public Present {
+            directoryIds = Set.copyOf(directoryIds);
+        }
+    }
+
+    /// @param reason   names the place and the fault
+    /// @param hasFiles whether the target has shown files of an archive
+    record Unknown(String reason, boolean hasFiles) implements ArchiveFinding {}
+
+    /// The newest entry that can be restored.
+    ///
+    /// @param millis         no later entry was committed before this time
+    /// @param restoreOptions the options with which `raftd restore` selects it, even if the archive grows
+    record RestorableEnd(long index, long term, long revision, long millis, List<String> restoreOptions) {
+        public RestorableEnd {
+            restoreOptions = List.copyOf(restoreOptions);
+        }
+    }
+
+    /// Whether a cluster has written to the target.
+    default boolean showsCluster() {
+        return this instanceof Present || (this instanceof Unknown unknown && unknown.hasFiles());
+    }
+}
