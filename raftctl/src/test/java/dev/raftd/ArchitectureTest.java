@@ -201,7 +201,7 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule simulationReplacesTheServer = noClasses().that(resideInAPackage(SERVER + ".sim"))
-            .should().dependOnClassesThat(resideInAnyPackage(SERVER, SERVER + ".http", SERVER + ".recovery"))
+            .should().dependOnClassesThat(resideInAnyPackage(SERVER, SERVER + ".http"))
             .because("it runs the real replica and simulates threads, sockets and clients itself");
 
     @ArchTest

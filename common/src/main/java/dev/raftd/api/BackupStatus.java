@@ -23,8 +23,8 @@ public record BackupStatus(String location, boolean writing, long index, long re
 
     /// Revisions that a timeline holds and the cluster lacks. There are none if the lost entries changed no key.
     ///
-    /// @param restore the steps that bring them back
-    public record LostRevisions(String timeline, long firstRevision, long lastRevision, List<String> restore) {
+    /// @param restoreOptions the options with which `raftd restore` selects them
+    public record LostRevisions(String timeline, long firstRevision, long lastRevision, List<String> restoreOptions) {
         public long count() {
             return Math.max(0, lastRevision - firstRevision + 1);
         }
@@ -53,6 +53,6 @@ public record BackupStatus(String location, boolean writing, long index, long re
 
     /// Whether the backup fails, lags, or has nothing to restore.
     public boolean needsAttention() {
-        return problem != null || (!checking && (lagMillis > LAG_MILLIS_MAX || (timeline != null && index == 0)));
+        return problem != null || (!checking && (lagMillis > LAG_MILLIS_MAX || (writing && index == 0)));
     }
 }

@@ -105,6 +105,7 @@ public final class Paths {
     public static final String BACKUP_VERIFY = "/v1/backup/verify";
     public static final String BACKUP_REVISION = "/v1/backup/revision";
     public static final String BACKUP_KEYS = "/v1/backup/keys";
+    public static final String BACKUP_ALARM = "/v1/backup/alarm";
     public static final String RECORD = "/v1/record";
     public static final String HEALTH = "/health";
     public static final String VERSION = "/version";

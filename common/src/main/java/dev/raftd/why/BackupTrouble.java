@@ -2,29 +2,35 @@ package dev.raftd.why;
 
 import dev.raftd.MemberIds;
 import dev.raftd.api.BackupStatus;
+import dev.raftd.api.BackupStatus.LostRevisions;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.StatusResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Warns about a continuous backup that lags or fails.
+/// Reports a continuous backup that lags or fails, and a rollback that the archive has revealed.
 record BackupTrouble(ClusterState state) {
-    /// Appends the warnings. The backup delays no entry, so a healthy cluster stays healthy.
+    /// The backup delays no entry, so its causes follow those of a cluster that has other trouble.
     Diagnosis addTo(Diagnosis diagnosis) {
         Evidence leader = state.leader();
         if (leader == null || leader.status() == null) {
             return diagnosis;
         }
-        List<Cause> causes = new ArrayList<>(diagnosis.causes());
+        List<Cause> causes = new ArrayList<>();
         BackupStatus backup = backup(leader);
+        // a follower may not have applied the clearing of the alarm yet
+        Stream.concat(Stream.of(leader), state.members().stream()).map(BackupTrouble::backup).filter(Objects::nonNull).findFirst()
+                .ifPresent(known -> known.lost().forEach(lost -> causes.add(rolledBack(lost))));
         if (backup == null) {
             state.members().stream().filter(member -> backup(member) != null).findFirst()
                     .ifPresent(member -> causes.add(notConfigured(leader, member)));
         } else if (backup.needsAttention()) {
             causes.add(behind(leader, backup));
         }
-        return diagnosis.withCauses(diagnosis.healthy(), causes);
+        return diagnosis.withProblems(causes, code -> !diagnosis.healthy() && code != CauseCode.IN_FLIGHT);
     }
 
     private static @Nullable BackupStatus backup(Evidence member) {
@@ -38,10 +44,18 @@ record BackupTrouble(ClusterState state) {
                 "start all members with the same --backup-to", List.of(MemberIds.member(other.id()) + " has --backup-to"), 0);
     }
 
+    private static Cause rolledBack(LostRevisions lost) {
+        return new Cause(CauseCode.ROLLED_BACK, 0, lost.sentence(), "to get them back, run 'raftd restore ARCHIVE "
+                + String.join(" ", lost.restoreOptions()) + "' for each member, as 'raftctl why' prints it; to do without them, run "
+                + "'raftctl backup clear-alarm'", List.of(), 0);
+    }
+
     private static Cause behind(Evidence leader, BackupStatus backup) {
+        String extent = backup.index() == 0
+                ? " has no revision of this cluster that is known to be restorable"
+                : " is " + Phrases.time(backup.lagMillis()) + " behind, at revision " + backup.revision();
         return Cause.of(CauseCode.BACKUP_BEHIND, leader.id(),
-                "the backup to " + backup.location() + " is " + Phrases.time(backup.lagMillis()) + " behind"
-                        + (backup.problem() == null ? "" : ": " + backup.problem()),
+                "the backup to " + backup.location() + extent + (backup.problem() == null ? "" : ": " + backup.problem()),
                 MemberIds.member(leader.id()) + ": entries that are not archived: " + backup.lagEntries());
     }
 }

@@ -6,11 +6,11 @@ import dev.raftd.api.BackupStatus;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.server.archive.ArchiveCatalog;
 import dev.raftd.server.archive.ArchiveTarget;
-import dev.raftd.server.archive.ArchivedChunk;
 import dev.raftd.server.archive.ArchivedEntry;
-import dev.raftd.server.archive.ChunkFormat;
+import dev.raftd.server.archive.ChunkCursor;
 import dev.raftd.server.archive.CommitTime;
 import dev.raftd.server.archive.DirectoryTarget;
+import dev.raftd.server.archive.TimelineTree;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -55,8 +55,9 @@ class ContinuousBackupIT {
         assertThat(catalog.gaps()).isEmpty();
         assertThat(catalog.ranges()).hasSize(1);
         Map<Long, ArchivedEntry> entries = new TreeMap<>();
-        for (ArchivedChunk chunk : catalog.ranges().getFirst().chunks()) {
-            ChunkFormat.read(target, catalog.clusterId(), chunk).forEach(entry -> entries.putIfAbsent(entry.entry().index(), entry));
+        long clusterId = TimelineTree.read(target).timelines().getFirst().clusterId();
+        for (ChunkCursor chunks = new ChunkCursor(target, clusterId, 0, catalog.ranges().getFirst().lastIndex()); chunks.hasNext();) {
+            chunks.read().entries().forEach(entry -> entries.putIfAbsent(entry.entry().index(), entry));
         }
         requests.forEach((key, request) -> {
             CommitTime time = entries.values().stream().filter(e -> new String(e.entry().data(), StandardCharsets.ISO_8859_1).contains(key))

@@ -168,7 +168,7 @@ final class S3BackupIT {
                 awaitBackup(member, backup -> backup.revision() == written);
                 RealCluster.await("an archive of only one snapshot", () -> {
                     ArchiveCatalog catalog = ArchiveCatalog.read(target);
-                    return catalog.chunks().isEmpty() && catalog.snapshots().size() == 1
+                    return catalog.files() == 1 && catalog.snapshots().size() == 1
                             && catalog.snapshots().getFirst().revision() == written;
                 }, member::output);
             }

@@ -4,6 +4,7 @@ import dev.raftd.api.ArchiveFrame;
 import dev.raftd.api.ArchiveProgress;
 import dev.raftd.api.ArchiveReport;
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ClearedAlarm;
 import dev.raftd.api.Paths;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -21,6 +22,10 @@ public final class ArchiveClient {
 
     public ArchiveReport list() throws RequestException {
         return result(Paths.BACKUP, ArchiveFrame::report);
+    }
+
+    public ClearedAlarm clearAlarm() throws RequestException {
+        return cluster.send(cluster.unrepeatableWrite("DELETE", Paths.BACKUP_ALARM, null, ClearedAlarm.class));
     }
 
     public ArchiveReport verify() throws RequestException {

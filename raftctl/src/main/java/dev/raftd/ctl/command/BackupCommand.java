@@ -23,13 +23,14 @@ final class BackupCommand implements Configured {
     public void configure(CommandLine self) {
         self.addSubcommand("list", new ListArchive(invocation));
         self.addSubcommand("verify", new VerifyArchive(invocation));
+        self.addSubcommand("clear-alarm", new ClearAlarm(invocation));
     }
 
     private static void print(ArchiveReport report, LineOutput out) {
         report.lines().forEach(line -> out.line(Printable.line(line)));
     }
 
-    @Command(name = "list", description = {"Shows the revisions and times that can be restored, the snapshots, the gaps and the size.",
+    @Command(name = "list", description = {"Shows the revisions and times that can be restored, the snapshots, the gaps and the timelines.",
             "Does not read the contents of the files; 'raftctl backup verify' does."})
     private record ListArchive(Invocation invocation) implements Callable<Integer> {
         @Override
@@ -53,6 +54,18 @@ final class BackupCommand implements Configured {
             }
             invocation.show(report, BackupCommand::print);
             return report.faults().isEmpty() ? ExitCode.OK : ExitCode.DAMAGED;
+        }
+    }
+
+    @Command(name = "clear-alarm", description = {"Accepts the loss of writes by a rollback, and clears the alarm rolled_back.",
+            "Changes no key, and leaves those writes in the archive."})
+    private record ClearAlarm(Invocation invocation) implements Callable<Integer> {
+        @Override
+        public Integer call() throws CommandException, RequestException {
+            return invocation.show(new ArchiveClient(invocation.cluster(), _ -> {}).clearAlarm(),
+                    (cleared, out) -> out.line(cleared.timelines().isEmpty()
+                            ? "the cluster has stored no alarm about a rollback"
+                            : Printable.line("cleared; the lost writes stay in timeline " + String.join(" and ", cleared.timelines()))));
         }
     }
 }

@@ -23,10 +23,21 @@ final class BackupStatusView {
                     : "backup: not written, because the leader has no --backup-to");
             return;
         }
+        out.line(backup.needsAttention() ? Style.BAD : Style.PLAIN, Printable.line("backup: " + backup.location() + extent(backup)
+                + (backup.problem() == null ? "" : "; " + backup.problem())));
+        if (backup.notice() != null) {
+            out.line(Printable.line("note: " + backup.notice()));
+        }
+        backup.lost().forEach(lost -> out.line(Style.BAD,
+                Printable.line("ALARM rolled_back: " + lost.sentence() + "; 'raftctl why' prints the commands that restore them")));
+    }
+
+    private static String extent(BackupStatus backup) {
+        if (backup.checking()) {
+            return ", being checked by the new leader";
+        }
         String lag = backup.lagMillis() == 0 ? "0s" : ViewText.duration(backup.lagMillis());
-        out.line(backup.needsAttention() ? Style.BAD : Style.PLAIN,
-                Printable.line("backup: " + backup.location() + (backup.index() == 0 ? "" : ", revision " + backup.revision()) + ", lag "
-                        + lag + (backup.lagEntries() == 0 ? "" : ", waiting entries " + backup.lagEntries())
-                        + (backup.problem() == null ? "" : "; " + backup.problem())));
+        return (backup.index() == 0 ? ", nothing is known to be restorable" : ", revision " + backup.revision()) + ", lag " + lag
+                + (backup.lagEntries() == 0 ? "" : ", waiting entries " + backup.lagEntries());
     }
 }

@@ -1,7 +1,9 @@
 package dev.raftd.server.admin;
 
+import dev.raftd.api.ApiJson;
 import dev.raftd.api.ArchiveFrame;
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ClearedAlarm;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.KeyValue;
 import dev.raftd.api.Paths;
@@ -61,6 +63,7 @@ public final class ArchiveEndpoint {
         ArchiveEndpoint endpoint = new ArchiveEndpoint(gate, archive, times);
         return List.of(Route.get(Paths.BACKUP, "backup", Access.ROOT, endpoint::list),
                 Route.get(Paths.BACKUP_VERIFY, "backup_verify", Access.ROOT, endpoint::verify),
+                Route.delete(Paths.BACKUP_ALARM, "backup_clear_alarm", Access.ROOT, endpoint::clearAlarm),
                 Route.get(Paths.BACKUP_REVISION, "backup_revision", Access.ROOT, endpoint::revision),
                 Route.get(Paths.BACKUP_KEYS, "backup_keys", Access.ROOT, endpoint::keys));
     }
@@ -69,6 +72,11 @@ public final class ArchiveEndpoint {
     private void list(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
         start(exchange, true, (files, now, out) -> ArchiveFrame.of(files.list(now, out::report)));
+    }
+
+    private void clearAlarm(ClientRequest request, Exchange exchange) throws BadRequestException {
+        request.query();
+        gate.maintenance().clearRollbackAlarm(exchange.caller(), exchange.reply(ApiJson.strict().writerFor(ClearedAlarm.class)));
     }
 
     private void verify(ClientRequest request, Exchange exchange) throws BadRequestException {

@@ -16,6 +16,7 @@ public record ArchiveCatalog(List<ArchivedSnapshot> snapshots, List<RestorableRa
         long sizeBytes, long lastIndex) {
     private static final long ORIGIN_REVISION = new KvStore().publish().revision();
     private static final int LISTINGS_MAX = 5;
+    private static final int HOLES_RELISTED_MAX = 32;
 
     /// Lists the files of a timeline, which the cluster may be writing meanwhile.
     public static ArchiveCatalog read(ArchiveTarget target) throws IOException {
@@ -58,18 +59,19 @@ public record ArchiveCatalog(List<ArchivedSnapshot> snapshots, List<RestorableRa
     /// chunks, every listing of the whole folder could have such a hole.
     private static ChunkSpans spans(ArchiveTarget target) throws IOException {
         ChunkSpans spans = new ChunkSpans();
-        boolean[] isAtHole = {false};
-        do {
+        boolean[] isAtHole = {true};
+        for (int holes = 0; isAtHole[0]; holes++) {
+            boolean mayStop = holes < HOLES_RELISTED_MAX;
             long listed = spans.lastIndex();
             isAtHole[0] = false;
             ArchiveNames.visit(target, ArchiveNames.CHANGES, listed + 1, ArchivedChunk::parse, chunk -> {
-                isAtHole[0] = spans.lastIndex() > listed && chunk.firstIndex() > spans.lastIndex() + 1;
+                isAtHole[0] = mayStop && spans.lastIndex() > listed && chunk.firstIndex() > spans.lastIndex() + 1;
                 if (!isAtHole[0]) {
                     spans.add(chunk);
                 }
                 return !isAtHole[0];
             });
-        } while (isAtHole[0]);
+        }
         return spans;
     }
 

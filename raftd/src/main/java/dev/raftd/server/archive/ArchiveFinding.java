@@ -24,7 +24,7 @@ public sealed interface ArchiveFinding {
     /// The newest entry that can be restored.
     ///
     /// @param millis         no later entry was committed before this time
-    /// @param restoreOptions the options with which `raftd restore` selects it, even if the archive grows
+    /// @param restoreOptions the options with which `raftd restore` selects it
     record RestorableEnd(long index, long term, long revision, long millis, List<String> restoreOptions) {
         public RestorableEnd {
             restoreOptions = List.copyOf(restoreOptions);

@@ -1,8 +1,8 @@
 package dev.raftd.server.archive;
 
 import dev.raftd.server.archive.ArchiveFinding.RestorableEnd;
+import dev.raftd.server.archive.ArchiveSource.AppliedState;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -14,23 +14,26 @@ import org.jspecify.annotations.Nullable;
 /// Finds out whether a target holds an archive, and how far it reaches. Changes nothing.
 public final class ArchiveProbe {
     private static final List<String> FOLDERS = List.of(ArchiveNames.MEMBERS, ArchiveNames.SNAPSHOTS, ArchiveNames.CHANGES,
-            ArchiveNames.COMPLETE, ArchiveNames.GAPS, ArchiveNames.CLOCK);
+            ArchiveNames.COMPLETE, ArchiveNames.GAPS, ArchiveNames.CLOCK, ArchiveNames.TENURES);
     private static final Pattern MEMBER = ArchiveNames.pattern(ArchiveNames.MEMBERS + "/H-H");
-    /// Keeps the catalog within the heap of a small member.
-    private static final long CHUNKS_MAX = 150_000;
 
     private ArchiveProbe() {}
 
     /// Blocks for as long as the target does.
     public static ArchiveFinding probe(ArchiveTarget target) {
-        ArchiveOwner owner = null;
+        boolean hasFiles = false;
         try {
-            owner = ArchiveOwner.read(target);
-            return owner == null
-                    ? withoutOwner(target)
-                    : new ArchiveFinding.Present(target.location(), owner.clusterId(), directoryIds(target), end(target));
+            hasFiles = ArchiveOwner.text(target) != null;
+            TimelineTree tree = TimelineTree.find(target);
+            if (tree == null) {
+                return withoutOwner(target);
+            }
+            hasFiles = true;
+            ArchivedTimeline newest = tree.newest(target);
+            return new ArchiveFinding.Present(target.location(), newest.clusterId(), directoryIds(newest.memberNames(target)),
+                    end(newest, newest.filesIn(target)));
         } catch (IOException e) {
-            return new ArchiveFinding.Unknown(String.valueOf(e.getMessage()), owner != null || e instanceof ArchiveException);
+            return new ArchiveFinding.Unknown(String.valueOf(e.getMessage()), hasFiles || e instanceof ArchiveException);
         }
     }
 
@@ -49,31 +52,33 @@ public final class ArchiveProbe {
         return new ArchiveFinding.Absent();
     }
 
-    private static Set<Long> directoryIds(ArchiveTarget target) throws IOException {
-        return ArchiveCatalog.list(target, ArchiveNames.MEMBERS, "", ArchiveTarget.StoredFile::name).stream().map(MEMBER::matcher)
-                .filter(Matcher::matches).map(name -> ArchiveNames.hex(name, 2)).collect(Collectors.toSet());
+    private static Set<Long> directoryIds(List<String> memberNames) {
+        return memberNames.stream().map(MEMBER::matcher).filter(Matcher::matches).map(name -> ArchiveNames.hex(name, 2))
+                .collect(Collectors.toSet());
     }
 
-    private static @Nullable RestorableEnd end(ArchiveTarget target) throws IOException {
-        ArchiveCatalog catalog = ArchiveCatalog.read(target, CHUNKS_MAX);
-        if (catalog.ranges().isEmpty()) {
+    private static @Nullable RestorableEnd end(ArchivedTimeline timeline, ArchiveTarget files) throws IOException {
+        ArchiveTail tail = ArchiveTail.read(files);
+        AppliedState end = tail.restorable();
+        if (end.index() == 0) {
             return null;
         }
-        RestorableRange range = catalog.ranges().getLast();
-        long term = range.chunks().isEmpty()
-                ? range.snapshots().getLast().term()
-                : ChunkFormat.read(target, catalog.clusterId(), range.chunks().getLast()).getLast().entry().term();
-        return new RestorableEnd(range.lastIndex(), term, range.lastRevision(), range.completeMillis(), restoreOptions(target, range));
+        ArchivedSnapshot snapshot = tail.newestSnapshot();
+        long term = snapshot != null && snapshot.index() == end.index() ? snapshot.term() : termAt(end.index(), timeline, files);
+        return new RestorableEnd(end.index(), term, end.revision(), tail.restorableMillis(),
+                restoreOptions(timeline.id(), end.revision(), tail.reachedIndex() > end.index()));
     }
 
-    /// Prefers a time, because a revision omits the changes of leases and users after the last write.
-    private static List<String> restoreOptions(ArchiveTarget target, RestorableRange range) throws IOException {
-        long millis = range.completeMillis();
-        List<ClockJump> jumps = ClockJump.list(target);
-        boolean isTimeReliable = range.firstMillis() <= millis && jumps.stream().noneMatch(jump -> jump.contains(millis))
-                && range.chunks().stream().allMatch(chunk -> chunk.time().latestMillis() <= millis);
-        return isTimeReliable
-                ? List.of("--to-time", Instant.ofEpochMilli(millis).toString())
-                : List.of("--to-revision", Long.toString(range.lastRevision()));
+    private static long termAt(long index, ArchivedTimeline timeline, ArchiveTarget files) throws IOException {
+        ChunkCursor.ChunkContent content = new ChunkCursor(files, timeline.clusterId(), index - 1, index).read();
+        return content.entries().get(Math.toIntExact(index - content.chunk().firstIndex())).entry().term();
+    }
+
+    /// The options of `raftd restore` for the end of a timeline. A revision omits the later changes of leases and users, so it is named only
+    /// if a gap follows, which a restore does not pass over unasked.
+    static List<String> restoreOptions(long timeline, long lastRevision, boolean endsAtGap) {
+        return endsAtGap
+                ? List.of("--timeline", ArchiveNames.hex(timeline), "--to-revision", Long.toString(lastRevision))
+                : List.of("--timeline", ArchiveNames.hex(timeline));
     }
 }

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +27,7 @@ public final class Archiver {
     private static final String REPLACES_FILES = "the server ignores If-None-Match, so two clusters that start an archive at the same "
             + "moment can overwrite each other's files; give each cluster its own prefix";
 
-    /// @param restoreSteps the steps that bring lost changes back
-    public record Environment(InstantSource clock, LongSupplier monotonicMillis, LongSupplier random,
-            Function<LostChanges, List<String>> restoreSteps) {
+    public record Environment(InstantSource clock, LongSupplier monotonicMillis, LongSupplier random) {
         /// Never 0.
         long newId() {
             return random.getAsLong() | 1;
@@ -271,7 +268,7 @@ public final class Archiver {
     private List<LostRevisions> lost(List<LostChanges> uncommitted) {
         return Stream.concat(source.ancestry().losses().stream(), uncommitted.stream()).distinct()
                 .map(loss -> new LostRevisions(hex(loss.timeline()), loss.afterRevision() + 1, loss.lastRevision(),
-                        environment.restoreSteps.apply(loss)))
+                        ArchiveProbe.restoreOptions(loss.timeline(), loss.lastRevision(), loss.endsAtGap())))
                 .toList();
     }
 

@@ -60,7 +60,7 @@ final class TimelineChoice {
             tail = ArchiveTail.read(timeline.filesIn(target));
         }
         TimelineCommand.BeginTenure begin = new TimelineCommand.BeginTenure(timeline.id(), environment.newId(), term,
-                tail.restorable().index() == 0 ? archivedMillis : tail.restorableMillis(), uncommittedLosses);
+                tail.restorableMillis() == 0 ? archivedMillis : tail.restorableMillis(), uncommittedLosses);
         if (cause != null) {
             source.commit(begin);
             uncommittedLosses = List.of();

@@ -1,21 +1,32 @@
 /// The continuous backup: copies snapshots and committed entries to a directory or an S3 bucket, and reads them back.
 ///
-///     ArchiveCatalog catalog = ArchiveCatalog.read(target);          // from the names of the files alone
-///     RestorableRange range = catalog.ranges().getLast();
-///     ArchivedSnapshot base = range.snapshots().getLast();           // target.read(base.name()) is a regular snapshot file
-///     for (ArchivedChunk chunk : range.chunksAfter(base.index())) {
-///         ChunkFormat.read(target, catalog.clusterId(), chunk);      // skip the entries that are applied already
-///     }
+///     ArchivedTimeline timeline = TimelineTree.read(target).newest(target);
+///     ArchiveTarget files = timeline.filesIn(target);
+///     RestorableRange range = ArchiveCatalog.read(files).ranges().getLast();     // from the names of the files alone
+///     ArchivedSnapshot base = range.snapshots().getLast();                       // a regular snapshot file
+///     new ChunkCursor(files, timeline.clusterId(), base.index(), range.lastIndex()).read();
 ///
-/// ## The files, format 1
+///     Archiver ─┬─ TimelineChoice ── Descent ── TimelineRules      where the leader may write
+///               ├─ ChunkWriter, SnapshotUploader                   each with an ArchiveClaim
+///               └─ ChunkMerger, ExpiredFiles ── RetentionRules     what may be deleted
+///
+/// ## The files
+///
+/// Format 1 has one timeline, whose id is that of the archive:
 ///
 ///     owner                                                     text: the format, the cluster id, a random id of the archive
-///     members/ARCHIVE-DIRECTORY                                 empty: the ids of the archive and of a member's data directory
+///     members/TIMELINE-DIRECTORY                                empty: the ids of the timeline and of a member's data directory
 ///     snapshots/INDEX-TERM-REVISION-HASH-EARLIEST-LATEST.snap   a regular snapshot file
 ///     changes/LAST-FIRST-REVISION-HASH-EARLIEST-LATEST.chunk    the committed entries FIRST to LAST; see `ChunkFormat`
 ///     complete/INDEX-TIME                                       empty: no entry after INDEX was committed before TIME
 ///     gaps/FIRST-LAST                                           empty: the log lost these entries before they were archived
 ///     clock/FROM-TO                                             empty: a clock jumped, so the times in this period are unreliable
+///
+/// Format 2 only adds files, once the cluster is at format level 5. `owner` still names format 1, because it describes the first timeline.
+///
+///     tenures/TERM-ID-INDEX-REVISION                            empty: a leader has begun to append; see `TenureMark`
+///     timelines/TIME-ID-CLUSTER-PARENT-INDEX-REVISION-CAUSE     empty: a timeline has branched; see `ArchivedTimeline`
+///     timeline-ID/                                              its files: all the above, except `owner` and `timelines/`
 ///
 /// Numbers have 16 or more decimal digits, so that names sort by index. A chunk's name starts with its last index, so that a listing can
 /// start at any entry. Ids and hashes are hexadecimal. Times are milliseconds since the epoch. Other files are ignored.
@@ -29,13 +40,23 @@
 /// 3. Neither of the two times decreases from one entry to the next. A reader of overlapping chunks keeps the maximum so far.
 /// 4. A snapshot is written after the chunks up to its index, unless it starts a range. So a leader finds the end of the archive by listing
 ///    the chunks from the newest snapshot on.
-/// 5. A member writes and deletes only if the archive has its cluster id, names a data directory that it knows, and does not contradict its
-///    log. The cluster id alone is not enough, because a cluster that is founded again with the same members has the same id.
-/// 6. Files are deleted only if they precede a snapshot that is older than the retention period and has just been verified. For this,
-///    time passes no faster than on the leader's monotonic clock.
+/// 5. A leader appends to a timeline only if it has proved that all of it is its own past. Otherwise it branches, or, while it must keep to
+///    format 1, writes nothing. A cluster that descends from no timeline writes nothing. No verdict depends on a process's memory.
+/// 6. A file expires only if it is the cluster's own past, and precedes a snapshot that is older than the retention period and has just been
+///    verified. For this, time passes no faster than on the leader's monotonic clock. Changes beyond a branch point stay restorable.
+/// 7. A chunk is deleted earlier only after a larger chunk with its entries has been read back.
+/// 8. The status reports the newest state that can be restored, not the last one that was written.
 ///
-/// Threads: `archive` writes chunks, and `archive-upkeep` uploads snapshots and deletes old files. The raft loop only notes times, and
-/// never waits for them. Targets are thread-safe, and catalogs are immutable.
+/// Threads: `archive` writes chunks, and `archive-upkeep` uploads snapshots, merges chunks and deletes old files. The raft loop only notes
+/// times, and never waits for them. Targets are thread-safe, and catalogs are immutable.
+///
+/// ## Decisions
+///
+/// - *Each timeline starts with a snapshot of its own.* That costs one upload, but an operator can remove any timeline without harming
+///   another, and a branch point only needs to be a lower bound.
+/// - *A gap alone starts no timeline.* The tenures in the store prove the descent without the log. A branch would keep the files before
+///   every outage for ever.
+/// - *A merged chunk is an ordinary chunk.* Chunks may overlap anyway, so release 0.3.0 reads it, and a merge needs no journal.
 @NullMarked
 package dev.raftd.server.archive;
 

@@ -48,7 +48,7 @@ final class ArchiveCommand {
     private CommandSpec spec;
 
     @Command(name = "list", mixinStandardHelpOptions = true, description = {
-            "Shows the revisions and times that can be restored, the snapshots, the gaps and the size."})
+            "Shows the revisions and times that can be restored, the snapshots, the gaps and the timelines."})
     int list(@Mixin ArchiveArguments arguments) throws UsageException, RecoveryException, JsonProcessingException {
         ArchiveReport report;
         try (ArchiveTarget target = arguments.options.open("ARCHIVE", arguments.location);

@@ -2,13 +2,14 @@ package dev.raftd.server.command;
 
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.sim.BackupSimulation;
 import dev.raftd.server.sim.RepairSimulation;
 import dev.raftd.server.sim.SeedRun;
 import dev.raftd.server.sim.Shrinker;
 import dev.raftd.server.sim.SimOptions;
 import dev.raftd.server.sim.Simulation;
-import dev.raftd.server.sim.SimulationResult.Violation;
 import dev.raftd.server.sim.SimulationResult;
+import dev.raftd.server.sim.SimulationResult.Violation;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -71,6 +72,9 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--self-repair", description = "Simulate members that found a cluster, lose their volumes and replace themselves.")
     private boolean selfRepair;
 
+    @Option(names = "--backup", description = "Simulate the continuous backup on a failing target, with lost and rolled-back volumes.")
+    private boolean backup;
+
     @Spec
     private CommandSpec spec;
 
@@ -89,15 +93,15 @@ final class SimulateCommand implements Callable<Integer> {
             startNanos = System.nanoTime();
             long first = seed != null ? seed : new SecureRandom().nextLong(1, FIRST_SEED_MAX);
             long count = seeds != null ? seeds : time != null ? Long.MAX_VALUE - first : seed != null ? 1 : 100;
-            SeedRun run = new SeedRun(first, count, next -> selfRepair ? RepairSimulation.run(next) : Simulation.run(next, options),
+            SeedRun run = new SeedRun(first, count, next -> backup ? BackupSimulation.run(next) : selfRepair ? RepairSimulation.run(next) : Simulation.run(next, options),
                     this::hasTimeLeft, this::showProgress);
             SeedRun.Summary summary = run.run(threads);
             clearProgress();
             printSummary(first, summary);
             for (SimulationResult outcome : summary.violations()) {
-                if (selfRepair) {
+                if (selfRepair || backup) {
                     print(outcome.seed(), Objects.requireNonNull(outcome.violation()),
-                            "raftd simulate --self-repair --seed " + outcome.seed());
+                            "raftd simulate " + scenario() + " --seed " + outcome.seed());
                 } else {
                     printViolation(outcome, options);
                 }
@@ -108,10 +112,14 @@ final class SimulateCommand implements Callable<Integer> {
             return summary.violations().isEmpty() ? ExitStatus.OK : ExitStatus.FINDINGS;
         }
 
+        private String scenario() {
+            return backup ? "--backup" : "--self-repair";
+        }
+
         private SimOptions options() throws UsageException {
             for (String option : List.of("--members", "--clients", "--without", "--faults", "--trace", "--shrink")) {
-                if (selfRepair && spec.commandLine().getParseResult().hasMatchedOption(option)) {
-                    throw new UsageException(option + " cannot be used with --self-repair; omit one of them");
+                if ((selfRepair || backup) && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                    throw new UsageException(option + " cannot be used with " + scenario() + "; omit one of them");
                 }
             }
             Set<String> unknown = new TreeSet<>(without);

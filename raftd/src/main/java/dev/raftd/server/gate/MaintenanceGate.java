@@ -1,14 +1,18 @@
 package dev.raftd.server.gate;
 
 import dev.raftd.api.Alarm;
+import dev.raftd.api.ClearedAlarm;
 import dev.raftd.server.kv.Command;
+import dev.raftd.server.kv.CommandText;
 import dev.raftd.server.kv.StoreAlarm;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.kv.TimelineCommand;
 import dev.raftd.server.net.StreamedResponse;
 import dev.raftd.server.replica.Backup;
 import dev.raftd.server.replica.CommandResult;
 import dev.raftd.server.replica.Requests;
 import dev.raftd.server.reply.Reply;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Function;
 
@@ -54,6 +58,26 @@ public final class MaintenanceGate {
 
     public void setAlarm(Caller caller, StoreAlarm alarm, boolean active, Reply<CommandResult> reply) {
         guard.write(caller, new Command.SetAlarm(alarm, active), null, reply);
+    }
+
+    /// Proposes nothing without an alarm, because the command needs a format level that the cluster may not have.
+    public void clearRollbackAlarm(Caller caller, Reply<ClearedAlarm> reply) {
+        Command command = new TimelineCommand.ClearLosses();
+        guard.administer(caller, Action.Administration.SET_ALARM, CommandText.of(command), reply,
+                (requests, audited) -> requests.read(false, audited.after((StoreView view) -> {
+                    ClearedAlarm cleared = rollbackAlarm(view);
+                    if (cleared.timelines().isEmpty()) {
+                        audited.ok(cleared);
+                    } else {
+                        guard.write(caller, command, null, AuthGate.applied(audited, _ -> cleared));
+                    }
+                })));
+    }
+
+    private static ClearedAlarm rollbackAlarm(StoreView view) {
+        try (view) {
+            return new ClearedAlarm(view.ancestry().losses().stream().map(loss -> HexFormat.of().toHexDigits(loss.timeline())).toList());
+        }
     }
 
     /// Like [#summary(Caller, boolean, Reply)], for a caller who wants to change an alarm.

@@ -11,9 +11,9 @@
 ///                          └─> ScratchValues        └──> ArchiveVerifier: hashes
 ///
 /// 1. A replay applies the same entries with the same code as a member, and compares the store's hash wherever the archive names one.
-/// 2. A file that a replay needs is never skipped or replaced by another one. The error names it.
-/// 3. The heap holds the index of one store and one chunk. Large values are in a temporary file.
-/// 4. The archive is only read.
+/// 2. A file that a replay needs is never skipped. If it is damaged, the error names it.
+/// 3. The heap holds the index of one store and a few MiB of chunks. Large values are in a temporary file.
+/// 4. The archive is only read. A member takes keys only from the part that `Descent` finds to be its own past.
 ///
 /// Threads: everything here is confined to one thread, except for [MemberArchive] and [RevisionTimes]. A member reads its archive on `archive-read`.
 ///

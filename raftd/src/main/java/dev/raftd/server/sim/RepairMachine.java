@@ -2,6 +2,7 @@ package dev.raftd.server.sim;
 
 import dev.raftd.api.Member;
 import dev.raftd.server.archive.ArchiveFinding;
+import dev.raftd.server.archive.ArchiveProbe;
 import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairPlan;
@@ -18,7 +19,6 @@ import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.StorageException;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -125,7 +125,11 @@ final class RepairMachine {
         for (String url : plan.others()) {
             world.send(this, url, other -> other.state(id, state -> world.send(other, plan.peerUrl(), _ -> answers.put(url, state))));
         }
-        after(TIMEOUT_NANOS, () -> take(current, current.decide(Map.copyOf(answers), new ArchiveFinding.Absent(), null)));
+        after(TIMEOUT_NANOS, () -> take(current, current.decide(Map.copyOf(answers), probe(), null)));
+    }
+
+    private ArchiveFinding probe() {
+        return world.backup == null ? new ArchiveFinding.Absent() : ArchiveProbe.probe(world.backup.target);
     }
 
     private void state(long asker, Consumer<PeerState> reply) {

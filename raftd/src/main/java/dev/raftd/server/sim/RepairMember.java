@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A running member of the [RepairSimulation]: the daemon's replica, with a transport that passes whole messages to a URL.
 final class RepairMember implements Transport {
@@ -45,8 +46,10 @@ final class RepairMember implements Transport {
     final ReplicaTurns turns;
     private final RepairWorld world;
     private final long clusterId;
+    private final int levelMax;
     private final KnownPeers known;
     private final SnapshotFiles snapshots;
+    private final SimBackup.@Nullable MemberBackup backup;
     private final Map<Long, Long> heardNanos = new TreeMap<>();
     private Map<Long, String> peerUrls = Map.of();
 
@@ -65,12 +68,20 @@ final class RepairMember implements Transport {
                 new StatusResponse.Urls(machine.plan.peerUrl(), "http://client-" + machine.plan.name()), "memory");
         ReplicaConfig.ReplicaTiming timing = new ReplicaConfig.ReplicaTiming(RepairWorld.TICK_MILLIS, RepairWorld.ELECTION_TICKS,
                 ticks -> ticks + world.random.below(ticks), world::wallClock);
-        replica = new Replica(new ReplicaConfig(self, timing, world.limits, world.random.nextLong(), Logger.SILENT), recovered, bootstrap,
+        levelMax = world.levelMax;
+        ReplicaConfig config = new ReplicaConfig(self, timing, world.limits, world.random.nextLong(), Logger.SILENT)
+                .with(new ReplicaConfig.Features(levelMax, ReplicaConfig.Features.DEFAULT.leaseCheckpointMillis()));
+        replica = new Replica(config, recovered, bootstrap,
                 new Replica.ReplicaEnvironment(_ -> this, task -> machine.after(RunParameters.MILLIS, task), RepairMember::fail,
                         world.events::nowNanos, PeerProbe.NONE, () -> machine.after(0, () -> stopAfterRemoval(dir))));
+        backup = world.backup == null ? null : world.backup.start(this, clusterId, recovered, known);
         turns = new ReplicaTurns(replica);
         machine.after(0, this::tick);
         machine.after(0, this::connect);
+    }
+
+    SimBackup.MemberBackup backup() {
+        return Objects.requireNonNull(backup);
     }
 
     private static void fail(Throwable cause) {
@@ -148,6 +159,7 @@ final class RepairMember implements Transport {
         if (hasLostData && equals(machine.member())) {
             machine.lostData(verdict == HandshakeVerdict.SENDER_DATA_MISSING ? SelfRepair::otherDirectory : SelfRepair::rolledBack);
         }
+        receiver.replica.peerSupports(id, levelMax);
         return verdict == HandshakeVerdict.ACCEPTED;
     }
 

@@ -4,12 +4,10 @@ import static dev.raftd.server.sim.RepairWorld.SECOND;
 import static dev.raftd.server.sim.RepairWorld.check;
 
 import dev.raftd.api.Bytes;
-import dev.raftd.api.Member;
 import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.repair.StartStep.KeepWaiting;
 import dev.raftd.server.reply.Result;
-import dev.raftd.server.sim.SimulationResult.Violation;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,24 +42,14 @@ public final class RepairSimulation {
     private long writes;
 
     private RepairSimulation(long seed) {
-        world = new RepairWorld(seed);
+        world = new RepairWorld(seed, List.of(3, 3, 5), 16 << 10);
         random = world.random.fork("episodes");
     }
 
     public static SimulationResult run(long seed) {
         SimulationLogging.disable();
         RepairSimulation simulation = new RepairSimulation(seed);
-        EventQueue events = simulation.world.events;
-        Violation violation = null;
-        try {
-            simulation.play();
-        } catch (RepairWorld.BrokenInvariant e) {
-            violation = new Violation(e.invariant, String.valueOf(e.getMessage()), events.nowNanos(), List.of());
-        } catch (RuntimeException | Error e) {
-            violation = new Violation("NO_BUG", e + " at " + Arrays.stream(e.getStackTrace()).limit(6).toList(), events.nowNanos(),
-                    List.of());
-        }
-        return new SimulationResult(seed, violation, events.steps(), events.nowNanos(), events.hash(), simulation.world.coverage.counts());
+        return simulation.world.run(simulation::play);
     }
 
     private void play() {
@@ -228,16 +216,7 @@ public final class RepairSimulation {
         world.machines.forEach(RepairMachine::start);
         int count = acknowledged.size() + 1;
         await("all machines as voters with every acknowledged write",
-                () -> acknowledged.size() >= count && isWhole() && world.running().stream().allMatch(member -> hasWrites(member, count)));
-    }
-
-    private boolean isWhole() {
-        List<RepairMember> running = world.running();
-        List<Long> ids = running.stream().map(member -> member.id).sorted().toList();
-        return running.size() == world.machines.size() && running.stream().allMatch(member -> member.replica.isReady()
-                && member.turns.conf().votersOutgoing().isEmpty()
-                && member.replica.membersNow().members().stream().map(Member::id).sorted().toList().equals(ids)
-                && running.stream().allMatch(other -> other.equals(member) || member.knows(other)));
+                () -> acknowledged.size() >= count && world.isWhole() && world.running().stream().allMatch(member -> hasWrites(member, count)));
     }
 
     private boolean hasWrites(RepairMember member, int count) {

@@ -1,6 +1,8 @@
 package dev.raftd.server.sim;
 
+import dev.raftd.api.Member;
 import dev.raftd.quorum.MajorityConfig;
+import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.MemberInfo;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.repair.RepairAnswer;
@@ -8,9 +10,11 @@ import dev.raftd.server.repair.RepairPlan;
 import dev.raftd.server.repair.RepairRules;
 import dev.raftd.server.repair.StartStep;
 import dev.raftd.server.replica.ReplicaConfig;
+import dev.raftd.server.sim.SimulationResult.Violation;
 import dev.raftd.server.storage.LogConfig;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,8 +24,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/// The machines, network and clock of a [RepairSimulation], and the invariants that hold at every step.
+/// The machines, network and clock of a [RepairSimulation] or a [BackupSimulation], and the invariants that hold at every step.
 final class RepairWorld {
     static final long TICK_MILLIS = 100;
     static final int ELECTION_TICKS = 10;
@@ -54,23 +59,66 @@ final class RepairWorld {
     final List<RepairMachine> machines = new ArrayList<>();
     /// Peer URLs of the machines on one side of a partition.
     final Set<String> separated = new TreeSet<>();
+    /// Null if the members have no `--backup-to`.
+    @Nullable
+    SimBackup backup;
+    /// The highest format level of the members that start from now on.
+    int levelMax = FormatLevel.NEWEST;
+    private final long seed;
     private final int founderCount;
+    private long clusterId;
     private final Set<Long> startedIds = new TreeSet<>();
     private final Map<Long, Admission> admissions = new TreeMap<>();
     private final Map<Long, Long> hashes = new TreeMap<>();
     private int lossPercent;
     private long skippedSeconds = 1_800_000_000;
 
-    RepairWorld(long seed) {
+    /// @param sizes         the possible numbers of founders
+    /// @param smallLogBytes the size at which half of the runs truncate the log
+    RepairWorld(long seed, List<Integer> sizes, long smallLogBytes) {
+        this.seed = seed;
         random = new SeededRandom(seed);
-        founderCount = random.pick(List.of(3, 3, 5));
+        founderCount = random.pick(sizes);
+        clusterId = founderCount;
         ReplicaConfig.ReplicaLimits usual = ReplicaConfig.ReplicaLimits.DEFAULT;
         limits = new ReplicaConfig.ReplicaLimits(usual.requestTimeoutTicks(), usual.waitingMax(),
-                random.percent(50) ? usual.compaction() : new ReplicaConfig.Compaction(16 << 10, 5), usual.promoteLagMax(),
+                random.percent(50) ? usual.compaction() : new ReplicaConfig.Compaction(smallLogBytes, 5), usual.promoteLagMax(),
                 new ReplicaConfig.KeptReadys(1, 0), usual.flow(), usual.stalledMillis());
         for (int i = 0; i < founderCount; i++) {
             var _ = addMachine(founderCount);
         }
+    }
+
+    SimulationResult run(Runnable play) {
+        Violation violation = null;
+        try {
+            play.run();
+        } catch (BrokenInvariant e) {
+            violation = new Violation(e.invariant, String.valueOf(e.getMessage()), events.nowNanos(), List.of());
+        } catch (RuntimeException | Error e) {
+            violation = new Violation("NO_BUG", e + " at " + Arrays.stream(e.getStackTrace()).limit(6).toList(), events.nowNanos(),
+                    List.of());
+        }
+        return new SimulationResult(seed, violation, events.steps(), events.nowNanos(), events.hash(), coverage.counts());
+    }
+
+    /// Forgets what the members did, because all of them start again from other data.
+    ///
+    /// @param nextClusterId 0 if no cluster may start
+    void beginHistory(long nextClusterId) {
+        clusterId = nextClusterId;
+        startedIds.clear();
+        hashes.clear();
+    }
+
+    /// Whether every machine is a voter that knows all others.
+    boolean isWhole() {
+        List<RepairMember> running = running();
+        List<Long> ids = running.stream().map(member -> member.id).sorted().toList();
+        return running.size() == machines.size() && running.stream().allMatch(member -> member.replica.isReady()
+                && member.turns.conf().votersOutgoing().isEmpty()
+                && member.replica.membersNow().members().stream().map(Member::id).sorted().toList().equals(ids)
+                && running.stream().allMatch(other -> other.equals(member) || member.knows(other)));
     }
 
     /// @param listed number of members in the machine's options
@@ -139,7 +187,8 @@ final class RepairWorld {
         coverage.hit("start: " + run.kind());
         check(startedIds.add(run.id()) || !isNewDirectory, "ID_REUSED",
                 machine.plan.name() + " starts as " + run + " on an empty volume, but that id has run before");
-        check(run.clusterId() == founderCount, "SECOND_CLUSTER", machine.plan.name() + " starts as " + run);
+        check(clusterId != 0, "NO_FOUNDING", machine.plan.name() + " starts as " + run + ", although there is an archive");
+        check(run.clusterId() == clusterId, "SECOND_CLUSTER", machine.plan.name() + " starts as " + run);
     }
 
     void answered(RepairMember leader, RepairAnswer answer) {
@@ -155,6 +204,9 @@ final class RepairWorld {
     void observe(RepairMember member) {
         StoreState store = member.turns.store();
         events.note(store.hash());
+        if (backup != null) {
+            backup.observe(member.backup().source());
+        }
         check(hashes.computeIfAbsent(store.appliedIndex(), _ -> store.hash()) == store.hash(), "SAME_STORE",
                 "two members have different stores at index " + store.appliedIndex());
         for (MemberInfo info : store.members().values()) {

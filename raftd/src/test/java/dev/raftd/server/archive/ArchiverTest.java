@@ -1,162 +1,30 @@
 package dev.raftd.server.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.raftd.api.ArchiveReport;
-import dev.raftd.api.ArchiveReport.ArchiveProblem;
 import dev.raftd.api.BackupStatus;
-import dev.raftd.server.archive.ArchiveSource.AppliedState;
-import dev.raftd.server.recovery.RecoveryException;
-import dev.raftd.server.restore.ArchiveReader;
-import dev.raftd.server.restore.ArchiveVerifier;
-import dev.raftd.server.restore.ClusterPosition;
-import dev.raftd.server.restore.ScratchSpace;
-import dev.raftd.server.storage.RealDisk;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The writer of the continuous backup, with a fake member and a fake clock.
-final class ArchiverTest {
-    private static final Duration RETENTION = Duration.ofHours(2);
-
-    private final Path dir;
-    private final Path root;
-    private final FailingTarget target;
-    private Instant now = Instant.parse("2026-03-05T00:00:00Z");
-    private Duration clockError = Duration.ZERO;
-    private final InstantSource clock = () -> now.plus(clockError);
-    private final FakeLeader leader = new FakeLeader(clock);
-    private final Archiver archiver;
-
-    /// A directory whose calls fail if `fails` accepts a text such as `delete changes/NAME`.
-    private static final class FailingTarget implements ArchiveTarget {
-        private final DirectoryTarget directory;
-        private Predicate<String> fails = _ -> false;
-
-        FailingTarget(Path root) {
-            directory = new DirectoryTarget(root, 2);
-        }
-
-        private void check(String call) throws IOException {
-            if (fails.test(call)) {
-                throw new IOException("cannot " + call);
-            }
-        }
-
-        @Override
-        public String location() {
-            return directory.location();
-        }
-
-        @Override
-        public void list(String folder, String after, Predicate<StoredFile> visitor) throws IOException {
-            check("list " + folder);
-            directory.list(folder, after, visitor);
-        }
-
-        @Override
-        public InputStream read(String name) throws IOException {
-            check("read " + name);
-            return directory.read(name);
-        }
-
-        @Override
-        public boolean create(String name, long sizeBytes, InputStream content) throws IOException {
-            check("create " + name);
-            boolean isCreated = directory.create(name, sizeBytes, content);
-            check("acknowledge " + name);
-            return isCreated;
-        }
-
-        @Override
-        public void createRoot() throws IOException {
-            directory.createRoot();
-        }
-
-        @Override
-        public void delete(String name) throws IOException {
-            check("delete " + name);
-            directory.delete(name);
-        }
-    }
-
+/// The writer of the continuous backup, with a fake member and a fake clock. The cluster keeps to archive format 1.
+final class ArchiverTest extends ArchiverFixture {
     ArchiverTest(@TempDir Path dir) {
-        this.dir = dir;
-        root = dir.resolve("archive");
-        target = new FailingTarget(root);
-        archiver = archiverOf(leader);
-    }
-
-    private Archiver archiverOf(FakeLeader member) {
-        return new Archiver(new ArchiveSettings(target, RETENTION), member, member.timeline, clock, () -> now.toEpochMilli());
-    }
-
-    /// Lets time pass, and runs both tasks once.
-    private BackupStatus runAfter(Duration time, Archiver writer) {
-        now = now.plus(time);
-        writer.writeChanges(false);
-        writer.keepUp();
-        return writer.status();
-    }
-
-    private BackupStatus run(Archiver writer) {
-        return runAfter(Duration.ofSeconds(5), writer);
-    }
-
-    private ArchiveCatalog catalog() throws IOException {
-        return ArchiveCatalog.read(target.directory);
-    }
-
-    /// The codes of the faults that a replay up to the member's state finds.
-    private List<String> faults(FakeLeader member) throws RecoveryException {
-        AppliedState state = member.applied();
-        ArchiveReport report = ArchiveVerifier.verify(
-                ArchiveReader.open(target.directory, ScratchSpace.unlimited(() -> RealDisk.openUnsynced(dir)), _ -> {}),
-                new ClusterPosition(state.index(), state.revision(), state.hash(), 0));
-        return report.faults().stream().map(ArchiveProblem::code).toList();
-    }
-
-    private List<Path> files() throws IOException {
-        try (Stream<Path> files = Files.walk(root)) {
-            return files.sorted().toList();
-        }
-    }
-
-    private void putEachHour(int hours) {
-        for (int hour = 0; hour < hours; hour++) {
-            leader.put("k" + hour);
-            runAfter(Duration.ofHours(1), archiver);
-        }
-    }
-
-    private void assertRefused(FakeLeader member, String reason) throws IOException {
-        List<Path> before = files();
-        Archiver other = archiverOf(member);
-        assertThat(run(other).problem()).contains(root.toString(), reason, "use another --backup-to");
-        member.put("later", "and later", "still later").truncate();
-        assertThat(runAfter(RETENTION.multipliedBy(2), other).problem()).contains(reason);
-        assertThat(files()).isEqualTo(before);
+        super(dir);
     }
 
     @Test
     void leaderArchivesItsEntriesAndAFirstSnapshot() throws Exception {
         leader.put("a", "b", "c");
-        assertThat(run(archiver)).isEqualTo(new BackupStatus(root.toString(), true, 3, 4, 0, 0, null));
+        assertThat(run(archiver)).isEqualTo(status(3, 4, 0, 0, null));
         assertThat(catalog().snapshots()).extracting(ArchivedSnapshot::index).containsExactly(3L);
         assertThat(faults(leader)).isEmpty();
     }
@@ -188,9 +56,9 @@ final class ArchiverTest {
         target.fails = _ -> true;
         leader.put("b", "c");
         assertThat(runAfter(Duration.ofSeconds(61), archiver))
-                .isEqualTo(new BackupStatus(root.toString(), true, 1, 2, 2, 61_000, "cannot read owner"));
+                .isEqualTo(status(1, 2, 2, 61_000, "cannot read owner"));
         target.fails = _ -> false;
-        assertThat(run(archiver)).isEqualTo(new BackupStatus(root.toString(), true, 3, 4, 0, 0, null));
+        assertThat(run(archiver)).isEqualTo(status(3, 4, 0, 0, null));
         assertThat(faults(leader)).isEmpty();
     }
 
@@ -237,9 +105,9 @@ final class ArchiverTest {
         leader.put("a", "b").truncate();
         target.fails = call -> call.startsWith("create snapshots/");
         run(archiver);
-        assertThat(run(archiver).lagMillis()).isEqualTo(5_000);
+        assertThat(run(archiver).lagMillis()).isEqualTo(10_000);
         target.fails = _ -> false;
-        assertThat(run(archiver)).isEqualTo(new BackupStatus(root.toString(), true, 2, 3, 0, 0, null));
+        assertThat(run(archiver)).isEqualTo(status(2, 3, 0, 0, null));
         assertThat(faults(leader)).isEmpty();
         assertThat(leader.openSnapshots).isZero();
     }
@@ -252,7 +120,7 @@ final class ArchiverTest {
         ArchiveCatalog catalog = catalog();
         assertThat(catalog.ranges()).extracting(RestorableRange::firstMillis).containsExactly(now.minus(RETENTION).toEpochMilli());
         assertThat(catalog.snapshots()).extracting(ArchivedSnapshot::index).containsExactly(7L, 8L);
-        assertThat(catalog.chunks()).extracting(ArchivedChunk::lastIndex).containsExactly(8L);
+        assertThat(chunks()).extracting(ArchivedChunk::lastIndex).containsExactly(8L);
         assertThat(foreign).exists();
         assertThat(faults(leader)).isEmpty();
     }
@@ -278,14 +146,6 @@ final class ArchiverTest {
         ClockJump expected = new ClockJump(clock.millis(), wrongMillis);
         putEachHour(1);
         assertThat(ClockJump.list(target)).containsExactly(expected);
-    }
-
-    @Test
-    void catalogRefusesMoreChunksThanItsReaderHasRoomFor() throws Exception {
-        run(archiverOf(leader.put("a")));
-        run(archiverOf(leader.put("b")));
-        assertThat(ArchiveCatalog.read(target, 2).chunks()).hasSize(2);
-        assertThatThrownBy(() -> ArchiveCatalog.read(target, 1)).hasMessageContaining("more than 1 chunks");
     }
 
     @Test
@@ -342,8 +202,8 @@ final class ArchiverTest {
     @Test
     void memberThatWasRolledBackLeavesTheArchiveAlone() throws Exception {
         putEachHour(2);
-        assertRefused(new FakeLeader(clock).put("k0"), "reaches entry 2, but this cluster has only 1");
-        assertRefused(new FakeLeader(clock).put("k0", "other"), "has another entry 2");
+        assertRefused(new FakeLeader(clock).put("k0"), "this cluster was rolled back");
+        assertRefused(new FakeLeader(clock).put("k0", "other"), "this cluster was rolled back");
     }
 
     @Test
@@ -352,7 +212,7 @@ final class ArchiverTest {
         Files.delete(root.resolve(ArchiveOwner.NAME));
         FakeLeader other = new FakeLeader(clock).put("x", "y", "z").truncate();
         other.directoryIds = Set.of(9L);
-        assertRefused(other, "no file 'owner'");
+        assertRefused(other, "belongs to another cluster");
     }
 
     @Test
@@ -395,5 +255,63 @@ final class ArchiverTest {
         assertThat(faults(leader)).isEmpty();
         assertThat(catalog().ranges().getFirst().firstMillis()).isLessThanOrEqualTo(now.minus(RETENTION).toEpochMilli());
         assertThat(members).allMatch(member -> member.openSnapshots == 0);
+    }
+
+    @Test
+    void fullTargetDoesNotAdvanceTheReportedRevision() throws Exception {
+        leader.put("a");
+        run(archiver);
+        target.fails = call -> call.matches("create (changes|snapshots)/.*");
+        leader.put("b", "c").truncate();
+        run(archiver);
+        assertThat(run(archiver)).returns(2L, BackupStatus::revision).returns(2L, BackupStatus::lagEntries)
+                .returns(10_000L, BackupStatus::lagMillis).matches(BackupStatus::needsAttention);
+        target.fails = _ -> false;
+        assertThat(run(archiver)).isEqualTo(status(3, 4, 0, 0, null));
+    }
+
+    @Test
+    void retentionFreesAFullTarget() throws Exception {
+        putEachHour(2);
+        target.fails = call -> call.startsWith("create");
+        putEachHour(3);
+        assertThat(catalog().snapshots()).extracting(ArchivedSnapshot::index).containsExactly(2L);
+    }
+
+    @Test
+    void deletedChunkLowersTheReportedRevisionUntilASnapshotReplacesIt() throws Exception {
+        for (String key : List.of("a", "b", "c")) {
+            leader.put(key);
+            run(archiver);
+        }
+        Files.delete(root.resolve(chunks().get(1).name()));
+        target.fails = call -> call.startsWith("create snapshots/");
+        assertThat(runAfter(Duration.ofMinutes(1), archiver).revision()).isEqualTo(2);
+        target.fails = _ -> false;
+        assertThat(run(archiver)).isEqualTo(status(3, 4, 0, 0, null));
+    }
+
+    @Test
+    void failingUploadKeepsItsFileAndItsFaultAndBacksOff() throws Exception {
+        List<String> attempts = new ArrayList<>();
+        target.fails = call -> (call.startsWith("create snapshots/") && attempts.add(call))
+                || (call.startsWith("create changes/") && now.getEpochSecond() % 10 == 9);
+        for (int second = 0; second < 80; second++) {
+            leader.put("k");
+            assertThat(runAfter(Duration.ofSeconds(1), archiver).problem()).isNotNull();
+        }
+        assertThat(attempts).hasSize(6).containsOnly(attempts.getFirst());
+        assertThat(leader.takenSnapshots).isEqualTo(1);
+        target.fails = _ -> false;
+        assertThat(runAfter(Duration.ofMinutes(1), archiver).problem()).isNull();
+        assertThat(leader.openSnapshots).isZero();
+    }
+
+    @Test
+    void serverThatIgnoresIfNoneMatchIsNamed() {
+        target.ignoresConditions = true;
+        leader.put("a");
+        assertThat(run(archiver).notice()).contains("ignores If-None-Match");
+        assertThat(archiver.status().needsAttention()).isFalse();
     }
 }

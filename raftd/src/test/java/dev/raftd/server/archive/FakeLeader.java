@@ -1,32 +1,45 @@
 package dev.raftd.server.archive;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import dev.raftd.api.Bytes;
 import dev.raftd.raft.MemoryStorage;
 import dev.raftd.raft.Storage;
+import dev.raftd.raftpb.Codec;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
+import dev.raftd.server.kv.Ancestry;
+import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.CommandCodec;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.Proposal;
 import dev.raftd.server.kv.ProposalOrigin;
+import dev.raftd.server.kv.TimelineCommand;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.restore.TestArchive;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A member in the heap that commits a put when the test says so. Entry N creates revision N + 1.
-final class FakeLeader implements ArchiveSource {
+/// A member in the heap that commits a put when the test says so. Without timelines, entry N creates revision N + 1.
+public final class FakeLeader implements ArchiveSource {
     long clusterId = TestArchive.CLUSTER;
     Set<Long> directoryIds = Set.of(1L);
     long leadingTerm = 2;
     boolean hasQuorum = true;
+    /// Whether all members support timelines.
+    boolean hasTimelines;
     int openSnapshots;
+    int takenSnapshots;
+    private long entryTerm = 2;
+    private final Map<Long, Long> hashes = new HashMap<>();
 
     private final MemoryStorage log = new MemoryStorage();
     final CommitHistory times = new CommitHistory(log::firstIndex);
@@ -38,23 +51,58 @@ final class FakeLeader implements ArchiveSource {
         this.clock = clock;
     }
 
+    /// A member that has applied these entries, and whose data directory has the id 1.
+    public static FakeLeader with(List<Entry> entries, InstantSource clock) {
+        FakeLeader member = new FakeLeader(clock);
+        entries.forEach(member::apply);
+        return member;
+    }
+
+    /// A copy of this member's volume. The log must not be truncated.
+    FakeLeader copy() {
+        FakeLeader copy = with(log.entries(1, log.lastIndex() + 1, Long.MAX_VALUE), clock);
+        copy.hasTimelines = hasTimelines;
+        copy.entryTerm = entryTerm;
+        return copy;
+    }
+
+    FakeLeader elect() {
+        leadingTerm = ++entryTerm;
+        apply(new Entry(entryTerm, log.lastIndex() + 1, EntryType.NORMAL, new byte[0]));
+        return this;
+    }
+
     FakeLeader put(String... keys) {
         for (String key : keys) {
-            long index = log.lastIndex() + 1;
-            Entry entry = new Entry(2, index, EntryType.NORMAL,
-                    CommandCodec.encode(new Proposal(new ProposalOrigin(1, 7, index), null, Write.put(Bytes.utf8(key), Bytes.utf8("v")))));
-            log.append(List.of(entry));
-            times.committed(index, new CommitTime(clock.millis(), clock.millis()));
-            store.apply(entry);
-            store.publish();
-            times.applied(applied());
+            run(Write.put(Bytes.utf8(key), Bytes.utf8("v")));
         }
         return this;
     }
 
+    void run(Command command) {
+        long index = log.lastIndex() + 1;
+        apply(new Entry(entryTerm, index, EntryType.NORMAL, CommandCodec.encode(new Proposal(new ProposalOrigin(1, 7, index), null, command))));
+    }
+
+    private void apply(Entry entry) {
+        log.append(List.of(entry));
+        times.committed(entry.index(), new CommitTime(clock.millis(), clock.millis()));
+        if (entry.type() == EntryType.NORMAL) {
+            store.apply(entry);
+        } else {
+            store.applyConfChange(entry, assertDoesNotThrow(() -> Codec.decodeConfChange(entry)));
+        }
+        store.compactAfterWrites();
+        store.publish();
+        hashes.put(entry.index(), store.hash());
+        times.applied(applied());
+    }
+
     /// Replaces the whole log with a snapshot.
     FakeLeader truncate() throws IOException {
+        snapshots.clear();
         takeSnapshot().close();
+        hashes.keySet().removeIf(index -> index < log.lastIndex());
         var _ = log.compact(log.lastIndex());
         return this;
     }
@@ -85,6 +133,26 @@ final class FakeLeader implements ArchiveSource {
     }
 
     @Override
+    public long hashAt(long index) {
+        return hashes.getOrDefault(index, 0L);
+    }
+
+    @Override
+    public Ancestry ancestry() {
+        return store.publish().ancestry();
+    }
+
+    @Override
+    public @Nullable String timelinesObstacle() {
+        return hasTimelines ? null : "member 2 supports only level 4";
+    }
+
+    @Override
+    public void commit(TimelineCommand.BeginTenure command) {
+        run(command);
+    }
+
+    @Override
     public Storage log() {
         return log;
     }
@@ -102,7 +170,8 @@ final class FakeLeader implements ArchiveSource {
 
     @Override
     public LocalSnapshot takeSnapshot() throws IOException {
-        byte[] file = TestArchive.snapshotFile(store, 2);
+        takenSnapshots++;
+        byte[] file = TestArchive.snapshotFile(store, entryTerm);
         snapshots.put(store.appliedIndex(), file);
         return new HeapSnapshot(file);
     }

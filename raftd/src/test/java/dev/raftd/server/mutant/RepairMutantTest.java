@@ -2,6 +2,7 @@ package dev.raftd.server.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.server.sim.BackupSimulation;
 import dev.raftd.server.sim.RepairSimulation;
 import dev.raftd.server.sim.SimulationResult;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/// Tests the simulation of self-repair: it must find each deliberate bug, by the invariant that the bug breaks.
+/// Tests the simulations of self-repair and of the backup: they must find each deliberate bug, by the invariant that the bug breaks.
 @Tag("full")
 @Tag("soak-mutants")
 class RepairMutantTest {
@@ -35,6 +36,17 @@ class RepairMutantTest {
             "repairsInALoop", new Expected("LIMIT", 7),
             "deletesDamagedData", new Expected("SET_ASIDE", 2));
 
+    private static final Map<String, Expected> EXPECTED_OF_BACKUP = Map.of(
+            "followsAnAncestorBeyondTheBranch", new Expected("EXACT_RESTORE", 1),
+            "mergesWithTheFirstTime", new Expected("EXACT_RESTORE", 1),
+            "reportsWhatWasWritten", new Expected("TRUE_STATUS", 1),
+            "forgetsTheLagOfTheFormerLeader", new Expected("TRUE_STATUS", 1),
+            "expiresBeyondTheBranch", new Expected("KEPT", 1),
+            "foundsBesideAnUnreadableArchive", new Expected("NO_FOUNDING", 1),
+            "forgetsTheAlarmAtAnElection", new Expected("ALARM", 1),
+            "refusesItsArchiveAfterARestore", new Expected("BACKUP_RESUMES", 1),
+            "trustsTheClusterId", new Expected("OWN_HISTORY", 1));
+
     /// Returns the violated invariant of a seed, or an empty string. Its interface uses only JDK types, which all class loaders share.
     public static final class RepairSeedRunner implements LongFunction<String> {
         @Override
@@ -44,22 +56,39 @@ class RepairMutantTest {
         }
     }
 
-    @TestFactory
-    Stream<DynamicTest> everyMutantIsFound() throws IOException {
-        return Mutant.parse(Files.readAllLines(TOP.resolve("raftd/src/test/resources/sim/repair-mutants.txt"))).stream()
-                .map(mutant -> DynamicTest.dynamicTest(mutant.name(), () -> find(mutant)));
+    public static final class BackupSeedRunner implements LongFunction<String> {
+        @Override
+        public String apply(long seed) {
+            SimulationResult.Violation violation = BackupSimulation.run(seed).violation();
+            return violation == null ? "" : violation.invariant();
+        }
     }
 
-    private static void find(Mutant mutant) throws IOException, ReflectiveOperationException {
+    @TestFactory
+    Stream<DynamicTest> everyMutantIsFound() throws IOException {
+        return tests("repair-mutants.txt", new RepairSeedRunner(), EXPECTED);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> everyMutantOfTheBackupIsFound() throws IOException {
+        return tests("backup-mutants.txt", new BackupSeedRunner(), EXPECTED_OF_BACKUP);
+    }
+
+    private static Stream<DynamicTest> tests(String file, LongFunction<String> runner, Map<String, Expected> expected) throws IOException {
+        return Mutant.parse(Files.readAllLines(TOP.resolve("raftd/src/test/resources/sim/" + file))).stream()
+                .map(mutant -> DynamicTest.dynamicTest(mutant.name(), () -> find(mutant, runner, expected.get(mutant.name()))));
+    }
+
+    private static void find(Mutant mutant, LongFunction<String> runner, Expected expected)
+            throws IOException, ReflectiveOperationException {
         @SuppressWarnings("unchecked")
         LongFunction<String> simulation = (LongFunction<String>) new MutantClasses(MutantClasses.compile(mutant.sources(TOP)))
-                .loadClass(RepairSeedRunner.class.getName()).getConstructor().newInstance();
-        Expected expected = EXPECTED.get(mutant.name());
+                .loadClass(runner.getClass().getName()).getConstructor().newInstance();
         long seed = LongStream.range(expected.seed, expected.seed + SEEDS_MAX).filter(s -> simulation.apply(s).equals(expected.invariant))
                 .findFirst().orElseThrow(() -> new AssertionError("no seed finds " + mutant.name() + ": " + mutant.why()));
         if (seed != expected.seed) {
             System.out.println(mutant.name() + " is found sooner with the seed " + seed);
         }
-        assertThat(RepairSimulation.run(seed).violation()).as("seed %d without the bug", seed).isNull();
+        assertThat(runner.apply(seed)).as("seed %d without the bug", seed).isEmpty();
     }
 }

@@ -57,7 +57,7 @@ final class ArchiveReaderTest {
 
     private MemberArchive member(TestArchive cluster, long indexBytesMax) {
         return new MemberArchive(archive.target,
-                new MemberArchive.ReadingMember(TestArchive.CLUSTER, cluster.hashes, RealDisk.open(dir), indexBytesMax), Duration.ZERO);
+                new MemberArchive.ReadingMember(cluster.member(), RealDisk.open(dir), indexBytesMax), Duration.ZERO);
     }
 
     private int run(String line) {
@@ -87,7 +87,7 @@ final class ArchiveReaderTest {
     @Test
     void timeInsideAClockJumpIsRefused() throws Exception {
         writeNineRevisions();
-        long millis = reader().catalog().ranges().getLast().completeMillis();
+        long millis = reader().lastRange().completeMillis();
         archive.target.create("clock/%016d-%016d".formatted(millis, millis + 60_000), new byte[0]);
         assertThatThrownBy(() -> reader().locate(millis)).hasMessageContaining("has no reliable times from");
         assertThat(reader().locate(millis - 1).index()).isPositive();
@@ -148,7 +148,7 @@ final class ArchiveReaderTest {
                     assertThat(TestArchive.content(replay.store())).as(target.toString()).isEqualTo(byIndex.get(position.index()));
                 }
             }
-            assertThat(reader.revisionAt(reader.locate(1_000 * position.index()))).isEqualTo(position.revision());
+            assertThat(reader.locate(1_000 * position.index()).findRevision()).isEqualTo(position.revision());
             assertThat(ArchiveVerifier.verify(reader, position).faults()).isEmpty();
         }
         assertThat(dir.resolve("scratch")).isEmptyDirectory();
@@ -296,7 +296,7 @@ final class ArchiveReaderTest {
         writeNineRevisions();
         TestArchive refounded = new TestArchive(dir.resolve("other")).put("c", "1").put("d", "2");
         assertThatThrownBy(() -> member(refounded, Long.MAX_VALUE).keys(Bytes.EMPTY, 2, refounded.position(), _ -> {}, _ -> {}))
-                .hasMessageContaining("belongs to an earlier cluster");
+                .hasMessageContaining("only in another history");
     }
 
     @Test

@@ -14,6 +14,7 @@ import dev.raftd.server.archive.ArchivedSnapshot;
 import dev.raftd.server.archive.ChunkFormat;
 import dev.raftd.server.archive.CommitTime;
 import dev.raftd.server.archive.DirectoryTarget;
+import dev.raftd.server.archive.FakeLeader;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.CommandCodec;
 import dev.raftd.server.kv.KvStore;
@@ -23,7 +24,6 @@ import dev.raftd.server.kv.SnapshotEncoder;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.sim.SimDisk;
-import dev.raftd.server.statecheck.HashRing;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.LogConfig;
@@ -32,6 +32,7 @@ import dev.raftd.server.storage.SnapshotWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -41,7 +42,6 @@ public final class TestArchive {
 
     final DirectoryTarget target;
     final KvStore store = new KvStore();
-    final HashRing hashes = new HashRing(0, 0);
     private final Path root;
     private final List<ArchivedEntry> entries = new ArrayList<>();
     private final List<ClusterPosition> positions = new ArrayList<>();
@@ -51,6 +51,7 @@ public final class TestArchive {
         this.root = root;
         target = new DirectoryTarget(root);
         new ArchiveOwner(CLUSTER, 7).create(target);
+        target.create("members/0000000000000007-0000000000000001", new byte[0]);
         ConfChange change = new ConfChange(0, ConfChangeType.ADD_NODE, 1, Bytes.utf8("http://peer1").array());
         Entry first = new Entry(1, 1, EntryType.CONF_CHANGE, Codec.encode(change));
         store.applyConfChange(first, change);
@@ -60,7 +61,6 @@ public final class TestArchive {
     private void applied(Entry entry) {
         entries.add(new ArchivedEntry(entry, new CommitTime(1_000 * entry.index(), 1_000 * entry.index())));
         positions.add(new ClusterPosition(entry.index(), store.publish().revision(), store.hash(), 0));
-        hashes.add(store.hash());
     }
 
     TestArchive run(Command command) {
@@ -89,6 +89,10 @@ public final class TestArchive {
     TestArchive committedBetween(long earliestMillis, long latestMillis) {
         entries.add(new ArchivedEntry(entries.removeLast().entry(), new CommitTime(earliestMillis, latestMillis)));
         return this;
+    }
+
+    FakeLeader member() {
+        return FakeLeader.with(entries.stream().map(ArchivedEntry::entry).toList(), InstantSource.system());
     }
 
     ClusterPosition position() {

@@ -51,12 +51,19 @@ function draw({member: self, healthy, headline, causes, members}) {
     // The diagnosis blames a member only after it has missed some heartbeats.
     const justLost = healthy && members.find(m => !m.answered);
     drawLine(justLost ? 'warning' : healthy ? 'good' : isBad ? 'bad' : 'warning', capitalized(justLost ? `${justLost.label} does not answer` : headline),
-        `${leadership} · ${answered.length} of ${members.length} members connected`, healthy ? '' : causes[0].next);
+        `${leadership} · ${answered.length} of ${members.length} members connected${backupText(leader?.status.backup)}`, healthy ? '' : causes[0].next);
     const problems = healthy ? [] : causes.filter(cause => cause.code !== 'in_flight');
     drawCauses(problems);
     const tiles = byId('tiles');
     reconcile(tiles, members.map(m => m.label), () => el('li', {}, el('h3'), el('p', {class: 'role'}), el('dl'), el('p', {class: 'cause'})));
     members.forEach((member, i) => drawTile(tiles.children[i], member, member.id === self, leader, problems.find(c => c.member === member.id)));
+}
+
+function backupText(backup) {
+    if (!backup?.writing || backup.checking) {
+        return '';
+    }
+    return backup.index > 0 ? ` · restorable up to revision ${backup.revision}` : ' · no restorable backup';
 }
 
 function drawCauses(causes) {

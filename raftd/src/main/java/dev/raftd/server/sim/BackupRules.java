@@ -1,0 +1,217 @@
+package dev.raftd.server.sim;
+
+import static dev.raftd.server.sim.RepairWorld.check;
+
+import dev.raftd.api.ArchiveReport;
+import dev.raftd.api.ArchiveReport.ArchiveProblem;
+import dev.raftd.api.ArchiveReport.ListedRange;
+import dev.raftd.api.ArchiveReport.ListedTimeline;
+import dev.raftd.api.BackupStatus;
+import dev.raftd.api.Bytes;
+import dev.raftd.api.KeyValue;
+import dev.raftd.server.archive.ArchiveCatalog;
+import dev.raftd.server.archive.ArchiveSource.AppliedState;
+import dev.raftd.server.archive.ArchivedTimeline;
+import dev.raftd.server.archive.RestorableRange;
+import dev.raftd.server.archive.TimelineTree;
+import dev.raftd.server.kv.Ancestry.StorePoint;
+import dev.raftd.server.kv.Ancestry.Tenure;
+import dev.raftd.server.kv.KvStore;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
+import dev.raftd.server.replica.ArchivedReplica;
+import dev.raftd.server.restore.ArchiveReader;
+import dev.raftd.server.restore.ArchiveReplay;
+import dev.raftd.server.restore.ArchiveVerifier;
+import dev.raftd.server.restore.ClusterPosition;
+import dev.raftd.server.restore.MemberArchive;
+import dev.raftd.server.restore.RestoreTarget;
+import dev.raftd.server.restore.ScratchSpace;
+import dev.raftd.server.storage.Identity;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the invariants of the archive through its readers. Each write adds a key of its own and none is deleted, so a store is the past of
+/// another exactly if that has all its keys.
+final class BackupRules {
+    static final ScratchSpace SCRATCH = ScratchSpace.unlimited(SimDisk::new);
+
+    /// A moment that the archive has listed.
+    ///
+    /// @param millis when the store was first in this state
+    private record Moment(String timeline, long index, long millis, Set<Bytes> keys) {}
+
+    private final RepairWorld world;
+    private final SimBackup backup;
+    /// Has no faults, and takes no time.
+    private final SimTarget files;
+    private final Set<Moment> listed = new LinkedHashSet<>();
+    private final Map<String, Long> startMillis = new TreeMap<>();
+
+    BackupRules(RepairWorld world, SimBackup backup) {
+        this.world = world;
+        this.backup = backup;
+        files = new SimTarget(world, backup.files, () -> SimTarget.TargetFault.NONE, _ -> {});
+    }
+
+    static Set<Bytes> keys(StoreView view, long lastRevision) {
+        try (view) {
+            return view.range(Bytes.EMPTY, null, Integer.MAX_VALUE).stream().filter(kv -> kv.modRevision() <= lastRevision)
+                    .map(KeyValue::key).collect(Collectors.toSet());
+        }
+    }
+
+    /// Restores moments of all timelines, and checks that none has vanished that must stay.
+    void checkArchive() {
+        try {
+            ArchiveReport report = ArchiveVerifier.verify(open(null), null);
+            for (ArchiveProblem fault : report.faults()) {
+                check(fault.detail().contains("for too long") || fault.code().equals("no_snapshot") || "owner".equals(fault.file()),
+                        fault.code().equals("gap") ? "KEPT" : "EXACT_RESTORE", fault.detail());
+                world.coverage.hit("listed: " + fault.code());
+            }
+            List<Moment> ends = new ArrayList<>();
+            for (ListedTimeline timeline : report.timelines()) {
+                world.coverage.hit("timeline: " + timeline.cause());
+                if (!timeline.ranges().isEmpty()) {
+                    ends.add(checkMoments(timeline, report));
+                }
+            }
+            listed.forEach(moment -> checkKept(moment, report, ends));
+        } catch (RecoveryException e) {
+            throw new RepairWorld.BrokenInvariant("EXACT_RESTORE", String.valueOf(e.getMessage()));
+        }
+    }
+
+    private ArchiveReader open(@Nullable String timeline) throws RecoveryException {
+        return ArchiveReader.open(files, timeline, SCRATCH, _ -> {});
+    }
+
+    /// Asks a timeline for the moments of every timeline. It must have its own, and must never answer with another history.
+    private Moment checkMoments(ListedTimeline timeline, ArchiveReport report) throws RecoveryException {
+        ArchiveReader reader = open(timeline.id());
+        Moment end = restore(reader, timeline, new RestoreTarget.AtRevision(timeline.ranges().getLast().to().revision()));
+        listed.add(end);
+        for (ListedTimeline other : report.timelines()) {
+            for (RestoreTarget target : other.ranges().stream().flatMap(this::someMoments).toList()) {
+                try {
+                    Moment found = restore(reader, timeline, target);
+                    check(end.keys.containsAll(found.keys) || (other.equals(timeline) && found.keys.containsAll(end.keys)), "EXACT_RESTORE",
+                            "timeline " + timeline.id() + " has another history at " + target);
+                } catch (RecoveryException e) {
+                    if (other.equals(timeline) || !isOutside(e)) {
+                        throw e;
+                    }
+                }
+            }
+        }
+        return end;
+    }
+
+    private static boolean isOutside(RecoveryException e) {
+        return e.code() == RecoveryFault.NOT_IN_ARCHIVE || e.code() == RecoveryFault.GAP;
+    }
+
+    private Stream<RestoreTarget> someMoments(ListedRange range) {
+        long from = Instant.parse(range.from().time()).toEpochMilli();
+        long to = Instant.parse(range.to().time()).toEpochMilli();
+        return Stream.of(new RestoreTarget.AtRevision(world.random.between(range.from().revision(), range.to().revision())),
+                new RestoreTarget.AtTime(world.random.between(from, to)));
+    }
+
+    private Moment restore(ArchiveReader reader, ListedTimeline timeline, RestoreTarget target) throws RecoveryException {
+        try (ArchiveReplay replay = reader.replayTo(target)) {
+            KvStore store = replay.store();
+            long millis = backup.firstMillis(store.hash());
+            boolean isRight = switch (target) {
+                case RestoreTarget.AtRevision(long revision) -> store.revision() == revision;
+                case RestoreTarget.AtTime(long requested) -> millis <= requested;
+                case RestoreTarget.AtEnd() -> true;
+            };
+            check(isRight && millis != Long.MAX_VALUE, "EXACT_RESTORE", "no member had the store of " + target + " in " + timeline.id());
+            return new Moment(timeline.id(), store.appliedIndex(), millis, keys(store.view(), Long.MAX_VALUE));
+        }
+    }
+
+    private void checkKept(Moment moment, ArchiveReport report, List<Moment> ends) {
+        boolean isListed = report.timelines().stream().filter(each -> each.id().equals(moment.timeline))
+                .flatMap(each -> each.ranges().stream())
+                .anyMatch(range -> range.from().index() <= moment.index && moment.index <= range.to().index());
+        check(isListed || moment.millis <= nowMillis() - backup.retention.toMillis(), "KEPT",
+                "entry " + moment.index + " of " + moment.timeline + " was deleted within the retention period");
+        check(ends.stream().anyMatch(end -> end.keys.containsAll(moment.keys)), "KEPT",
+                "the only copy of the writes up to entry " + moment.index + " of " + moment.timeline + " was deleted");
+    }
+
+    /// Whether the archive has listed writes of a timeline that a store lacks.
+    boolean hasOtherWrites(long timeline, Set<Bytes> keys) {
+        return listed.stream().anyMatch(moment -> moment.timeline.equals(Identity.hex(timeline)) && !keys.containsAll(moment.keys));
+    }
+
+    /// Compares what a leader reports with what can be restored.
+    void checkStatus(SimBackup.MemberBackup leader) {
+        BackupStatus status = leader.archiver().status();
+        check(!String.valueOf(status.problem()).contains("Exception"), "NO_BUG", status.toString());
+        List<Tenure> tenures = leader.source().ancestry().tenures();
+        if (status.timeline() == null && tenures.isEmpty()) {
+            return;
+        }
+        String timeline = status.timeline() != null ? status.timeline() : Identity.hex(tenures.getLast().timeline());
+        StorePoint end = endOf(timeline);
+        check(status.index() <= end.index() && status.revision() <= end.revision(), "TRUE_STATUS", status + ", but the end is " + end);
+        check(status.index() > 0 || status.checking() || status.needsAttention(), "TRUE_STATUS", "there is no warning in " + status);
+        long hash = leader.source().hashAt(end.index() + 1);
+        // the log has no times, so entries from before a timeline count from its start
+        long ageMillis = nowMillis() - Math.max(backup.firstMillis(hash), startMillis.computeIfAbsent(timeline, _ -> nowMillis()));
+        check(end.index() == 0 || status.lagMillis() >= ageMillis, "TRUE_STATUS", "the entry after " + end + " is " + ageMillis + " ms old, but " + status);
+    }
+
+    private StorePoint endOf(String timeline) {
+        try {
+            ArchivedTimeline found = TimelineTree.read(files).timelines().stream().filter(each -> each.label().equals(timeline)).findFirst()
+                    .orElseThrow();
+            List<RestorableRange> ranges = ArchiveCatalog.read(found.filesIn(files)).ranges();
+            return ranges.isEmpty() ? StorePoint.ORIGIN : new StorePoint(ranges.getLast().lastIndex(), ranges.getLast().lastRevision());
+        } catch (IOException e) {
+            throw new RepairWorld.BrokenInvariant("TRUE_STATUS", String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// Reads an earlier revision as `raftctl revert` does. That may fail, but must never return the keys of another history.
+    void checkRevert(RepairMember member) {
+        ArchivedReplica source = member.backup().source();
+        MemberArchive archive = new MemberArchive(backup.target, new MemberArchive.ReadingMember(source, new SimDisk(), Long.MAX_VALUE),
+                Duration.ZERO);
+        AppliedState now = source.applied();
+        long revision = Math.max(1, now.revision() - world.random.scaled(1, 200));
+        Set<Bytes> expected = keys(member.turns.openStore(), revision);
+        backup.fibers.start(member.machine, () -> {
+            Set<Bytes> read = new TreeSet<>();
+            try {
+                archive.keys(Bytes.EMPTY, revision, new ClusterPosition(now.index(), now.revision(), now.hash(), 0), _ -> {},
+                        kv -> read.add(kv.key()));
+            } catch (RecoveryException | InterruptedException e) {
+                world.coverage.hit("revert refused");
+                return;
+            }
+            world.coverage.hit("revert served");
+            world.events.after(0, () -> check(read.equals(expected), "OWN_HISTORY", "a member read foreign keys at revision " + revision));
+        });
+    }
+
+    private long nowMillis() {
+        return world.wallClock().toEpochMilli();
+    }
+}

@@ -1,0 +1,303 @@
+package dev.raftd.server.sim;
+
+import static dev.raftd.server.sim.RepairWorld.SECOND;
+import static dev.raftd.server.sim.RepairWorld.check;
+
+import dev.raftd.api.ArchiveReport;
+import dev.raftd.api.ArchiveReport.ArchiveProblem;
+import dev.raftd.api.BackupStatus;
+import dev.raftd.api.Bytes;
+import dev.raftd.server.archive.ArchiveOwner;
+import dev.raftd.server.kv.Ancestry;
+import dev.raftd.server.kv.Ancestry.Tenure;
+import dev.raftd.server.kv.FormatLevel;
+import dev.raftd.server.kv.KeyWrite;
+import dev.raftd.server.recovery.Founders;
+import dev.raftd.server.recovery.Founders.Founder;
+import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.recovery.SingleMemberCluster;
+import dev.raftd.server.recovery.TargetDirectory;
+import dev.raftd.server.repair.SelfRepair;
+import dev.raftd.server.restore.ArchiveReader;
+import dev.raftd.server.restore.ArchiveRestore;
+import dev.raftd.server.restore.RestoreTarget;
+import dev.raftd.server.storage.DataDir;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/// Simulates a cluster with `--backup-to` and `--self-repair` through disasters, on a target that fails in all its ways.
+///
+/// | invariant | meaning |
+/// |---|---|
+/// | `EXACT_RESTORE` | every listed moment restores to the store that its timeline had then |
+/// | `TRUE_STATUS` | the reported revision is restorable, and the reported lag is not less than the real one |
+/// | `KEPT` | only the cluster's own past is deleted, and only after the retention period |
+/// | `NO_FOUNDING` | no member founds a cluster beside an archive, unless an operator asks for it |
+/// | `ALARM` | a rollback, and nothing else, raises the alarm, which survives restarts and elections |
+/// | `BACKUP_RESUMES` | once the faults end, the backup works again without a command |
+/// | `OWN_HISTORY` | a cluster neither changes nor reverts to another cluster's history |
+public final class BackupSimulation {
+    private static final int EPISODES = 3;
+    private static final long RECOVERY_NANOS = 150 * SECOND;
+
+    /// The volumes of all machines at one moment.
+    private record VolumeCopies(long clusterId, List<SimDisk> disks, Ancestry ancestry) {}
+
+    private final RepairWorld world;
+    private final SimBackup backup;
+    private final BackupRules rules;
+    private final SeededRandom random;
+    private final List<VolumeCopies> copies = new ArrayList<>();
+    /// The keys up to the newest revision that a leader has reported as restorable.
+    private Set<Bytes> promised = Set.of();
+    private boolean mayHaveAlarm;
+    private long writes;
+
+    private BackupSimulation(RepairWorld world) {
+        this.world = world;
+        backup = new SimBackup(world);
+        world.backup = backup;
+        rules = new BackupRules(world, backup);
+        random = world.random.fork("episodes");
+    }
+
+    public static SimulationResult run(long seed) {
+        SimulationLogging.disable();
+        RepairWorld world = new RepairWorld(seed, List.of(3), 2 << 10);
+        BackupSimulation simulation = new BackupSimulation(world);
+        try (SimFibers _ = simulation.backup.fibers) {
+            return world.run(simulation::play);
+        }
+    }
+
+    private void play() {
+        // like a cluster with members of release 0.3.0, until its first disaster is over
+        world.levelMax = random.percent(25) ? FormatLevel.LIMITS : FormatLevel.NEWEST;
+        write();
+        awaitBackup();
+        copyVolumes();
+        for (int i = 0; i < EPISODES; i++) {
+            disturb();
+            switch (random.below(6)) {
+                case 0 -> loseOneVolume();
+                case 1 -> loseTwoVolumes();
+                case 2 -> restore();
+                default -> rollBack();
+            }
+            pass(random.between(0, 20 * SECOND));
+            rules.checkArchive();
+        }
+        foundAgain();
+    }
+
+    private void loseOneVolume() {
+        recover();
+        random.pick(world.machines).replaceVolume(new SimDisk());
+        disturb();
+        recover();
+    }
+
+    /// The survivor may be behind the archive, and the operator continues with it anyway.
+    private void loseTwoVolumes() {
+        recover();
+        RepairMachine survivor = random.pick(world.machines);
+        survivor.stop();
+        pass(random.between(0, 5 * SECOND));
+        long clusterId = random.nextLong();
+        endHistory(clusterId);
+        world.machines.stream().filter(machine -> !machine.equals(survivor)).forEach(machine -> machine.replaceVolume(new SimDisk()));
+        try {
+            SingleMemberCluster.make(survivor.disk(), clusterId, "");
+        } catch (RecoveryException e) {
+            throw new AssertionError(e);
+        }
+        disturb();
+        recover();
+    }
+
+    private void loseAllVolumes() {
+        endHistory(0);
+        world.machines.forEach(machine -> machine.replaceVolume(new SimDisk()));
+        if (random.percent(25)) {
+            backup.files.computeIfPresent(ArchiveOwner.NAME, (_, text) -> random.percent(50) ? null : Arrays.copyOf(text, random.below(40)));
+        }
+        disturb();
+    }
+
+    private void restore() {
+        Set<Bytes> expected = promised;
+        loseAllVolumes();
+        world.machines.forEach(machine -> machine.replaceVolume(new SimDisk()));
+        backup.fault = SimTarget.TargetFault.NONE;
+        world.levelMax = FormatLevel.NEWEST;
+        SimTarget target = new SimTarget(world, backup.files, () -> backup.fault, this::pass);
+        List<Founder> founders = world.founders().entrySet().stream().map(e -> new Founder(e.getKey(), "", e.getValue())).toList();
+        try {
+            ArchiveReport report = ArchiveReader.open(target, BackupRules.SCRATCH, _ -> {}).list();
+            RestoreTarget moment = report.faults().isEmpty()
+                    ? new RestoreTarget.AtEnd()
+                    : new RestoreTarget.AtRevision(report.ranges().getLast().to().revision());
+            for (int i = 0; i < founders.size(); i++) {
+                RepairMachine machine = world.machines.get(i);
+                ArchiveRestore.run(ArchiveReader.open(target, BackupRules.SCRATCH, _ -> {}), moment, new TargetDirectory("", machine::disk,
+                        new Founders(founders.get(i), founders, hash -> hash), TargetDirectory.RevisionBump.DEFAULT, ""), true, _ -> {});
+                if (i == 0) {
+                    world.beginHistory(Objects.requireNonNull(DataDir.identityOf(machine.disk())).clusterId());
+                }
+                // the first members may write their timeline before the last one is restored
+                machine.start();
+                pass(random.between(0, 5 * SECOND));
+            }
+            // as the fault's message advises
+            report.faults().stream().map(ArchiveProblem::file).filter(ArchiveOwner.NAME::equals).forEach(backup.files::remove);
+        } catch (RecoveryException e) {
+            throw new RepairWorld.BrokenInvariant("EXACT_RESTORE", String.valueOf(e.getMessage()));
+        }
+        disturb();
+        recover();
+        check(promised.containsAll(expected), "TRUE_STATUS", "the restored cluster lacks writes that were reported as restorable");
+    }
+
+    /// The copies may also be from a history that an earlier disaster has ended.
+    private void rollBack() {
+        VolumeCopies copy = random.pick(copies);
+        endHistory(copy.clusterId);
+        mayHaveAlarm = true;
+        for (int i = 0; i < copy.disks.size(); i++) {
+            world.machines.get(i).replaceVolume(copy.disks.get(i).copy());
+        }
+        disturb();
+        recover();
+        world.machines.forEach(RepairMachine::restart);
+        recover();
+        Tenure last = copy.ancestry.tenures().isEmpty() ? null : copy.ancestry.tenures().getLast();
+        if (last != null && !last.isInherited() && rules.hasOtherWrites(last.timeline(), promised)) {
+            check(world.running().stream().noneMatch(member -> member.backup().archiver().status().lost().isEmpty()), "ALARM",
+                    "the cluster has lost archived writes, but has no alarm");
+            world.coverage.hit("alarm after a rollback");
+        }
+    }
+
+    private void foundAgain() {
+        loseAllVolumes();
+        endFaults();
+        pass(SECOND);
+        List<String> names = List.copyOf(backup.files.keySet());
+        world.beginHistory(world.machines.size());
+        world.machines.forEach(machine -> machine.disk().replace(SelfRepair.OVERRIDE_FILE, new byte[0]));
+        await("RECOVERY", world::isWhole);
+        for (int i = 0; i < 5; i++) {
+            pass(2 * SECOND);
+            world.running().forEach(rules::checkRevert);
+        }
+        check(names.equals(List.copyOf(backup.files.keySet())), "OWN_HISTORY", "a cluster that was founded again has changed the archive");
+        check(leaders().allMatch(leader -> leader.backup().archiver().status().needsAttention()), "TRUE_STATUS",
+                "a cluster without a backup reports no fault");
+    }
+
+    /// Cuts the power of all machines.
+    ///
+    /// @param nextClusterId 0 if no cluster may start
+    private void endHistory(long nextClusterId) {
+        world.machines.forEach(RepairMachine::stop);
+        pass(SimTarget.LATE_NANOS_MAX);
+        rules.checkArchive();
+        world.beginHistory(nextClusterId);
+        promised = Set.of();
+    }
+
+    private void copyVolumes() {
+        if (world.isWhole()) {
+            RepairMember member = random.pick(world.running());
+            copies.add(new VolumeCopies(member.backup().source().clusterId(), world.machines.stream().map(m -> m.disk().copy()).toList(),
+                    member.backup().source().ancestry()));
+        }
+    }
+
+    private void disturb() {
+        for (int i = 1 + random.below(3); i > 0; i--) {
+            backup.fault = random.pick(List.of(SimTarget.TargetFault.values()));
+            for (int j = 1 + random.below(5); j > 0; j--) {
+                world.machines.forEach(RepairMachine::start);
+                RepairMachine machine = leaders().findFirst().map(leader -> leader.machine).orElse(random.pick(world.machines));
+                switch (random.below(8)) {
+                    case 0 -> machine.restart();
+                    case 1 -> world.machines.forEach(RepairMachine::restart);
+                    case 2 -> world.separated.add(machine.plan.peerUrl());
+                    case 3, 4 -> copyVolumes();
+                    default -> world.running().forEach(rules::checkRevert);
+                }
+                pass(random.between(0, 6 * SECOND));
+                world.separated.clear();
+            }
+        }
+    }
+
+    private void endFaults() {
+        backup.fault = SimTarget.TargetFault.NONE;
+        world.machines.forEach(RepairMachine::start);
+    }
+
+    private void recover() {
+        if (world.levelMax < FormatLevel.NEWEST) {
+            world.levelMax = FormatLevel.NEWEST;
+            world.machines.forEach(RepairMachine::restart);
+        }
+        awaitBackup();
+    }
+
+    private void awaitBackup() {
+        endFaults();
+        await("RECOVERY", world::isWhole);
+        long revision = world.running().stream().mapToLong(member -> member.turns.store().revision()).max().orElseThrow();
+        await("BACKUP_RESUMES", () -> world.isWhole() && leaders().map(leader -> leader.backup().archiver().status())
+                .anyMatch(status -> status.revision() > revision && !status.checking() && !status.needsAttention()));
+        pass(2 * SECOND);
+    }
+
+    private Stream<RepairMember> leaders() {
+        return world.running().stream().filter(member -> member.backup().source().leadingTerm() != 0);
+    }
+
+    private void write() {
+        List<RepairMember> running = world.running();
+        if (!running.isEmpty()) {
+            RepairMember member = random.pick(running);
+            Bytes key = Bytes.utf8("key-" + writes++);
+            member.replica.requests().write(KeyWrite.put(key, key, KeyWrite.UNCONDITIONAL), null, _ -> {});
+            member.machine.run(member::work);
+        }
+        world.events.after(random.between(1, random.percent(2) ? 10 * SECOND : SECOND / 2), this::write);
+    }
+
+    private void pass(long nanos) {
+        long endNanos = world.events.nowNanos() + nanos;
+        while (world.events.nowNanos() < endNanos) {
+            world.events.run(Math.min(endNanos, world.events.nowNanos() + random.between(1, SECOND)), () -> true);
+            leaders().forEach(this::checkLeader);
+        }
+    }
+
+    private void checkLeader(RepairMember leader) {
+        rules.checkStatus(leader.backup());
+        BackupStatus status = leader.backup().archiver().status();
+        check(mayHaveAlarm || status.lost().isEmpty(), "ALARM", "nothing was rolled back, but the leader reports " + status);
+        Set<Bytes> keys = BackupRules.keys(leader.turns.openStore(), status.revision());
+        promised = keys.size() > promised.size() ? keys : promised;
+    }
+
+    private void await(String invariant, BooleanSupplier condition) {
+        long endNanos = world.events.nowNanos() + RECOVERY_NANOS;
+        while (!condition.getAsBoolean()) {
+            check(world.events.nowNanos() < endNanos, invariant, "the faults have ended, but the leader reports "
+                    + leaders().map(leader -> leader.backup().archiver().status()).toList() + ", and the members wait for "
+                    + world.machines.stream().map(RepairMachine::waiting).toList());
+            pass(SECOND / 2);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package dev.raftd.server.sim;
+
+import dev.raftd.server.archive.ArchiveSettings;
+import dev.raftd.server.archive.ArchiveSource;
+import dev.raftd.server.archive.Archiver;
+import dev.raftd.server.incarnation.KnownPeers;
+import dev.raftd.server.replica.ArchivedReplica;
+import dev.raftd.server.storage.Recovery;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/// The archive of a [BackupSimulation], and the threads with which each member writes it.
+final class SimBackup {
+    private static final long POLL_NANOS = 200 * RunParameters.MILLIS;
+    private static final long ANSWER_NANOS = 20 * RunParameters.MILLIS;
+
+    /// The backup of a running member.
+    record MemberBackup(ArchivedReplica source, Archiver archiver) {}
+
+    final NavigableMap<String, byte[]> files = new TreeMap<>();
+    final SimFibers fibers = new SimFibers();
+    final Duration retention;
+    /// The target as the members see it.
+    final SimTarget target;
+    SimTarget.TargetFault fault = SimTarget.TargetFault.NONE;
+    private final RepairWorld world;
+    /// When any member first had a store, by its hash.
+    private final Map<Long, Long> firstMillis = new TreeMap<>();
+
+    SimBackup(RepairWorld world) {
+        this.world = world;
+        retention = Duration.ofSeconds(world.random.pick(List.of(8, 20, 60)));
+        target = new SimTarget(world, files, () -> fault, fibers::sleep);
+    }
+
+    MemberBackup start(RepairMember member, long clusterId, Recovery.Recovered stored, KnownPeers peers) {
+        ArchivedReplica source = new ArchivedReplica(clusterId, member.replica, stored, peers, answer -> {
+            member.machine.after(0, member::work);
+            while (!answer.isDone()) {
+                fibers.sleep(ANSWER_NANOS);
+            }
+        });
+        Archiver archiver = source.archiver(new ArchiveSettings(target, retention),
+                new Archiver.Environment(world::wallClock, () -> world.events.nowNanos() / RunParameters.MILLIS, world.random::nextLong));
+        fibers.start(member.machine, () -> {
+            while (true) {
+                fibers.sleep(archiver.writeChanges(false) ? RepairWorld.SECOND : POLL_NANOS);
+            }
+        });
+        fibers.start(member.machine, () -> {
+            while (true) {
+                archiver.keepUp();
+                fibers.sleep(source.leadingTerm() == 0 ? RepairWorld.SECOND : POLL_NANOS);
+            }
+        });
+        return new MemberBackup(source, archiver);
+    }
+
+    /// Records the stores that a member has gone through.
+    void observe(ArchiveSource member) {
+        long index = member.applied().index();
+        while (member.hashAt(index) != 0 && firstMillis.putIfAbsent(member.hashAt(index), world.wallClock().toEpochMilli()) == null) {
+            index--;
+        }
+    }
+
+    /// Returns the maximum if no member has ever had a store with this hash.
+    long firstMillis(long hash) {
+        return firstMillis.getOrDefault(hash, Long.MAX_VALUE);
+    }
+}

@@ -1,0 +1,209 @@
+package dev.raftd.server.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.raftd.api.ArchiveReport.ListedTimeline;
+import dev.raftd.api.BackupStatus;
+import dev.raftd.api.BackupStatus.LostRevisions;
+import dev.raftd.api.Bytes;
+import dev.raftd.server.archive.ArchiveSource.AppliedState;
+import dev.raftd.server.kv.Ancestry.StorePoint;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.kv.TimelineCommand;
+import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.recovery.TargetDirectory;
+import dev.raftd.server.restore.ArchiveReplay;
+import dev.raftd.server.restore.ArchiveRestore;
+import dev.raftd.server.restore.ClusterPosition;
+import dev.raftd.server.restore.MemberArchive;
+import dev.raftd.server.restore.RestoreTarget;
+import dev.raftd.server.sim.SimDisk;
+import dev.raftd.server.storage.Identity;
+import dev.raftd.server.storage.RealDisk;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The cluster has put `a`, its volume was copied, and it has then put `lost1` and `lost2`, as the revisions 3 and 4.
+final class TimelinesTest extends ArchiverFixture {
+    private final FakeLeader copy;
+    private final String first;
+
+    TimelinesTest(@TempDir Path dir) {
+        super(dir);
+        leader.hasTimelines = true;
+        leader.put("a");
+        first = run(archiver).timeline();
+        copy = leader.copy().elect();
+        leader.put("lost1", "lost2");
+        run(archiver);
+    }
+
+    private List<String> keys(String timeline, RestoreTarget moment) throws RecoveryException {
+        try (ArchiveReplay replay = reader(timeline).replayTo(moment); StoreView store = replay.store().view()) {
+            return store.range(Bytes.EMPTY, null, 99).stream().map(kv -> kv.key().asUtf8()).toList();
+        }
+    }
+
+    private List<String> revertedKeys(FakeLeader member, long revision) throws Exception {
+        List<String> keys = new ArrayList<>();
+        AppliedState state = member.applied();
+        new MemberArchive(target, new MemberArchive.ReadingMember(member, RealDisk.openUnsynced(dir), Long.MAX_VALUE), Duration.ZERO).keys(
+                Bytes.EMPTY, revision, new ClusterPosition(state.index(), state.revision(), state.hash(), 0), _ -> {},
+                kv -> keys.add(kv.key().asUtf8()));
+        return keys;
+    }
+
+    private void outlastRetention(FakeLeader member) {
+        Archiver writer = archiverOf(member.elect());
+        for (int hour = 0; hour < 6; hour++) {
+            member.put("new");
+            assertThat(runAfter(Duration.ofHours(1), writer).needsAttention()).isFalse();
+        }
+    }
+
+    @Test
+    void rollbackIsFoundEvenAfterTheLogHasPassedTheArchiveAndWasTruncated() throws Exception {
+        copy.put("new", "new", "new", "new").truncate();
+        BackupStatus status = run(archiverOf(copy));
+        assertThat(status.lost()).containsExactly(new LostRevisions(first, 3, 4, List.of("--timeline", first)));
+        assertThat(status.revision()).isEqualTo(6);
+        assertThat(reader(null).list().lines()).anyMatch(line -> line.startsWith("timeline " + first + "  first"))
+                .anyMatch(line -> line.matches("  timeline " + status.timeline() + "  rollback at revision 2 .*\\(current\\)"));
+    }
+
+    @Test
+    void alarmAndLostWritesOutlastRestartsAndRetention() throws Exception {
+        run(archiverOf(copy));
+        outlastRetention(copy.truncate());
+        assertThat(run(archiverOf(copy.elect())).lost()).hasSize(1);
+        copy.run(new TimelineCommand.ClearLosses());
+        outlastRetention(copy);
+        assertThat(run(archiverOf(copy.elect())).lost()).isEmpty();
+        assertThat(keys(first, new RestoreTarget.AtEnd())).containsExactly("a", "lost1", "lost2");
+        assertThat(keys(null, new RestoreTarget.AtEnd())).containsExactly("a", "new");
+    }
+
+    @Test
+    void secondRollbackToTheSameCopyNamesBothLostTimelines() {
+        FakeLeader again = copy.copy().elect();
+        String second = run(archiverOf(copy.put("lost3"))).timeline();
+        assertThat(run(archiverOf(again)).lost()).map(LostRevisions::timeline).containsExactly(first, second);
+    }
+
+    @Test
+    void laterCopyDoesNotContinueATimelineThatAnEarlierCopyHasContinued() throws Exception {
+        FakeLeader earlier = leader.copy().elect();
+        leader.put("b", "b", "b", "b", "b").truncate();
+        assertThat(run(archiverOf(earlier.put("other"))).timeline()).isEqualTo(first);
+        assertThat(run(archiverOf(leader.elect())).lost()).containsExactly(new LostRevisions(first, 5, 5, List.of("--timeline", first)));
+    }
+
+    @Test
+    void leaderStopsAppendingWhenACopyOfItsClusterTakesOver() throws Exception {
+        run(archiverOf(leader.copy().elect().put("other")));
+        leader.put("own");
+        assertThat(run(archiver).timeline()).isNotEqualTo(first);
+        assertThat(faults(leader)).isEmpty();
+    }
+
+    @Test
+    void newLeaderContinuesAfterAGapWithoutAnAlarm() throws Exception {
+        leader.put("b").elect().truncate();
+        assertThat(run(archiverOf(leader))).returns(first, BackupStatus::timeline).returns(List.of(), BackupStatus::lost)
+                .returns(5L, BackupStatus::revision);
+    }
+
+    @Test
+    void newLeaderReportsTheWholeOutageAsLag() {
+        target.fails = _ -> true;
+        leader.put("b");
+        now = now.plusSeconds(600);
+        assertThat(run(archiverOf(leader.elect())).lagMillis()).isGreaterThanOrEqualTo(605_000);
+    }
+
+    @Test
+    void leaderWithoutAnyProofBranchesAndKeepsTheWholeParent() throws Exception {
+        for (TenureMark mark : TenureMark.since(target, 0)) {
+            target.delete(mark.name());
+        }
+        outlastRetention(copy.put("new", "new", "new").truncate());
+        assertThat(reader(null).list().timelines()).map(ListedTimeline::cause).containsExactly("first", "unproven");
+        assertThat(keys(first, new RestoreTarget.AtRevision(3))).containsExactly("a", "lost1");
+    }
+
+    @Test
+    void restoreFollowsTheAncestorsAndNamesTheTimelineThatHasAnotherMoment() throws Exception {
+        run(archiverOf(copy.put("new").truncate()));
+        assertThat(keys(null, new RestoreTarget.AtRevision(2))).containsExactly("a");
+        assertThat(keys(null, new RestoreTarget.AtRevision(3))).containsExactly("a", "new");
+        assertThat(keys(first.substring(0, 6), new RestoreTarget.AtRevision(3))).containsExactly("a", "lost1");
+        assertThatThrownBy(() -> keys(null, new RestoreTarget.AtRevision(4))).hasMessageEndingWith("--timeline " + first);
+        assertThatThrownBy(() -> reader("xyz")).hasMessageContainingAll("'xyz' matches no timeline", first);
+        TargetDirectory directory = new TargetDirectory(new SimDisk(), "new", new Identity(1, 2), null, 0, "now");
+        assertThat(ArchiveRestore.run(reader(null), new RestoreTarget.AtRevision(3), directory, false, _ -> {}))
+                .anyMatch(line -> line.endsWith("--timeline " + first + " has another store at this moment"));
+    }
+
+    @Test
+    void timelineThatWasWrittenLastIsTheNewest() throws Exception {
+        run(archiverOf(copy));
+        assertThat(run(archiver).timeline()).isEqualTo(first);
+        assertThat(reader(null).list().timeline()).isEqualTo(first);
+    }
+
+    @Test
+    void ancestorExpiresOnlyIfNoClusterContinuesIt() throws Exception {
+        ArchiveTail tail = ArchiveTail.read(target);
+        StorePoint end = new StorePoint(4, 4);
+        assertThat(RetentionRules.ancestorExpiry(tail, end, now.toEpochMilli() + 1)).isEqualTo(new RetentionRules.Expiry(4, null));
+        assertThat(RetentionRules.ancestorExpiry(tail, end, now.toEpochMilli() - 1)).isNull();
+    }
+
+    @Test
+    void revertReadsOnlyTheSharedPastEvenBeforeTheBranch() throws Exception {
+        copy.put("new", "new", "new").truncate();
+        assertThat(revertedKeys(copy, 2)).containsExactly("a");
+        assertThatThrownBy(() -> revertedKeys(copy, 3)).hasMessageContaining("only in another history");
+    }
+
+    @Test
+    void clusterThatIsFoundedAgainNeitherWritesNorReverts() throws Exception {
+        FakeLeader other = new FakeLeader(clock).put("v", "w", "x", "y", "z").truncate();
+        other.directoryIds = Set.of(9L);
+        other.hasTimelines = true;
+        assertRefused(other, "another cluster with the same id");
+        assertThatThrownBy(() -> revertedKeys(other, 3)).hasMessageContaining("another cluster with the same id");
+    }
+
+    @Test
+    void cutOwnerStopsNeitherTheRestoreNorTheBackup() throws Exception {
+        Path owner = root.resolve(ArchiveOwner.NAME);
+        String text = Files.readString(owner);
+        Files.writeString(owner, text.substring(0, 30));
+        leader.put("b");
+        assertThat(run(archiver).problem()).contains("owner is damaged", "delete it");
+        assertThat(keys(null, new RestoreTarget.AtEnd())).contains("b");
+        Files.delete(owner);
+        assertThat(run(archiver).problem()).isNull();
+        assertThat(owner).hasContent(text);
+    }
+
+    @Test
+    void clusterReturnsToItsArchiveAfterAnEmptyMountPointStoodInItsPlace() throws Exception {
+        Path away = Files.move(root, dir.resolve("away"));
+        Files.createDirectory(root);
+        leader.put("b");
+        assertThat(run(archiver).timeline()).isNotEqualTo(first);
+        Files.move(root, dir.resolve("mount point"));
+        Files.move(away, root);
+        assertThat(run(archiver)).returns(first, BackupStatus::timeline).returns(List.of(), BackupStatus::lost);
+        assertThat(faults(leader)).isEmpty();
+    }
+}

@@ -1,0 +1,25 @@
+package dev.raftd.server.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class BackupSimulationTest {
+    private static final int SEEDS = Boolean.getBoolean("full") ? 60 : 25;
+
+    @Test
+    @Tag("random")
+    void noSeedViolatesAnInvariantAndAllSituationsOccur() throws InterruptedException {
+        SeedRun.Summary summary = new SeedRun(1, SEEDS, BackupSimulation::run, () -> true, _ -> {}).run(2);
+        assertThat(summary.violations()).extracting(result -> "seed " + result.seed() + ": " + result.violation()).isEmpty();
+        assertThat(summary.coverage()).containsKeys("timeline: restore", "timeline: rollback", "alarm after a rollback", "listed: gap",
+                "deleted: snap", "deleted: chunk", "revert served", "revert refused", "start: JOIN", "target: DOWN", "target: STALLS",
+                "target: FULL", "target: LOSES_ANSWERS");
+    }
+
+    @Test
+    void aSeedDeterminesItsRun() {
+        assertThat(BackupSimulation.run(1)).isEqualTo(BackupSimulation.run(1));
+    }
+}
