@@ -1,11 +1,17 @@
 package dev.raftd.text;
 
+import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,7 +21,11 @@ import org.jspecify.annotations.Nullable;
 public final class TimeText {
     private static final Pattern PART = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,9})?)(ms|s|m|h|d)");
     private static final Pattern DURATION = Pattern.compile("(?:" + PART + "){1,5}");
-    private static final Pattern DATE_AND_TIME = Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)[T ]([\\d:.,]+) ?(Z|UTC|[+-][\\d:]+)?");
+    /// A capital M is no unit, because it often stands for months.
+    private static final Pattern SPOKEN_PART = Pattern.compile("(?i)(\\d{1,9}(?:\\.\\d{1,9})?|an? |one |half an? ) ?"
+            + "((?:second|sec|minute|min|hour|hr|day|week)s?|[shdw]|(?-i:m))(?![a-z])");
+    private static final Pattern SPOKEN = Pattern.compile("(?i)(?:" + SPOKEN_PART + ",? ?(?:and )?){1,5}(?:ago)?");
+    private static final Pattern UNIX_SECONDS = Pattern.compile("@\\d{1,11}(?:\\.\\d{1,9})?");
 
     private TimeText() {}
 
@@ -34,37 +44,89 @@ public final class TimeText {
             case "s" -> 1_000;
             case "m" -> 60_000;
             case "h" -> 3_600_000;
+            case "w" -> 604_800_000;
             default -> 86_400_000;
         };
     }
 
-    /// Parses RFC 3339, a local date with or without a time, a time of day (its last occurrence), or a duration (that long ago).
+    /// Parses a date with or without a time (as in RFC 3339 or the output of `date`), a time of day (its last occurrence), or a duration
+    /// (that long ago).
     ///
     /// @param now also gives the zone of local times
+    /// @return the moment, in the zone in which it was read
+    /// @throws DateTimeException if the text is not a time or is ambiguous; the message is meant for the user
+    public static ZonedDateTime moment(String text, ZonedDateTime now) {
+        try {
+            return parse(text, now, true);
+        } catch (AmbiguousTimeException e) {
+            throw new DateTimeException("'" + text + "' is ambiguous: " + e.getMessage(), e);
+        } catch (DateTimeException | ArithmeticException e) {
+            throw new DateTimeException(notATime(text), e);
+        }
+    }
+
+    /// Like [#moment], but reads a time that a change of the clocks repeats or skips with the offset before that change.
+    ///
     /// @return milliseconds since 1970; null if the text is not a time
     public static @Nullable Long millis(String text, ZonedDateTime now) {
-        Duration ago = duration(text.replaceFirst(" ago$", ""));
-        if (ago != null) {
-            return now.toInstant().toEpochMilli() - ago.toMillis();
-        }
         try {
-            return absolute(text.toUpperCase(Locale.ROOT), now).toInstant().toEpochMilli();
+            return parse(text, now, false).toInstant().toEpochMilli();
         } catch (DateTimeException | ArithmeticException e) {
             return null;
         }
     }
 
-    private static ZonedDateTime absolute(String text, ZonedDateTime now) {
-        Matcher full = DATE_AND_TIME.matcher(text);
-        if (full.matches()) {
-            ZoneId zone = full.group(3) == null ? now.getZone() : ZoneId.of(full.group(3));
-            return LocalDate.parse(full.group(1)).atTime(LocalTime.parse(full.group(2).replace(',', '.'))).atZone(zone);
+    private static ZonedDateTime parse(String typed, ZonedDateTime now, boolean isStrict) {
+        String text = typed.replaceAll("[\\s\\h]+", " ").strip();
+        if (UNIX_SECONDS.matcher(text).matches()) {
+            return Instant.ofEpochMilli(new BigDecimal(text.substring(1)).movePointRight(3).longValue()).atZone(now.getZone());
         }
-        if (!text.contains(":")) {
-            return LocalDate.parse(text).atStartOfDay(now.getZone());
+        Duration ago = text.equalsIgnoreCase("now") ? Duration.ZERO : ago(text);
+        return ago != null ? now.minus(ago) : absolute(new CalendarText(text), now, isStrict);
+    }
+
+    private static @Nullable Duration ago(String text) {
+        if (!SPOKEN.matcher(text).matches()) {
+            return duration(text.replaceFirst(" ago$", ""));
         }
-        ZonedDateTime today = now.toLocalDate().atTime(LocalTime.parse(text)).atZone(now.getZone());
-        return today.isAfter(now) ? today.minusDays(1) : today;
+        Duration sum = Duration.ZERO;
+        Matcher part = SPOKEN_PART.matcher(text.toLowerCase(Locale.ROOT));
+        while (part.find()) {
+            String amount = part.group(1);
+            double count = Character.isDigit(amount.charAt(0)) ? Double.parseDouble(amount) : amount.startsWith("half") ? 0.5 : 1;
+            sum = sum.plusMillis(Math.round(count * unitMillis(part.group(2).substring(0, 1))));
+        }
+        return sum;
+    }
+
+    private static ZonedDateTime absolute(CalendarText text, ZonedDateTime now, boolean isStrict) {
+        if (!text.hasDateOrTime()) {
+            throw new DateTimeException("neither a date nor a time of day");
+        }
+        TypedZone zone = TypedZone.of(text.zone(), now);
+        LocalDate today = now.withZoneSameInstant(zone.id()).toLocalDate();
+        LocalDate date = text.date(today);
+        LocalTime time = text.time();
+        if (date == null) {
+            date = time != null && today.atTime(time).atZone(zone.id()).isAfter(now) ? today.minusDays(1) : today;
+        }
+        if (time == null) {
+            return date.atStartOfDay(zone.id());
+        }
+        LocalDateTime local = date.atTime(time);
+        return isStrict || zone.abbreviation() != null ? zone.resolve(local, now) : local.atZone(zone.id());
+    }
+
+    /// The moment in RFC 3339, to the millisecond.
+    public static String format(ZonedDateTime moment) {
+        return DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(moment.truncatedTo(ChronoUnit.MILLIS));
+    }
+
+    /// Shows how a time was understood: `2026-03-05T07:35:00+01:00 (Europe/Berlin, 6h55m ago)`.
+    public static String describe(ZonedDateTime moment, ZonedDateTime now) {
+        ZoneId zone = moment.getZone() instanceof ZoneOffset offset ? ZoneId.ofOffset("UTC", offset) : moment.getZone();
+        String age = Duration.between(moment, now).truncatedTo(ChronoUnit.SECONDS).toString().substring(2).toLowerCase(Locale.ROOT);
+        return format(moment) + " (" + zone + ", " + (moment.isAfter(now) ? "in the future" : age + " ago") + ")";
     }
 
     /// The error message for a text that [#millis] rejects.

@@ -3,19 +3,27 @@ package dev.raftd.server.command;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.restore.RestoreTarget;
 import dev.raftd.text.TimeText;
+import java.io.PrintWriter;
+import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// The options of `raftd restore` that choose a moment in an archive.
 final class MomentOptions {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
+
     @Option(names = "--to-revision", paramLabel = "REVISION", description = {
             "Restore an archive up to the write that created this revision (default: up to its end)."})
     private @Nullable String revision;
 
     @Option(names = "--to-time", paramLabel = "TIME", description = {
-            "Restore an archive up to a time such as 2026-03-05T14:30:00Z, 14:30, or 10m for ten minutes ago (default: up to its end)."})
+            "Restore an archive up to a time such as 2026-03-05T14:30:00Z, 7:35, '20 minutes ago', or the output of date "
+                    + "(default: up to its end)."})
     private @Nullable String time;
 
     boolean isGiven() {
@@ -35,10 +43,16 @@ final class MomentOptions {
         if (time == null) {
             return new RestoreTarget.AtEnd();
         }
-        Long millis = TimeText.millis(time, ZonedDateTime.now(ZoneId.systemDefault()));
-        if (millis == null) {
-            throw new UsageException("--to-time: " + TimeText.notATime(time));
+        ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
+        ZonedDateTime moment;
+        try {
+            moment = TimeText.moment(time, now);
+        } catch (DateTimeException e) {
+            throw new UsageException("--to-time: " + e.getMessage());
         }
-        return new RestoreTarget.AtTime(millis);
+        PrintWriter err = command.commandLine().getErr();
+        err.println("--to-time is " + TimeText.describe(moment, now));
+        err.flush();
+        return new RestoreTarget.AtTime(moment.toInstant().toEpochMilli());
     }
 }

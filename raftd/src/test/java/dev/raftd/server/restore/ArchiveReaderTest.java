@@ -172,6 +172,8 @@ final class ArchiveReaderTest {
             --to-time 1970-01-01T00:00:10Z   | does not reach the time 1970-01-01T00:00:10Z
             --to-time 1970-01-01T00:00:00Z   | does not reach back to the time
             --to-time noon                   | 'noon' is not a time
+            --to-time 03/04/2026             | is ambiguous: the month can be
+            --to-time 1970-01-01T02:00+01    | --to-time is 1970-01-01T02:00:00+01:00 (UTC+01:00,
             --to-time 1m --to-revision 2     | mutually exclusive
             --temp-dir @none                 | is not a directory
             """)
