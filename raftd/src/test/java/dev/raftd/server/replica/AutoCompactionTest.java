@@ -13,7 +13,10 @@ import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.Proposal;
 import dev.raftd.server.kv.ProposalOrigin;
 import dev.raftd.server.kv.Write;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AutoCompactionTest {
     private static final long TICK_MILLIS = 100;
@@ -70,7 +73,7 @@ class AutoCompactionTest {
         while (compaction.due(store.publish()) == 0) {
             put(1_000);
         }
-        assertThat(store.publish().usage().oldBytes()).isBetween(25_000L, 27_000L);
+        assertThat(store.publish().usage().oldBytes()).isBetween(26_000L, 28_000L);
         long revision = store.publish().revision();
         assertThat(compaction.due(store.publish())).isEqualTo((revision + 1) / 2);
     }
@@ -99,5 +102,78 @@ class AutoCompactionTest {
             put(1_000);
         }
         assertThat(store.publish().usage().oldBytes()).isBetween(10_000L, 12_000L);
+    }
+
+    /// Runs a command for each of the keys, and compacts as a leader does.
+    private void write(AutoCompaction compaction, int keys, IntFunction<Command> command) {
+        for (int i = 0; i < keys; i++) {
+            apply(command.apply(i));
+            assertThat(store.publish().isFull()).isFalse();
+            for (long due = compaction.due(store.publish()); due > 0; due = compaction.due(store.publish())) {
+                apply(new Command.Compact(due));
+            }
+        }
+    }
+
+    private static Command putKey(int key) {
+        return Write.put(Bytes.utf8("k" + key), Bytes.of(new byte[200]));
+    }
+
+    private static Command deleteKey(int key) {
+        return Write.delete(Bytes.utf8("k" + key));
+    }
+
+    private AutoCompaction afterALargeDeletion(ReplicaConfig.StoreLimits limits, long quotaBytes) {
+        AutoCompaction compaction = new AutoCompaction(limits, TICK_MILLIS);
+        quota(quotaBytes);
+        write(compaction, 90, AutoCompactionTest::putKey);
+        write(compaction, 90, AutoCompactionTest::deleteKey);
+        return compaction;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"600000, 100000, 0, 0", "600000, 0, 100000, 0", "600000, 0, 0, 10000", "0, 100000, 0, 0"})
+    void deletedKeysStayForTenMinutesEvenDuringTheirRevert(long millis, long quotaBytes, long indexBytesMax, long oldBytesMax) {
+        AutoCompaction compaction = afterALargeDeletion(new ReplicaConfig.StoreLimits(millis, 0, oldBytesMax, quotaBytes,
+                ReplicaConfig.FullStore.COMPACT, ReplicaConfig.ValueSettings.of(indexBytesMax, 0)), quotaBytes);
+        write(compaction, 90, AutoCompactionTest::putKey);
+        assertThat(store.publish().position().compacted()).isZero();
+        int tick = 0;
+        while (tick < 10_000 && compaction.due(store.publish()) == 0) {
+            compaction.ticked(++tick, store.publish().revision());
+        }
+        assertThat(tick).isBetween(6_000, 7_800);
+    }
+
+    @Test
+    void deletedKeysMakeRoomBeforeTheStoreIsFull() {
+        write(afterALargeDeletion(ReplicaConfig.StoreLimits.ALL, 100_000), 160, AutoCompactionTest::putKey);
+        assertThat(store.publish().usage().oldBytes()).isLessThanOrEqualTo(25_000);
+    }
+
+    @Test
+    void aNewLeaderSparesADeletionThatItHasNotSeen() {
+        afterALargeDeletion(ReplicaConfig.StoreLimits.ALL, 100_000);
+        AutoCompaction next = new AutoCompaction(ReplicaConfig.StoreLimits.ALL, TICK_MILLIS);
+        next.leads(2, store.publish());
+        write(next, 10, _ -> putKey(0));
+        assertThat(store.publish().position().compacted()).isZero();
+    }
+
+    @Test
+    void everyKeyCanBeOverwrittenOnce() {
+        quota(100_000);
+        write(new AutoCompaction(ReplicaConfig.StoreLimits.ALL, TICK_MILLIS), 200, i -> putKey(i % 100));
+        assertThat(store.publish().position().compacted()).isZero();
+    }
+
+    @Test
+    void neitherAQueueNorACompactedDeletionRaisesTheLimit() {
+        AutoCompaction compaction = afterALargeDeletion(ReplicaConfig.StoreLimits.ALL, 100_000);
+        apply(new Command.Compact(store.publish().revision()));
+        write(compaction, 1_000, i -> {
+            assertThat(store.publish().usage().oldBytes()).isLessThan(27_000);
+            return i % 2 == 0 ? putKey(i) : deleteKey(i - 1);
+        });
     }
 }
