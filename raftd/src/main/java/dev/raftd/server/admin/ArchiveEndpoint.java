@@ -56,7 +56,7 @@ public final class ArchiveEndpoint {
     }
 
     /// @param archive null if the member has none
-    /// @param times   used if the member has no archive
+    /// @param times   consulted before the archive, which may be unreachable or behind
     public static List<Route> routes(Gate gate, @Nullable MemberArchive archive, RevisionTimes times) {
         ArchiveEndpoint endpoint = new ArchiveEndpoint(gate, archive, times);
         return List.of(Route.get(Paths.BACKUP, "backup", Access.ROOT, endpoint::list),
@@ -77,25 +77,30 @@ public final class ArchiveEndpoint {
     }
 
     private void revision(ClientRequest request, Exchange exchange) throws BadRequestException {
-        long millis = required(request.query("time"), "time", 0);
+        Query query = request.query("time", "tolerance");
+        long millis = required(query, "time", 0);
+        long toleranceMillis = query.number("tolerance", -1, 0);
         long nowMillis = System.currentTimeMillis();
         if (millis > nowMillis) {
             throw BadRequestException.invalid("the time " + Instant.ofEpochMilli(millis) + " is in the future; the member's clock shows "
                     + Instant.ofEpochMilli(nowMillis));
         }
-        if (archive == null) {
-            readPosition(exchange, false, now -> recentRevision(exchange, times.revisionAt(millis, now.revision())));
-        } else {
-            start(exchange, false, (files, now, out) -> ArchiveFrame.ofRevision(files.revisionAt(millis, now, out::report)));
-        }
-    }
-
-    private static void recentRevision(Exchange exchange, @Nullable Long revision) {
-        if (revision == null) {
-            exchange.problem(ErrorCode.NO_ARCHIVE, "this member does not remember that time, and it runs without --backup-to");
-        } else {
-            exchange.ok(Paths.NDJSON, ArchiveStream.completeResponse(ArchiveFrame.ofRevision(revision)));
-        }
+        // a request with a tolerance never waits for the archive
+        boolean hasTolerance = toleranceMillis >= 0;
+        readPosition(exchange, false, position -> {
+            Long revision = archive == null && !hasTolerance
+                    ? times.revisionAt(millis, position.revision())
+                    : times.revisionAt(millis, position.revision(), Math.max(0, toleranceMillis));
+            if (revision != null) {
+                exchange.ok(Paths.NDJSON, ArchiveStream.completeResponse(ArchiveFrame.ofRevision(revision)));
+            } else if (hasTolerance) {
+                exchange.problem(ErrorCode.NOT_FOUND, "this member does not remember that time to within " + toleranceMillis + " ms");
+            } else if (archive == null) {
+                exchange.problem(ErrorCode.NO_ARCHIVE, "this member does not remember that time, and it runs without --backup-to");
+            } else {
+                startAt(position, exchange, (files, now, out) -> ArchiveFrame.ofRevision(files.revisionAt(millis, now, out::report)));
+            }
+        });
     }
 
     private void keys(ClientRequest request, Exchange exchange) throws BadRequestException {
@@ -118,18 +123,20 @@ public final class ArchiveEndpoint {
     }
 
     private void start(Exchange exchange, boolean serializable, ArchiveJob job) {
-        readPosition(exchange, serializable, now -> {
-            MemberArchive files = archive;
-            if (files == null) {
-                exchange.problem(ErrorCode.NO_ARCHIVE, "this member has no archive, because it runs without --backup-to");
-            } else if (!jobs.tryAcquire(1)) {
-                exchange.problem(ErrorCode.OVERLOADED, jobs.max() + " requests are already reading the archive, which is the limit");
-            } else {
-                ArchiveStream out = new ArchiveStream(exchange.stream());
-                out.start();
-                Thread.ofPlatform().daemon().name("archive-read").start(() -> run(job, files, now, out));
-            }
-        });
+        readPosition(exchange, serializable, now -> startAt(now, exchange, job));
+    }
+
+    private void startAt(ClusterPosition now, Exchange exchange, ArchiveJob job) {
+        MemberArchive files = archive;
+        if (files == null) {
+            exchange.problem(ErrorCode.NO_ARCHIVE, "this member has no archive, because it runs without --backup-to");
+        } else if (!jobs.tryAcquire(1)) {
+            exchange.problem(ErrorCode.OVERLOADED, jobs.max() + " requests are already reading the archive, which is the limit");
+        } else {
+            ArchiveStream out = new ArchiveStream(exchange.stream());
+            out.start();
+            Thread.ofPlatform().daemon().name("archive-read").start(() -> run(job, files, now, out));
+        }
     }
 
     private void readPosition(Exchange exchange, boolean serializable, Consumer<ClusterPosition> onRead) {

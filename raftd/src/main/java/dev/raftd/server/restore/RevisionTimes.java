@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// When the revisions since the member's start were committed, for a member without an archive. Thread-safe.
+/// When the revisions since the member's start were committed. Thread-safe.
 ///
 /// When the table is full, its older half keeps one row for each second. If that is not enough, the oldest rows are dropped.
 public final class RevisionTimes implements CommitListener {
@@ -58,7 +58,12 @@ public final class RevisionTimes implements CommitListener {
     /// The last revision that is known to have been committed by a past time; null if the member does not know it.
     ///
     /// @param currentRevision the result of a linearizable read
-    public synchronized @Nullable Long revisionAt(long millis, long currentRevision) {
+    public @Nullable Long revisionAt(long millis, long currentRevision) {
+        return revisionAt(millis, currentRevision, UNCERTAIN_MILLIS_MAX);
+    }
+
+    /// @param toleranceMillis the result may lack the writes of this span before the time; 0 for an exact result
+    public synchronized @Nullable Long revisionAt(long millis, long currentRevision, long toleranceMillis) {
         int next = rows.size();
         while (next > 0 && rows.get(next - 1).latestMillis > millis) {
             next--;
@@ -67,7 +72,7 @@ public final class RevisionTimes implements CommitListener {
             return null;
         }
         long revision = rows.get(next - 1).revision;
-        boolean isKnown = next == rows.size() ? revision >= currentRevision : millis - rows.get(next).earliestMillis < UNCERTAIN_MILLIS_MAX;
+        boolean isKnown = next == rows.size() ? revision >= currentRevision : millis - rows.get(next).earliestMillis < toleranceMillis;
         return isKnown ? revision : null;
     }
 }

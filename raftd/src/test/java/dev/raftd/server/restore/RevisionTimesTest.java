@@ -41,4 +41,13 @@ final class RevisionTimesTest {
         }
         assertThat(times.revisionAt(100_500, 49_999_000)).isNull();
     }
+
+    @Test
+    void isExactOnlyOutsideTheIntervalOfACommit() {
+        commit(5, 0, 1_000);
+        commit(6, 8_800, 9_000);
+        assertThat(times.revisionAt(8_799, 6, 0)).isEqualTo(5);
+        assertThat(times.revisionAt(8_800, 6, 0)).isNull();
+        assertThat(times.revisionAt(8_800, 6, 2_000)).isEqualTo(5);
+    }
 }
