@@ -32,6 +32,14 @@ public final class ArchiveClient {
         return result(new RequestTarget(Paths.BACKUP_REVISION).parameter("time", Math.max(0, millis)).toString(), ArchiveFrame::revision);
     }
 
+    /// Like [#revisionAt], but from the member's memory alone. Fails with `not_found` if the member does not know the time.
+    ///
+    /// @param toleranceMillis the result may lack the writes of this span before the time
+    public long rememberedRevisionAt(long millis, long toleranceMillis) throws RequestException {
+        RequestTarget target = new RequestTarget(Paths.BACKUP_REVISION).parameter("time", Math.max(0, millis));
+        return result(target.parameter("tolerance", toleranceMillis).toString(), ArchiveFrame::revision);
+    }
+
     /// The keys with a prefix as of a revision.
     public KeyCursor keys(Bytes prefix, long revision) throws RequestException {
         JsonLines<ArchiveFrame> frames = cluster

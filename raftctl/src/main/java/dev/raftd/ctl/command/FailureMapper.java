@@ -33,8 +33,15 @@ final class FailureMapper {
     private final Session session;
     private final Invocation invocation;
     private final List<String> words;
+    /// Follows the next step of each failure.
+    private final String suffix;
 
     FailureMapper(Session session, Invocation invocation, List<String> words) {
+        this(session, invocation, words, "");
+    }
+
+    private FailureMapper(Session session, Invocation invocation, List<String> words, String suffix) {
+        this.suffix = suffix;
         this.words = words;
         this.session = session;
         this.invocation = invocation;
@@ -81,6 +88,7 @@ final class FailureMapper {
         return switch (failure) {
             case CommandException e -> report(e.exitCode(), problem(e.code(), e.sentence(), e.next()));
             case RequestException e -> report(exitCode(e), e.problem());
+            case UnfinishedException e -> new FailureMapper(session, invocation, words, "; " + e.advice()).execution(e.failure());
             case ParameterException e -> usage(e);
             case UncheckedIOException e when e.getCause() instanceof InvalidTextException text -> execution(CommandException.of(text));
             case UncheckedIOException e when e.getCause() != null && "standard input".equals(e.getMessage()) ->
@@ -118,13 +126,16 @@ final class FailureMapper {
 
     private int report(int exitCode, Problem original) {
         Problem problem = new Problem(original.kind(), original.status(), original.code(), SecretWords.hide(words, original.detail()),
-                original.outcome(), GrantAdvice.next(original), original.requestId());
-        LineOutput err = session.err();
-        if (invocation.isJson()) {
+                original.outcome(), GrantAdvice.next(original) + suffix, original.requestId());
+        print(problem, invocation.isJson(), session.err());
+        return exitCode;
+    }
+
+    static void print(Problem problem, boolean isJson, LineOutput err) {
+        if (isJson) {
             err.json(problem);
         } else {
             err.line(Printable.line("raftctl: " + problem.code() + ": " + problem.detail() + "; " + problem.next()));
         }
-        return exitCode;
     }
 }

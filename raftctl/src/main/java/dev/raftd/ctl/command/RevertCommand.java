@@ -1,7 +1,10 @@
 package dev.raftd.ctl.command;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Outcome;
+import dev.raftd.api.Problem;
 import dev.raftd.ctl.client.ArchiveClient;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.KeyCursor;
@@ -9,22 +12,27 @@ import dev.raftd.ctl.client.KeySelection;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.command.RevertPlan.Effect;
 import dev.raftd.ctl.command.RevertPlan.Step;
+import dev.raftd.ctl.command.RevisionLookup.FoundRevision;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.text.TimeText;
 import java.io.IOException;
+import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(name = "revert", description = {"Puts the keys with a prefix back to an earlier revision or time.",
         "Reads the store's history or, if that is compacted, the archive of --backup-to. Shows what would be created, changed and "
                 + "deleted, and asks for confirmation.",
-        "A key that changes after this preview is left as it is and reported; the exit status is then 5."}, footer = {"",
+        "A key that changes after this preview is left as it is and reported; the exit status is then 5.",
+        "After an interruption, run the command that it prints: a time such as 10m means another moment by then."}, footer = {"",
                 "Example: raftctl revert --prefix config/ --to 10m"})
 final class RevertCommand implements Callable<Integer> {
     /// The number of keys that a preview lists before its question.
@@ -32,10 +40,22 @@ final class RevertCommand implements Callable<Integer> {
     /// The number of keys in each list of the JSON output.
     private static final int JSON_KEYS = 10_000;
     private static final int VALUE_CHARACTERS = 60;
+    private static final String CONTINUE = "to continue with the same target, run: ";
+    private static final String USE_REVISION = "use --to REVISION; "
+            + "'raftctl history KEY' shows the revisions at which a key was changed or deleted";
+    /// Before the preview, these errors mean that the user must choose another target.
+    private static final Set<ErrorCode> BAD_TARGET = Set.of(ErrorCode.NO_ARCHIVE, ErrorCode.NOT_IN_ARCHIVE, ErrorCode.NOT_FOUND,
+            ErrorCode.REVISION_IN_FUTURE, ErrorCode.INVALID_ARGUMENT);
 
     private final Invocation invocation;
     private final List<PlannedKey> plannedKeys = new ArrayList<>();
     private final List<LeftKey> leftKeys = new ArrayList<>();
+    /// The time of `--to` in RFC 3339; null for a revision.
+    private @Nullable String toTime;
+    /// A value for `--to` that keeps its meaning: the revision or, until that is known, the absolute time.
+    private volatile String fixedTarget = "";
+    private volatile boolean hasPreviewed;
+    private boolean hasStartedWriting;
 
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "Revert the keys that start with this text.")
     private String prefix = "";
@@ -44,7 +64,7 @@ final class RevertCommand implements Callable<Integer> {
     private boolean all;
 
     @Option(names = "--to", required = true, paramLabel = "REVISION|TIME", description = {
-            "A revision, or a time such as 2026-03-05T14:30:00Z, 14:30, or 10m for ten minutes ago."})
+            "A revision, or a time such as 2026-03-05T14:30:00Z, 7:35, '20 minutes ago', or the output of date."})
     private String to = "";
 
     @Option(names = "--deleted-only", description = "Only put back keys that do not exist now; keep all existing keys as they are.")
@@ -69,20 +89,78 @@ final class RevertCommand implements Callable<Integer> {
 
     private record PlannedCounts(long create, long change, long delete, long skip) {}
 
+    private record ResolvedTime(long toRevision, String toTime, boolean exact) {}
+
     /// @param source   `history` or `archive`
     /// @param revision the store's revision after the last write; 0 without writes
+    /// @param command  makes the changes that remain; null if there are none
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     private record RevertSummary(long toRevision, String source, boolean dryRun, PlannedCounts planned, List<PlannedKey> keys, long written,
-            long left, List<LeftKey> leftKeys, long revision) {}
+            long left, List<LeftKey> leftKeys, long revision, @Nullable String toTime, @Nullable String command) {}
 
     @Override
-    public Integer call() throws CommandException, RequestException {
+    public Integer call() throws CommandException, RequestException, UnfinishedException {
         // an unset variable in a script must not revert everything
         if (prefix.isEmpty() != all) {
             throw CommandException.usage("usage", all ? "--prefix and --all cannot be combined" : "--prefix is missing or empty",
                     "name a prefix, or use --all for all keys");
         }
+        ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
+        ZonedDateTime time = time(now);
+        toTime = time == null ? null : TimeText.format(time);
+        fixedTarget = toTime == null ? to : toTime;
+        PastableCommand command = command();
+        try (TerminationNotice _ = new TerminationNotice(invocation, () -> terminated(command))) {
+            return revert(time == null ? Long.parseLong(to) : resolve(time, now));
+        } catch (RequestException e) {
+            if (!hasPreviewed && BAD_TARGET.stream().anyMatch(e::is)) {
+                throw e;
+            }
+            throw new UnfinishedException(withoutRepeating(e), CONTINUE + command.forPrompt(words(dryRun)));
+        } catch (CommandException | RuntimeException e) {
+            throw new UnfinishedException(e, CONTINUE + command.forPrompt(words(dryRun)));
+        }
+    }
+
+    private PastableCommand command() throws CommandException {
+        return new PastableCommand(invocation.session(), invocation.settings());
+    }
+
+    /// This command with the fixed target.
+    private List<String> words(boolean isDryRun) {
+        List<String> words = new ArrayList<>(all ? List.of("revert", "--all") : List.of("revert", "--prefix", prefix));
+        words.addAll(List.of("--to", fixedTarget));
+        if (deletedOnly) {
+            words.add("--deleted-only");
+        }
+        if (detachEndedLeases) {
+            words.add("--detach-ended-leases");
+        }
+        if (isDryRun) {
+            words.add("--dry-run");
+        } else if (yes || (hasPreviewed && !invocation.session().isTerminal())) {
+            words.add("--yes");
+        }
+        return words;
+    }
+
+    /// The command runs on until the process ends, so this cannot promise that nothing is written.
+    private Problem terminated(PastableCommand command) {
+        return Problem.of(0, "interrupted", "the revert was stopped before its end", dryRun ? null : Outcome.UNKNOWN,
+                CONTINUE + command.forSystemShell(words(dryRun)));
+    }
+
+    /// Replaces the advice to repeat the command or to read first. The command that continues compares all keys again.
+    private RequestException withoutRepeating(RequestException e) {
+        return switch (e.kind()) {
+            case INTERRUPTED, OUTCOME_UNKNOWN ->
+                e.reworded(e.problem().detail(), hasStartedWriting ? "the last batch may have been written, too" : "nothing was changed");
+            case REFUSED, UNREACHABLE -> e;
+        };
+    }
+
+    private int revert(long revision) throws CommandException, RequestException {
         try (ProgressLine progress = new ProgressLine(invocation)) {
-            long revision = revision(progress);
             Cluster cluster = invocation.cluster();
             Bytes keys = Bytes.utf8(prefix);
             RevertPlanner planner = new RevertPlanner(cluster, deletedOnly, detachEndedLeases, progress);
@@ -91,7 +169,7 @@ final class RevertCommand implements Callable<Integer> {
                 planner.compare(keys, past, plan);
                 return run(plan, revision, "history", progress);
             } catch (RequestException e) {
-                if (!e.is(ErrorCode.REVISION_COMPACTED)) {
+                if (hasPreviewed || !e.is(ErrorCode.REVISION_COMPACTED)) {
                     throw e;
                 }
                 compacted = e;
@@ -110,23 +188,42 @@ final class RevertCommand implements Callable<Integer> {
         }
     }
 
-    private long revision(ProgressLine progress) throws CommandException, RequestException {
+    /// Null if `--to` is a revision.
+    private @Nullable ZonedDateTime time(ZonedDateTime now) throws CommandException {
         if (to.matches("-?\\d+")) {
             if (!to.matches("0*[1-9]\\d{0,17}")) {
                 throw CommandException.usage("usage", "--to: " + to + " is not a revision", "use a number from 1 to the store's revision");
             }
-            return Long.parseLong(to);
-        }
-        Long millis = TimeText.millis(to, ZonedDateTime.now(ZoneId.systemDefault()));
-        if (millis == null) {
-            throw CommandException.usage("usage", "--to: " + TimeText.notATime(to), "use such a time, or a revision");
+            return null;
         }
         try {
-            return new ArchiveClient(invocation.cluster(), progress::update).revisionAt(millis);
-        } catch (RequestException e) {
-            throw withoutArchive(e, "the revision at that time is unknown",
-                    "use --to REVISION; 'raftctl history KEY' shows the revisions at which a key was changed or deleted");
+            return TimeText.moment(to, now);
+        } catch (DateTimeException e) {
+            throw CommandException.usage("usage", "--to: " + e.getMessage(), "use such a time, or a revision");
         }
+    }
+
+    /// Finds the revision at a time, and prints it at once, because a killed process cannot print it later.
+    private long resolve(ZonedDateTime time, ZonedDateTime now) throws CommandException, RequestException {
+        String described = TimeText.describe(time, now);
+        FoundRevision found;
+        try (ProgressLine progress = new ProgressLine(invocation)) {
+            found = new RevisionLookup(invocation.cluster(), time.toInstant().toEpochMilli(), progress).find();
+        } catch (RequestException e) {
+            RequestException explained = e.is(ErrorCode.ARCHIVE_UNREADABLE)
+                    ? e.reworded("no member remembers that time; " + e.problem().detail(), e.problem().next() + ", or " + USE_REVISION)
+                    : withoutArchive(e, "the revision at that time is unknown", USE_REVISION);
+            throw explained.reworded("--to is " + described + ": " + explained.problem().detail(), explained.problem().next());
+        }
+        fixedTarget = Long.toString(found.revision());
+        LineOutput err = invocation.session().err();
+        if (invocation.isJson()) {
+            err.json(new ResolvedTime(found.revision(), TimeText.format(time), found.isExact()));
+        } else {
+            err.line("--to is " + described + ": revision " + found.revision()
+                    + (found.isExact() ? "" : ", which may lack writes of the " + RevisionLookup.TOLERANCE_SECONDS + " s before that time"));
+        }
+        return found.revision();
     }
 
     /// Explains why the archive was needed.
@@ -142,6 +239,7 @@ final class RevertCommand implements Callable<Integer> {
             throws CommandException, RequestException, IOException {
         progress.close();
         preview(plan, revision, source);
+        hasPreviewed = true;
         RevertWriter writer = new RevertWriter(invocation.cluster(), detachEndedLeases, (key, reason) -> {
             progress.close();
             reportLeft(key, reason);
@@ -149,15 +247,20 @@ final class RevertCommand implements Callable<Integer> {
         boolean writes = !dryRun && plan.writes() > 0;
         if (writes) {
             confirm(plan);
+            hasStartedWriting = true;
             write(plan, writer, progress);
         }
         PlannedCounts planned = new PlannedCounts(plan.count(Effect.CREATE), plan.count(Effect.CHANGE), plan.count(Effect.DELETE),
                 plan.count(Effect.SKIP));
+        String remaining = writer.written() < plan.writes() ? command().forPrompt(words(false)) : null;
         invocation.show(new RevertSummary(revision, source, dryRun, planned, plannedKeys, writer.written(), writer.left(), leftKeys,
-                writer.revision()),
+                writer.revision(), toTime, remaining),
                 (done, out) -> out.line(writes
                         ? "reverted " + keys(done.written) + (done.left == 0 ? "" : ", left " + done.left) + "  revision " + done.revision
                         : "nothing was changed"));
+        if (remaining != null && !invocation.isJson()) {
+            invocation.session().err().line((dryRun ? "to make these changes" : "to revert the keys that were left") + ", run: " + remaining);
+        }
         return writer.left() == 0 ? ExitCode.OK : ExitCode.COMPARE_FAILED;
     }
 
@@ -210,7 +313,7 @@ final class RevertCommand implements Callable<Integer> {
             writer.flush();
         } catch (RequestException e) {
             throw e.reworded(e.problem().detail() + "; " + writer.written() + " of " + keys(plan.writes()) + " were reverted before that",
-                    e.problem().next() + "; then run the command again for the remaining keys");
+                    e.problem().next());
         }
     }
 

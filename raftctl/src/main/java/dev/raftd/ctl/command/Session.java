@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// each shell has another. Confined to the thread that executes commands.
 public final class Session implements AutoCloseable {
     /// Longer than a member's default request timeout (5 s), so that the member times out first and can report the reason.
-    private static final Duration TIMEOUT = Duration.ofSeconds(6);
+    static final Duration TIMEOUT = Duration.ofSeconds(6);
     /// Only for tests. Commands such as `status` give a member about a second whatever the timeout is; this variable stretches that time.
     public static final String SLOW_CLOCK_VARIABLE = "RAFTCTL_TEST_SLOW_CLOCK";
     private static final int SLOW_CLOCK_DIVISOR = 60;

@@ -103,12 +103,18 @@ final class RevertIT {
         String preview = "change a/changed = 2\ncreate a/deleted = 1\ndelete a/new\nback to revision " + revision
                 + ", from the history: 1 to create, 1 to change, 1 to delete\n";
         String[] revert = {"revert", "--prefix", "a/", "--to", revision};
+        String advice = "to continue with the same target, run: raftctl -e " + member.clientUrl + " --timeout 180s " + String.join(" ", revert);
 
         assertThat(succeeded(root().run("revert", "--prefix", "a/", "--to", revision, "--dry-run", "--yes")))
                 .isEqualTo(preview + "nothing was changed\n");
         assertThat(root().input("y\n").run(revert)).isEqualTo(new Run(1, preview,
-                "raftctl: not_confirmed: nothing was changed, because there is no terminal to ask on; use --yes to revert 3 keys\n"));
-        assertThat(root().onTerminal().input("n\n").run(revert).status()).isEqualTo(1);
+                "raftctl: not_confirmed: nothing was changed, because there is no terminal to ask on; use --yes to revert 3 keys; "
+                        + advice + " --yes\n"));
+        Run declined = root().onTerminal().input("n\n").run(revert);
+        assertThat(declined.status()).isEqualTo(1);
+        assertThat(declined.err()).endsWith(advice + "\n");
+        assertThat(Ctl.at(member.clientUrl).patient().input(String.join(" ", revert)).run("--user", "root:secret").err())
+                .contains("raftctl -e " + member.clientUrl + " --user root --timeout 180s revert").doesNotContain("secret");
         assertThat(export("a/")).isEqualTo(after);
 
         assertThat(succeeded(root().onTerminal().input("y\n").run(revert))).startsWith(preview + "reverted 3 keys");
@@ -129,6 +135,7 @@ final class RevertIT {
         assertThat(run.status()).as(run.toString()).isEqualTo(5);
         assertThat(run.out()).contains("left b/1: it has changed", "left b/2: it has changed", "left b/4: it has changed",
                 "left b/5: its lease has ended", "reverted 1 key, left 4");
+        assertThat(run.err()).endsWith("revert --prefix b/ --to " + revision + "\n");
         assertThat(succeeded(root().run("get", "b/", "--prefix", "--print-value-only"))).isEqualTo("mine\nmine\nold\nmine\n");
     }
 
