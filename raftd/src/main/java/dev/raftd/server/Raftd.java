@@ -287,8 +287,8 @@ public final class Raftd {
     private List<Route> archiveRoutes(Gate gate, Replica replica, Disk disk) {
         ArchiveSettings archive = config.storage().archive();
         RevisionTimes times = new RevisionTimes();
+        replica.listen(times);
         if (archive == null) {
-            replica.listen(times);
             return ArchiveEndpoint.routes(gate, null, times);
         }
         MemberArchive.ReadingMember member = new MemberArchive.ReadingMember(identity.clusterId(), replica.comparison().hashes(), disk,

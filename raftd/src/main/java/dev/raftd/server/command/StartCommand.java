@@ -154,8 +154,8 @@ final class StartCommand implements Callable<Integer> {
     private CompactionMode compactionMode = CompactionMode.periodic;
 
     @Option(names = "--auto-compaction-retention", paramLabel = "TIME|N", description = {
-            "History to keep, as a duration or a number of revisions; 0 keeps all (default: 10m, limited to 128MiB of old versions).",
-            "Old versions are dropped earlier if they take a quarter of the quota or of the index limit."})
+            "History to keep, as a duration or a number of revisions; 0 keeps all (default: 10m, limited to 128MiB of replaced values).",
+            "Old versions are dropped earlier if they take too much of the quota or of the index limit."})
     private @Nullable String compactionRetention;
 
     @Option(names = "--snapshot-log-size", paramLabel = "SIZE", defaultValue = "64MiB", converter = Units.SizeConverter.class, description = {

@@ -101,7 +101,7 @@ final class ReadyProcessor implements ReadyHandler {
     private final RemovalShutdown removalShutdown;
     private final Map<Long, String> bootstrapPeerUrls;
     private boolean diskFull;
-    private @Nullable CommitClock commitClock;
+    private final List<CommitClock> commitClocks = new ArrayList<>();
     /// The error with which all requests are rejected; null while this member serves them.
     private @Nullable ErrorCode closed;
 
@@ -144,7 +144,7 @@ final class ReadyProcessor implements ReadyHandler {
     }
 
     void listen(CommitListener listener) {
-        commitClock = new CommitClock(listener, config.timing(), raft::term, raft.basicStatus().commit());
+        commitClocks.add(new CommitClock(listener, config.timing(), raft::term, raft.basicStatus().commit()));
     }
 
     void listen(StoreListener listener) {
@@ -495,7 +495,7 @@ final class ReadyProcessor implements ReadyHandler {
             updateLeader(new SoftState(view.leader(), view.state()));
         }
         measureCommits(ready);
-        if (commitClock != null) {
+        for (CommitClock commitClock : commitClocks) {
             commitClock.ready(raft.basicStatus(), ready.entries().isEmpty() ? 0 : ready.entries().getLast().index());
         }
         List<Message> toApply;
@@ -598,7 +598,7 @@ final class ReadyProcessor implements ReadyHandler {
             upkeep.reportFullStore(view.store());
         }
         journeys.applied(entries);
-        if (commitClock != null) {
+        for (CommitClock commitClock : commitClocks) {
             commitClock.applied(view.store());
         }
         // a configuration change can make existing acknowledgements sufficient for a quorum

@@ -499,7 +499,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         processor.listen(listener);
     }
 
-    /// Sets the listener for commits. Call it before the raft loop runs.
+    /// Adds a listener for commits. Call it before the raft loop runs.
     public void listen(CommitListener listener) {
         processor.listen(listener);
     }

@@ -75,7 +75,11 @@ final class StoreUpkeep {
     }
 
     void compactIfDue() {
-        long revision = processor.view().leads() && processor.isOpen() && !compacting ? compaction.due(processor.view().store()) : 0;
+        if (!processor.view().leads() || applier.term() != processor.view().term() || !processor.isOpen() || compacting) {
+            return;
+        }
+        compaction.leads(applier.term(), processor.view().store());
+        long revision = compaction.due(processor.view().store());
         if (revision > 0) {
             compacting = true;
             processor.propose(new Command.Compact(revision), answer -> compacting = false);
