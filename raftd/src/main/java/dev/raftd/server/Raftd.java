@@ -290,8 +290,8 @@ public final class Raftd {
     private List<Route> archiveRoutes(Gate gate, ArchivedReplica archived, Disk disk) {
         ArchiveSettings archive = config.storage().archive();
         RevisionTimes times = new RevisionTimes();
+        archived.replica().listen(times);
         if (archive == null) {
-            archived.replica().listen(times);
             return ArchiveEndpoint.routes(gate, null, times);
         }
         MemberArchive.ReadingMember member = new MemberArchive.ReadingMember(archived, disk,
