@@ -89,8 +89,6 @@ final class RevertCommand implements Callable<Integer> {
 
     private record PlannedCounts(long create, long change, long delete, long skip) {}
 
-    private record ResolvedTime(long toRevision, String toTime, boolean exact) {}
-
     /// @param source   `history` or `archive`
     /// @param revision the store's revision after the last write; 0 without writes
     /// @param command  makes the changes that remain; null if there are none
@@ -216,11 +214,9 @@ final class RevertCommand implements Callable<Integer> {
             throw explained.reworded("--to is " + described + ": " + explained.problem().detail(), explained.problem().next());
         }
         fixedTarget = Long.toString(found.revision());
-        LineOutput err = invocation.session().err();
-        if (invocation.isJson()) {
-            err.json(new ResolvedTime(found.revision(), TimeText.format(time), found.isExact()));
-        } else {
-            err.line("--to is " + described + ": revision " + found.revision()
+        // with -o json, programs read standard error as one object
+        if (!invocation.isJson()) {
+            invocation.session().err().line("--to is " + described + ": revision " + found.revision()
                     + (found.isExact() ? "" : ", which may lack writes of the " + RevisionLookup.TOLERANCE_SECONDS + " s before that time"));
         }
         return found.revision();

@@ -70,8 +70,8 @@ final class RevertCommandTest {
         answer(member, ANY_TIME, 7);
         member.hangUp("POST " + Paths.TXN);
 
-        assertThat(Ctl.at(member.url()).run("revert", "--all", "--to", "20s", "-y", "-o", "json").err()).hasLineCount(2)
-                .startsWith("{\"toRevision\":7,").contains("-o json revert --all --to 7 --yes\"");
+        assertThat(Ctl.at(member.url()).run("revert", "--all", "--to", "20s", "-y", "-o", "json").err()).hasLineCount(1)
+                .contains("-o json revert --all --to 7 --yes\"");
     }
 
     @Test

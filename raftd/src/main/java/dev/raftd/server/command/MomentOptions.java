@@ -26,8 +26,17 @@ final class MomentOptions {
                     + "(default: up to its end)."})
     private @Nullable String time;
 
+    @Option(names = "--timeline", paramLabel = "ID", description = {
+            "Restore this timeline of an archive, as 'raftd backup list' shows it (default: the one that was written last)."})
+    private @Nullable String timeline;
+
     boolean isGiven() {
-        return revision != null || time != null;
+        return revision != null || time != null || timeline != null;
+    }
+
+    @Nullable
+    String timeline() {
+        return timeline;
     }
 
     RestoreTarget target() throws UsageException {
