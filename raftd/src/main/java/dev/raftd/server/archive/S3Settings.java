@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 public record S3Settings(URI endpoint, @Nullable String region, String bucket, String prefix, S3Credentials.KeySource keys,
         List<X509Certificate> authorities) {
 
+    /// Whether the name can be a part of a signature and of a host name.
+    public static boolean isRegion(String name) {
+        return name.matches("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
+    }
+
     public String location() {
         return "s3://" + bucket + (prefix.isEmpty() ? "" : "/" + prefix);
     }

@@ -1,65 +1,37 @@
 package dev.raftd.server.archive;
 
-import io.minio.AbortMultipartUploadArgs;
-import io.minio.CompleteMultipartUploadArgs;
-import io.minio.CreateMultipartUploadArgs;
-import io.minio.GetObjectArgs;
-import io.minio.Http;
-import io.minio.ListObjectsV2Args;
-import io.minio.PutObjectAPIArgs;
-import io.minio.RemoveObjectArgs;
-import io.minio.UploadPartArgs;
-import io.minio.errors.ErrorResponseException;
-import io.minio.errors.InvalidResponseException;
-import io.minio.messages.Item;
-import io.minio.messages.ListBucketResultV2;
-import io.minio.messages.Part;
-import java.io.EOFException;
-import java.io.FilterInputStream;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
-import java.io.UncheckedIOException;
-import java.net.ConnectException;
-import java.net.UnknownHostException;
-import java.nio.file.FileAlreadyExistsException;
+import java.net.URLDecoder;
 import java.nio.file.NoSuchFileException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// An archive in an S3 bucket. The client library is loaded by the first call.
+/// An archive in an S3 bucket. A file is missing, or a folder empty, only if S3 says so in a complete document. The client library is
+/// loaded by the first call.
 public final class S3Target implements ArchiveTarget {
-    /// The smallest part that S3 accepts.
-    private static final int PART_BYTES = 5 << 20;
-    private static final int PARTS_MAX = 10_000;
-    private static final int PAGE_FILES = 1_000;
-    /// Ends a call to a server that is never silent for long, but does not finish either.
-    private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
-    private static final int REASON_LENGTH_MAX = 200;
+    /// @param nextToken empty on the last page
+    private record Page(List<StoredFile> files, String nextToken) {}
 
     private final S3Settings settings;
+    private final S3Timing timing;
     private final String keyPrefix;
-    private final int pageFiles;
-    private @Nullable S3Connection connection;
+    private final AtomicBoolean rejectsConditionalPut = new AtomicBoolean();
+    private @Nullable S3Client client;
 
     /// Does not contact the server.
     public S3Target(S3Settings settings) {
-        this(settings, PAGE_FILES);
+        this(settings, S3Timing.DEFAULT);
     }
 
-    S3Target(S3Settings settings, int pageFiles) {
+    public S3Target(S3Settings settings, S3Timing timing) {
         this.settings = settings;
-        this.pageFiles = pageFiles;
+        this.timing = timing;
         keyPrefix = settings.prefix().isEmpty() ? "" : settings.prefix() + "/";
     }
 
@@ -70,185 +42,121 @@ public final class S3Target implements ArchiveTarget {
 
     @Override
     public void list(String folder, String after, Predicate<StoredFile> visitor) throws IOException {
-        String token = null;
+        String token = "";
         do {
-            ListObjectsV2Args.Builder args = ListObjectsV2Args.builder().bucket(settings.bucket()).prefix(keyPrefix + folder + "/")
-                    .maxKeys(pageFiles);
-            if (token != null) {
-                args.continuationToken(token);
-            } else if (!after.isEmpty()) {
-                args.startAfter(keyPrefix + after);
-            }
-            ListBucketResultV2 page = call("list", folder, s3 -> s3.listObjectsV2(args.build())).result();
-            for (Item item : page.contents()) {
-                String name = item.objectName().substring(keyPrefix.length());
-                if (name.compareTo(after) > 0 && !visitor.test(new StoredFile(name, item.size()))) {
+            Page page = fetchPage(folder, after, token);
+            for (StoredFile file : page.files()) {
+                if (file.name().compareTo(after) > 0 && !visitor.test(file)) {
                     return;
                 }
             }
-            token = page.isTruncated() ? page.nextContinuationToken() : null;
-            if (page.isTruncated() && (token == null || token.isEmpty())) {
-                throw new IOException("cannot list " + location() + "/" + folder + ": the server sent a page without a continuation token");
+            token = page.nextToken();
+        } while (!token.isEmpty());
+    }
+
+    private Page fetchPage(String folder, String after, String token) throws IOException {
+        String prefix = keyPrefix + folder + "/";
+        S3Request request = new S3Request("GET", null).query("list-type", "2").query("prefix", prefix)
+                .query("max-keys", "1000").query("encoding-type", "url");
+        if (!token.isEmpty()) {
+            request.query("continuation-token", token);
+        } else if (!after.isEmpty()) {
+            request.query("start-after", keyPrefix + after);
+        }
+        try {
+            return client().call(S3Client.ATTEMPTS, request, response -> parsePage(response.document("ListBucketResult"), prefix, token));
+        } catch (S3Exception e) {
+            throw failure("list", folder, e);
+        }
+    }
+
+    private Page parsePage(S3Xml page, String prefix, String token) throws S3Exception {
+        boolean isLast = page.text("IsTruncated").equals("false");
+        String nextToken = isLast ? "" : page.text("NextContinuationToken");
+        if (!isLast && (nextToken.isEmpty() || nextToken.equals(token))) {
+            throw invalidPage("without a new continuation token");
+        }
+        boolean isEncoded = page.text("EncodingType").equals("url");
+        List<StoredFile> files = new ArrayList<>();
+        try {
+            for (S3Xml item : page.children("Contents")) {
+                String key = isEncoded ? URLDecoder.decode(item.text("Key"), UTF_8) : item.text("Key");
+                if (!key.startsWith(prefix)) {
+                    throw invalidPage("of another folder");
+                }
+                // some tools store a folder as an empty object
+                if (!key.endsWith("/")) {
+                    files.add(new StoredFile(key.substring(keyPrefix.length()), Long.parseLong(item.text("Size"))));
+                }
             }
-        } while (token != null);
+        } catch (IllegalArgumentException e) {
+            throw invalidPage("with an invalid name or size");
+        }
+        return new Page(files, nextToken);
+    }
+
+    private static S3Exception invalidPage(String fault) {
+        return new S3Exception(S3Exception.Kind.PERMANENT, "the server sent a page " + fault + "; check that it supports ListObjectsV2");
     }
 
     @Override
     public InputStream read(String name) throws IOException {
-        return new Download(name,
-                call("read", name, s3 -> s3.get(GetObjectArgs.builder().bucket(settings.bucket()).object(keyPrefix + name).build())));
-    }
-
-    /// Names the file if the connection fails in the middle of it.
-    private final class Download extends FilterInputStream {
-        private final String name;
-
-        Download(String name, InputStream body) {
-            super(body);
-            this.name = name;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-        }
-
-        @Override
-        public int read(byte[] bytes, int from, int length) throws IOException {
-            try {
-                return in.read(bytes, from, length);
-            } catch (IOException e) {
-                throw failure("read", name, e);
-            }
+        try {
+            return new S3Download(client(), keyPrefix + name, e -> readFailure(name, e));
+        } catch (S3Exception e) {
+            throw readFailure(name, e);
         }
     }
 
+    private IOException readFailure(String name, S3Exception e) {
+        if (e.isNoSuchKey()) {
+            return new NoSuchFileException(location() + "/" + name, null, "the file does not exist");
+        }
+        IOException failure = failure("read", name, e);
+        return e.hasCode("AccessDenied")
+                ? new IOException(failure.getMessage() + " (s3:GetObject, and s3:ListBucket to learn that a file is missing)", e)
+                : failure;
+    }
+
+    /// On a server that ignores or rejects `If-None-Match`, replaces an existing file and returns true.
     @Override
     public boolean create(String name, long sizeBytes, InputStream content) throws IOException {
         try {
-            if (sizeBytes > PART_BYTES) {
-                createInParts(name, sizeBytes, content);
-                return true;
-            }
-            byte[] bytes = new byte[(int) sizeBytes];
-            fill(bytes, bytes.length, content);
-            call("write", name, s3 -> s3.putObject(PutObjectAPIArgs.builder().bucket(settings.bucket()).object(keyPrefix + name)
-                    .data(bytes, bytes.length).extraHeaders(onlyIfAbsent()).build()));
-            return true;
-        } catch (FileAlreadyExistsException e) {
-            return false;
-        }
-    }
-
-    private static Http.Headers onlyIfAbsent() {
-        return new Http.Headers("If-None-Match", "*");
-    }
-
-    private void createInParts(String name, long sizeBytes, InputStream content) throws IOException {
-        String bucket = settings.bucket();
-        String key = keyPrefix + name;
-        String upload = call("write", name,
-                s3 -> s3.createMultipartUpload(CreateMultipartUploadArgs.builder().bucket(bucket).object(key).build())).result().uploadId();
-        try {
-            byte[] buffer = new byte[Math.toIntExact(Math.max(PART_BYTES, Math.ceilDiv(sizeBytes, PARTS_MAX)))];
-            List<Part> parts = new ArrayList<>();
-            for (long offset = 0; offset < sizeBytes; offset += buffer.length) {
-                int length = (int) Math.min(buffer.length, sizeBytes - offset);
-                fill(buffer, length, content);
-                parts.add(call("write", name, s3 -> s3.uploadPart(UploadPartArgs.builder().bucket(bucket).object(key).uploadId(upload)
-                        .partNumber(parts.size() + 1).data(buffer, length).build())).part());
-            }
-            call("write", name, s3 -> s3.completeMultipartUpload(CompleteMultipartUploadArgs.builder().bucket(bucket).object(key)
-                    .uploadId(upload).parts(parts.toArray(Part[]::new)).extraHeaders(onlyIfAbsent()).build()));
-        } catch (IOException e) {
-            try {
-                call("abort the upload of", name,
-                        s3 -> s3.abortMultipartUpload(
-                                AbortMultipartUploadArgs.builder().bucket(bucket).object(key).uploadId(upload).build()));
-            } catch (IOException abort) {
-                e.addSuppressed(abort);
-            }
-            throw e;
-        }
-    }
-
-    private static void fill(byte[] buffer, int length, InputStream content) throws IOException {
-        if (content.readNBytes(buffer, 0, length) != length) {
-            throw new EOFException("the content of a file ends before its size");
+            return new S3Upload(client(), keyPrefix + name, rejectsConditionalPut).run(sizeBytes, content);
+        } catch (S3Exception e) {
+            throw failure("write", name, e);
         }
     }
 
     @Override
     public void delete(String name) throws IOException {
         try {
-            call("delete", name, s3 -> s3.delete(RemoveObjectArgs.builder().bucket(settings.bucket()).object(keyPrefix + name).build()));
-        } catch (NoSuchFileException e) {
-            // some servers report this, although S3 does not
+            client().call(S3Client.ATTEMPTS, new S3Request("DELETE", keyPrefix + name), S3Response::status);
+        } catch (S3Exception e) {
+            // some servers report a missing file, although Amazon does not
+            if (!e.isNoSuchKey()) {
+                throw failure("delete", name, e);
+            }
         }
     }
 
-    private synchronized S3Connection connection() throws IOException {
-        if (connection == null) {
-            connection = new S3Connection(settings);
+    private IOException failure(String verb, String name, S3Exception e) {
+        return new IOException("cannot " + verb + " " + location() + "/" + name + " at " + settings.endpoint() + ": " + e.getMessage(), e);
+    }
+
+    private synchronized S3Client client() throws IOException {
+        if (client == null) {
+            client = new S3Client(settings, timing);
         }
-        return connection;
+        return client;
     }
 
-    private <T> T call(String verb, String name, Function<S3Connection, CompletableFuture<T>> request) throws IOException {
-        try {
-            return request.apply(connection()).get(CALL_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted");
-        } catch (TimeoutException e) {
-            connection().cancelCalls();
-            throw failure(verb, name, e);
-        } catch (ExecutionException e) {
-            throw failure(verb, name, Objects.requireNonNullElse(e.getCause(), e));
-        } catch (IllegalArgumentException | UncheckedIOException e) {
-            throw failure(verb, name, e);
-        }
-    }
-
-    /// The library's exception is not kept as the cause, because its text contains the headers of the request.
-    private IOException failure(String verb, String name, Throwable e) {
-        String path = location() + "/" + name;
-        String code = e instanceof ErrorResponseException response ? String.valueOf(response.errorResponse().code()) : "";
-        return switch (code) {
-            case "NoSuchKey" -> new NoSuchFileException(path, null, "the file does not exist");
-            case "PreconditionFailed" -> new FileAlreadyExistsException(path);
-            default -> new IOException("cannot " + verb + " " + path + " at " + settings.endpoint() + ": " + reason(e, code));
-        };
-    }
-
-    private static String reason(Throwable e, String code) {
-        return switch (e) {
-            case ErrorResponseException response -> switch (code) {
-                case "NoSuchBucket" -> "the bucket does not exist; create it";
-                case "InvalidAccessKeyId", "SignatureDoesNotMatch", "AccessDenied", "ExpiredToken", "InvalidToken" ->
-                    "the server answered " + code + "; check the credentials and their permissions";
-                default -> "the server answered " + oneLine(code + ": " + response.errorResponse().message());
-            };
-            case InvalidResponseException _ -> "the response is not that of an S3 server; check --backup-s3-endpoint and the server";
-            case UnknownHostException _ -> "the host name is unknown; check --backup-s3-endpoint";
-            case ConnectException _ -> "no connection; check that the server runs, and check --backup-s3-endpoint";
-            case SSLException _ -> "TLS failed: " + oneLine(e.getMessage()) + "; check --backup-s3-endpoint and --backup-s3-ca-file";
-            case TimeoutException _,InterruptedIOException _ -> "the server did not answer in time";
-            case UncheckedIOException credentials -> String.valueOf(Objects.requireNonNull(credentials.getCause()).getMessage());
-            default -> oneLine(e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage());
-        };
-    }
-
-    private static String oneLine(@Nullable String text) {
-        String line = String.valueOf(text).replaceAll("[\\p{Cc}\\s]+", " ");
-        return line.length() > REASON_LENGTH_MAX ? line.substring(0, REASON_LENGTH_MAX) + "..." : line;
-    }
-
+    /// Ends the running calls. A later call connects again.
     @Override
     public synchronized void close() {
-        if (connection != null) {
-            connection.close();
+        if (client != null) {
+            client.close();
+            client = null;
         }
     }
 }

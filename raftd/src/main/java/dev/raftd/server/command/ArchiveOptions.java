@@ -5,6 +5,7 @@ import dev.raftd.server.archive.DirectoryTarget;
 import dev.raftd.server.archive.S3Credentials;
 import dev.raftd.server.archive.S3Settings;
 import dev.raftd.server.archive.S3Target;
+import dev.raftd.server.archive.S3WebIdentity;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.storage.RealDisk;
 import dev.raftd.tls.Pem;
@@ -14,6 +15,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -28,6 +30,8 @@ final class ArchiveOptions {
     /// Servers other than Amazon's accept this region, unless they are configured otherwise.
     private static final String DEFAULT_REGION = "us-east-1";
     private static final int PORT_MAX = 65_535;
+    private static final String ROLE = "AWS_ROLE_ARN";
+    private static final String TOKEN_FILE = "AWS_WEB_IDENTITY_TOKEN_FILE";
 
     @Option(names = "--backup-s3-endpoint", paramLabel = "URL", description = {
             "URL of the S3 server that holds the archive (default: AWS_ENDPOINT_URL, or else Amazon S3)."})
@@ -128,7 +132,10 @@ final class ArchiveOptions {
         if (!isSet(text)) {
             return URI.create(AMAZON);
         }
-        String source = isSet(endpoint) ? "--backup-s3-endpoint" : "AWS_ENDPOINT_URL";
+        return parseEndpoint(isSet(endpoint) ? "--backup-s3-endpoint" : "AWS_ENDPOINT_URL", text);
+    }
+
+    private static URI parseEndpoint(String source, String text) throws UsageException {
         if (text.contains("@")) {
             throw new UsageException(source + ": the URL contains credentials; use --backup-s3-credentials-file for them");
         }
@@ -151,9 +158,12 @@ final class ArchiveOptions {
         if (!isSet(name)) {
             return server.toString().contains(".amazonaws.com") ? null : DEFAULT_REGION;
         }
-        if (!name.matches("[A-Za-z0-9][A-Za-z0-9_-]{0,62}")) {
-            throw new UsageException(
-                    (isSet(region) ? "--backup-s3-region" : "AWS_REGION") + ": '" + name + "' is not a region such as eu-west-1");
+        return parseRegion(isSet(region) ? "--backup-s3-region" : "AWS_REGION", name);
+    }
+
+    private static String parseRegion(String source, String name) throws UsageException {
+        if (!S3Settings.isRegion(name)) {
+            throw new UsageException(source + ": '" + name + "' is not a region such as eu-west-1");
         }
         return name;
     }
@@ -173,9 +183,13 @@ final class ArchiveOptions {
         }
         String access = valueOr(accessKey, variables, "AWS_ACCESS_KEY_ID");
         String secret = valueOr(secretKey, variables, "AWS_SECRET_ACCESS_KEY");
+        if (!isSet(access) && !isSet(secret) && isSet(valueOr("", variables, ROLE, TOKEN_FILE))) {
+            return new S3WebIdentity(role(variables), InstantSource.system());
+        }
         if (!isSet(access) || !isSet(secret)) {
             throw new UsageException("the " + (isSet(access) ? "secret" : "access") + " key for S3 is missing; set AWS_ACCESS_KEY_ID and "
-                    + "AWS_SECRET_ACCESS_KEY, or use --backup-s3-credentials-file, or --backup-s3-access-key and --backup-s3-secret-key");
+                    + "AWS_SECRET_ACCESS_KEY, or use --backup-s3-credentials-file, or --backup-s3-access-key and --backup-s3-secret-key; "
+                    + "for a role, set only " + ROLE + " and " + TOKEN_FILE);
         }
         // a session token belongs to the access key in the same environment
         String token = isSet(accessKey) ? "" : variables.getOrDefault("AWS_SESSION_TOKEN", "");
@@ -184,6 +198,41 @@ final class ArchiveOptions {
             throw new UsageException("a key for S3 contains a space or a character that is not ASCII; copy it again");
         }
         return () -> credentials;
+    }
+
+    /// Does not read the token, which another program may write after the member has started.
+    S3WebIdentity.Role role(Map<String, String> variables) throws UsageException {
+        String arn = valueOr("", variables, ROLE).strip();
+        String file = valueOr("", variables, TOKEN_FILE);
+        if (!isSet(arn) || !isSet(file)) {
+            throw new UsageException((isSet(arn) ? TOKEN_FILE : ROLE) + " is missing; a role needs both " + ROLE + " and " + TOKEN_FILE);
+        }
+        if (!arn.matches("arn:\\p{Graph}+")) {
+            throw new UsageException(ROLE + ": '" + arn + "' is not a role such as arn:aws:iam::111122223333:role/raftd");
+        }
+        String givenSession = valueOr("", variables, "AWS_ROLE_SESSION_NAME").strip();
+        String session = isSet(givenSession) ? givenSession : "raftd";
+        if (!session.matches("[\\w+=,.@-]{2,64}")) {
+            throw new UsageException("AWS_ROLE_SESSION_NAME: '" + session + "' is invalid; use 2 to 64 letters, digits or _+=,.@-");
+        }
+        Path tokenFile = StartCommand.parsePath(TOKEN_FILE, file);
+        for (String variable : List.of("AWS_ENDPOINT_URL_STS", "AWS_ENDPOINT_URL")) {
+            String url = valueOr("", variables, variable);
+            if (isSet(url)) {
+                return new S3WebIdentity.Role(arn, session, tokenFile, parseEndpoint(variable, url), authorities());
+            }
+        }
+        return new S3WebIdentity.Role(arn, session, tokenFile, amazonSts(variables), List.of());
+    }
+
+    /// Prefers the member's region to the bucket's, because a private network may reach only its own STS.
+    private URI amazonSts(Map<String, String> variables) throws UsageException {
+        String own = valueOr("", variables, "AWS_REGION", "AWS_DEFAULT_REGION");
+        if (!isSet(own) && !isSet(region)) {
+            return URI.create("https://sts.amazonaws.com");
+        }
+        String name = isSet(own) ? parseRegion("AWS_REGION", own) : region;
+        return URI.create("https://sts." + name + (name.startsWith("cn-") ? ".amazonaws.com.cn" : ".amazonaws.com"));
     }
 
     private List<X509Certificate> authorities() throws UsageException {

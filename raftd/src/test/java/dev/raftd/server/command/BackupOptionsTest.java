@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.server.archive.ArchiveSettings;
 import dev.raftd.server.process.UsageException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +20,13 @@ import picocli.CommandLine;
 /// The options of the continuous backup. Checking them contacts no server.
 final class BackupOptionsTest {
     private static final Map<String, String> KEYS = Map.of("AWS_ACCESS_KEY_ID", "access", "AWS_SECRET_ACCESS_KEY", "secret");
+
+    private static Map<String, String> roleWith(String variable, String value) {
+        Map<String, String> variables = new HashMap<>(
+                Map.of("AWS_ROLE_ARN", "arn:aws:iam::111122223333:role/raftd", "AWS_WEB_IDENTITY_TOKEN_FILE", "/missing"));
+        variables.put(variable, value);
+        return variables;
+    }
 
     private static ArchiveSettings settings(Map<String, String> environment, String... args) throws Exception {
         EtcdCommand command = new EtcdCommand(environment);
@@ -44,6 +53,31 @@ final class BackupOptionsTest {
     void missingKeysAreAnErrorInsteadOfAReasonToSearchForThem() {
         assertThatThrownBy(() -> settings(Map.of(), "--backup-to=s3://bucket", "--backup-s3-endpoint=http://127.0.0.1:9000"))
                 .isInstanceOf(UsageException.class).hasMessageContaining("the access key for S3 is missing; set AWS_ACCESS_KEY_ID");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AWS_REGION, '', https://sts.amazonaws.com", "AWS_REGION, eu-west-1, https://sts.eu-west-1.amazonaws.com",
+            "AWS_DEFAULT_REGION, cn-north-1, https://sts.cn-north-1.amazonaws.com.cn",
+            "AWS_ENDPOINT_URL, http://127.0.0.1:9000, http://127.0.0.1:9000",
+            "AWS_ENDPOINT_URL_STS, http://127.0.0.1:9001, http://127.0.0.1:9001"})
+    void variablesChooseTheStsServer(String variable, String value, URI endpoint) throws UsageException {
+        assertThat(new ArchiveOptions().role(roleWith(variable, value)).endpoint()).isEqualTo(endpoint);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AWS_ROLE_ARN, '', AWS_ROLE_ARN is missing", "AWS_WEB_IDENTITY_TOKEN_FILE, '', AWS_WEB_IDENTITY_TOKEN_FILE is missing",
+            "AWS_ROLE_ARN, raftd, is not a role", "AWS_ROLE_SESSION_NAME, a b, AWS_ROLE_SESSION_NAME: 'a b'",
+            "AWS_ENDPOINT_URL_STS, sts, AWS_ENDPOINT_URL_STS: 'sts'", "AWS_ACCESS_KEY_ID, access, the secret key for S3 is missing"})
+    void invalidRoleIsNamed(String variable, String value, String message) {
+        assertThatThrownBy(() -> settings(roleWith(variable, value), "--backup-to=s3://bucket")).isInstanceOf(UsageException.class)
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void keysComeBeforeARole() throws Exception {
+        Map<String, String> variables = roleWith("AWS_ROLE_ARN", "not valid");
+        variables.putAll(KEYS);
+        assertThat(settings(variables, "--backup-to=s3://bucket")).isNotNull();
     }
 
     @ParameterizedTest
