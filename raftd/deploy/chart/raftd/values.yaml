@@ -68,10 +68,18 @@ backup:
 s3:
   endpoint: ""
   region: ""
-  # A secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  # A secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Leave it empty to use the role of the service account.
   credentialsSecret: ""
   # A secret with the endpoint's CA in ca.crt.
   caSecret: ""
+
+# The members' service account. They need one only to assume a role for S3.
+serviceAccount:
+  create: false
+  # Default: the StatefulSet's name if the chart creates the account, or else the namespace's default account.
+  name: ""
+  # Such as {eks.amazonaws.com/role-arn: "arn:aws:iam::111122223333:role/raftd"}.
+  annotations: {}
 
 # Only for 'helm install' with one replica.
 restore:

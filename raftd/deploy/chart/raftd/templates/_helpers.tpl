@@ -110,6 +110,13 @@ securityContext:
 - {{ print "--initial-advertise-peer-urls=" (include "raftd.url" (list . "$(POD_NAME)" "peer")) | quote }}
 {{- end -}}
 
+{{/* Empty for the default account. After 'helm upgrade --reuse-values' from an older chart, the section is missing. */}}
+{{- define "raftd.serviceAccount" -}}
+{{- with .Values.serviceAccount -}}
+{{- if .name }}{{ .name }}{{ else if .create }}{{ include "raftd.name" $ }}{{ end -}}
+{{- end -}}
+{{- end -}}
+
 {{- define "raftd.s3Args" -}}
 {{- with .Values.s3.endpoint }}
 - {{ print "--backup-s3-endpoint=" . | quote }}

@@ -10,6 +10,10 @@
 {{- fail "raftctl in the pods needs a client certificate; set tls.rootSecret, or tls.clientAuth=false" }}
 {{- end }}
 
+{{- if and (.Values.serviceAccount).annotations (not (.Values.serviceAccount).create) }}
+{{- fail "serviceAccount.annotations apply only to an account that the chart creates; set serviceAccount.create=true" }}
+{{- end }}
+
 {{- range $section, $key := dict "backup" "to" "restore" "from" }}
 {{- $values := get $.Values $section }}
 {{- $place := get $values $key }}

@@ -24,6 +24,9 @@ spec:
       {{- end }}
     spec:
       {{- include "raftd.pod" . | nindent 6 }}
+      {{- with include "raftd.serviceAccount" . }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $memberLabels) }}
       {{- $affinity := dict }}
       {{- if eq .Values.antiAffinity "required" }}

@@ -34,7 +34,8 @@ final class ChartIT {
     private static final String EVERYTHING = "--set tls.certManager.enabled=true,tls.certManager.clients={app},backup.to=s3://bucket/a"
             + ",backup.retention=24h,s3.endpoint=https://s3.example,s3.region=eu,s3.credentialsSecret=keys,s3.caSecret=ca"
             + ",monitoring.serviceMonitor=true,monitoring.prometheusRule=true,monitoring.dashboard=true,monitoring.labels.release=prometheus"
-            + ",antiAffinity=required,auth.rootPasswordSecret=root,nodeSelector.disk=ssd,podLabels.team=a,replicas=5";
+            + ",antiAffinity=required,auth.rootPasswordSecret=root,nodeSelector.disk=ssd,podLabels.team=a,replicas=5"
+            + ",serviceAccount.create=true,serviceAccount.annotations.role=a";
 
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
     private final String ports = " --set ports.client=" + TestPorts.reserve() + ",ports.peer=" + TestPorts.reserve() + ",ports.metrics="
@@ -83,11 +84,22 @@ final class ChartIT {
             backup.to=/var/backup                     | set backup.claim
             backup.to=/backup/../a,backup.claim=a     | set it to a path there
             restore.from=s3://a/b                     | replicas=1
+            serviceAccount.annotations.role=a         | serviceAccount.create=true
             """)
     void rejectsValuesThatCannotWork(String values, String advice) throws Exception {
         Dist.Result result = tryShell("helm template $CHART --set " + values);
         assertThat(result.status()).isNotZero();
         assertThat(result.err()).contains(advice);
+    }
+
+    @Test
+    void membersUseTheRoleOfAServiceAccountInsteadOfKeys() throws Exception {
+        String render = "helm template raftd $CHART --set backup.to=s3://bucket/a,";
+        assertThat(shell(render + "serviceAccount.create=true,serviceAccount.annotations.role=a"))
+                .contains("kind: ServiceAccount", "role: a", "serviceAccountName: \"raftd\"").doesNotContain("AWS_ACCESS_KEY_ID");
+        assertThat(shell(render + "serviceAccount.name=own")).contains("serviceAccountName: \"own\"")
+                .doesNotContain("kind: ServiceAccount");
+        assertThat(shell(render + "serviceAccount=null")).doesNotContain("serviceAccountName", "kind: ServiceAccount");
     }
 
     /// The definitions of the operators' kinds have no schema here, so only the built-in kinds are validated.
