@@ -17,6 +17,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -90,6 +91,15 @@ final class S3BackupIT {
             assertThat(names(target, "changes/0005")).isEqualTo(names.subList(5, names.size()));
             assertThat(names(target, names.get(1_010))).isEqualTo(names.subList(1_011, names.size()));
         }
+    }
+
+    @Test
+    void snapshotOfSeveralPartsIsRestored() throws Exception {
+        Map<String, String> variables = new HashMap<>(variables());
+        variables.put("AWS_ENDPOINT_URL_S3", s3.url);
+        LargeS3Backup backup = new LargeS3Backup(dir, "s3://" + S3Server.BUCKET + "/large", variables);
+        backup.backUp();
+        backup.verifyAndRestore();
     }
 
     @Test
