@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///     founders    the members with which `raftd restore` or `raftd recover` created the directory; read before the first start
 ///     unfinished  the directory is being created from a backup, or replaced; see [DataDirRewrite]
 ///     self-repair the progress of a repair; see [RepairFiles]
-///     wal/        the segmented log
+///     wal/        the segmented log, and the [Verdicts] on this data
 ///     snap/       snapshots
 public final class DataDir implements AutoCloseable {
     static final String WAL = "wal";

@@ -32,7 +32,8 @@ public final class Recovery {
     ///                 none
     /// @param notes    one sentence for each repair; already logged
     /// @param scrub    verifies durable data in the background
-    public record Recovered(SegmentedLog log, SnapshotStore snapshots, SnapshotMetadata snapshot, List<String> notes, Scrub scrub) {}
+    public record Recovered(SegmentedLog log, SnapshotStore snapshots, SnapshotMetadata snapshot, List<String> notes, Scrub scrub,
+            Verdicts verdicts) {}
 
     private final DataDir dir;
     private final LogConfig config;
@@ -161,7 +162,7 @@ public final class Recovery {
     private Recovered recovered(LogTail end, SnapshotStore snapshots, SnapshotMetadata snapshot) {
         SegmentedLog log = new SegmentedLog(stable, files, end);
         Scrub scrub = new Scrub(stable, end::durable, snapshots, log::isClosed, config.scrubBytesPerSecond());
-        return new Recovered(log, snapshots, snapshot, List.copyOf(notes), scrub);
+        return new Recovered(log, snapshots, snapshot, List.copyOf(notes), scrub, new Verdicts(wal, reserve));
     }
 
     /// The log's indexes and terms after applying the unconfirmed records.

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,6 +90,7 @@ public final class StoppedMember implements AutoCloseable {
         }
         StoppedMember member = new StoppedMember(root, identity, lock);
         try {
+            member.readVerdicts(new Verdicts(member.wal, SpaceReserve.none(root)));
             member.readLog();
             member.chooseSnapshot();
             return member;
@@ -96,6 +98,17 @@ public final class StoppedMember implements AutoCloseable {
             member.scan.close();
             throw e;
         }
+    }
+
+    /// A store that differs counts as damage, because a recovery would copy it to every member of the new cluster.
+    private void readVerdicts(Verdicts verdicts) {
+        Verdicts.Kind differs = Verdicts.Kind.STATE_DIFFERS;
+        if (verdicts.has(differs)) {
+            throw new StorageException(StorageFault.CORRUPT,
+                    verdicts.describe(differs) + " (if no other copy exists, delete that file to accept the wrong data)",
+                    "Use another member's directory, or restore a backup.", new Damage(verdicts.path(differs), 0, 1, Damage.UNKNOWN), null);
+        }
+        Stream.of(Verdicts.Kind.values()).filter(verdicts::has).map(verdicts::describe).forEach(notes::add);
     }
 
     private void readLog() throws IOException {
@@ -203,7 +216,7 @@ public final class StoppedMember implements AutoCloseable {
         return log.term(index);
     }
 
-    /// One sentence for each problem that the member would repair or ignore at startup.
+    /// One sentence for each problem that the member would repair or ignore at startup, and for each verdict.
     public List<String> notes() {
         return List.copyOf(notes);
     }

@@ -1,0 +1,88 @@
+package dev.raftd.server.storage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Stores the faults of this member's data that only other members can reveal, so that a restart does not forget them. Thread-safe.
+///
+/// A verdict holds iff its file exists. The text is only for display, so a torn or unreadable file still counts. The files are in `wal/`,
+/// because every release moves or deletes all of that directory when it replaces the data, even a release that does not know them.
+public final class Verdicts {
+    /// What is wrong with the data.
+    public enum Kind {
+        STATE_DIFFERS("state-differs", "the store of this member differs from that of the majority"),
+        ROLLED_BACK("rolled-back", "the data directory is older than a state of this member that another member has seen"),
+        ENTRIES_MISSING("entries-missing", "this member has lost entries that it had acknowledged");
+
+        private final String file;
+        private final String summary;
+
+        Kind(String file, String summary) {
+            this.file = file;
+            this.summary = summary;
+        }
+    }
+
+    private static final Pattern READABLE = Pattern.compile("[ -~]{1,2000}");
+
+    private final Disk wal;
+    private final SpaceReserve reserve;
+
+    Verdicts(Disk wal, SpaceReserve reserve) {
+        this.wal = wal;
+        this.reserve = reserve;
+    }
+
+    public String path(Kind kind) {
+        return wal.path(kind.file);
+    }
+
+    /// A sentence that names the file and its meaning.
+    public String describe(Kind kind) {
+        return path(kind) + " records that " + kind.summary;
+    }
+
+    /// @throws StorageException if the directory cannot be listed
+    public boolean has(Kind kind) {
+        try {
+            return DataDirRewrite.has(wal, kind.file);
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot read " + wal.path(""));
+        }
+    }
+
+    /// The text of a verdict, or a general one if the file is unreadable; null if there is no such verdict.
+    ///
+    /// @throws StorageException if the directory cannot be listed
+    public @Nullable String read(Kind kind) {
+        if (!has(kind)) {
+            return null;
+        }
+        try {
+            String text = DataDir.readNote(wal, kind.file);
+            return text != null && READABLE.matcher(text).matches() ? text : describe(kind);
+        } catch (StorageException e) {
+            return describe(kind);
+        }
+    }
+
+    /// Stores a verdict durably. On a full disk, it uses the reserve. After a failure, another call writes the whole file again.
+    ///
+    /// @throws StorageException NO_SPACE, IO
+    public void store(Kind kind, String text) {
+        try (DiskFile file = wal.open(kind.file, Disk.OpenMode.CREATE)) {
+            // the name comes first, because the text may not fit
+            wal.sync();
+            DiskIo.write(file, ByteBuffer.wrap((text + "\n").getBytes(StandardCharsets.UTF_8)), 0);
+            file.sync();
+        } catch (IOException e) {
+            if (!DiskException.isNoSpace(e) || !reserve.release()) {
+                throw StorageException.of(e, "cannot write " + path(kind));
+            }
+            store(kind, text);
+        }
+    }
+}
