@@ -40,10 +40,12 @@ final class HealthEndpoint {
         DATA_CORRUPTION,
         SERIALIZABLE_READ,
         LINEARIZABLE_READ,
-        NON_LEARNER;
+        NON_LEARNER,
+        /// The serializable read of `/livez`. It passes if the member rejects reads on purpose.
+        LIVENESS;
 
         String text() {
-            return name().toLowerCase(Locale.ROOT);
+            return (this == LIVENESS ? SERIALIZABLE_READ : this).name().toLowerCase(Locale.ROOT);
         }
     }
 
@@ -138,8 +140,9 @@ final class HealthEndpoint {
     /// The probes by path: `/livez` and `/readyz` run all their checks, and each check also has its own path.
     Map<String, Route.Handler> probes() {
         Map<String, Route.Handler> probes = new HashMap<>();
-        addProbes("/livez", List.of(HealthCheck.SERIALIZABLE_READ), probes);
-        addProbes("/readyz", List.of(HealthCheck.values()), probes);
+        addProbes("/livez", List.of(HealthCheck.LIVENESS), probes);
+        addProbes("/readyz", List.of(HealthCheck.DATA_CORRUPTION, HealthCheck.SERIALIZABLE_READ, HealthCheck.LINEARIZABLE_READ,
+                HealthCheck.NON_LEARNER), probes);
         return probes;
     }
 
@@ -193,9 +196,16 @@ final class HealthEndpoint {
                         fault -> outcome.accept(stateDiffers ? CORRUPT : null));
             }
             case SERIALIZABLE_READ -> read(caller, true, raised -> outcome.accept(null), outcome::accept);
+            case LIVENESS -> read(caller, true, raised -> outcome.accept(null), fault -> outcome.accept(onlyVotes() ? null : fault));
             case LINEARIZABLE_READ -> read(caller, false, raised -> outcome.accept(null), outcome::accept);
             case NON_LEARNER -> outcome.accept(gate.isLearner() ? "not supported for learner" : null);
         }
+    }
+
+    /// Whether this member runs only because the others may need its vote. A restart would take that away and repair nothing.
+    private boolean onlyVotes() {
+        Failure reason = gate.notServingReason();
+        return reason != null && (reason.code() == ErrorCode.STATE_DIFFERS || reason.code() == ErrorCode.MEMBER_REMOVED);
     }
 
     void processLog(ClientRequest request, Exchange exchange) {

@@ -224,6 +224,16 @@ class ApiTest extends ServerTest {
         assertHealth(503, "false", "the store of this member is another one");
     }
 
+    @Test
+    void aMemberThatOnlyVotesIsLiveButNotReady() throws Exception {
+        for (ErrorCode code : List.of(ErrorCode.STATE_DIFFERS, ErrorCode.MEMBER_REMOVED)) {
+            requests.notServingReason = Failure.notApplied(code, "it serves no data");
+            requests.failure = requests.notServingReason;
+            assertThat(ask("GET /livez?verbose").body()).isEqualTo("[+]serializable_read ok\nok\n");
+            assertThat(ask("GET /readyz/serializable_read").status()).isEqualTo(503);
+        }
+    }
+
     private void assertHealth(int status, String healthy, String reason) throws Exception {
         RawClient.Response health = ask("GET /health");
         assertThat(health.status()).isEqualTo(status);
