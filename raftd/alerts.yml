@@ -2,6 +2,31 @@
 groups:
   - name: raftd
     rules:
+      # A job counts as a cluster if it had raftd's metrics within a day, if this alert is active for it, or by its name.
+      - alert: RaftdAllMembersDown
+        expr: >
+          (
+            max by (job, namespace, cluster) (up)
+            and on (job, namespace, cluster) (max_over_time(raftd_has_leader[1d]) or ALERTS{alertname="RaftdAllMembersDown"})
+            or max by (job, namespace, cluster) (up{job=~".*raftd.*"}) == 0
+          )
+          unless on (job, namespace, cluster) raftd_has_leader
+        for: 1m
+        labels: {severity: page, why: unreachable}
+        annotations:
+          summary: "All members of {{ $labels.job }} are down, unreachable, or waiting for a repair"
+          next: "Run 'raftctl why'. A waiting member also logs what it waits for."
+          cause: "unreachable; 'raftctl why --explain unreachable' explains it"
+      - alert: RaftdClusterMissing
+        expr: >
+          max by (job, namespace, cluster) (max_over_time(raftd_has_leader[1d]))
+          unless on (job, namespace, cluster) (up or raftd_has_leader)
+        for: 2m
+        labels: {severity: page, why: unreachable}
+        annotations:
+          summary: "Service discovery finds no member of {{ $labels.job }}"
+          next: "Check that its pods or machines exist, then run 'raftctl why'. If you deleted the cluster, silence this alert for a day."
+          cause: "unreachable; 'raftctl why --explain unreachable' explains it"
       - alert: RaftdNoLeader
         expr: max without (instance) (raftd_has_leader) == 0
         for: 10s

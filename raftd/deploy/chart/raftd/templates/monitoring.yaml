@@ -25,7 +25,15 @@ kind: PrometheusRule
 metadata:
   {{- include "raftd.metadata" (list . "" .Values.monitoring.labels) | nindent 2 }}
 spec:
-  {{- .Files.Get "files/alerts.yml" | required "the chart lacks files/alerts.yml" | nindent 2 }}
+  {{- $rules := .Files.Get "files/alerts.yml" | required "the chart lacks files/alerts.yml" }}
+  {{- if .Values.monitoring.serviceMonitor }}
+  {{- /* The job is known, so the alerts for a silent cluster need neither its name nor its earlier metrics. */}}
+  {{- $job := printf "job=%q" (print .Release.Namespace "/" (include "raftd.name" .)) }}
+  {{- $noTarget := "(up or raftd_has_leader)" }}
+  {{- $rules = replace `job=~".*raftd.*"` $job $rules }}
+  {{- $rules = replace $noTarget (printf "%s or absent(up{%s, namespace=%q})" $noTarget $job .Release.Namespace) $rules }}
+  {{- end }}
+  {{- $rules | nindent 2 }}
 {{- end }}
 {{- if .Values.monitoring.dashboard }}
 ---

@@ -30,7 +30,7 @@ final class MonitoringIT {
     private static final Pattern RANGE_OR_GROUPING = Pattern.compile("\\[[^]]*]|\\b(by|without|on|ignoring) ?\\([^)]*\\)");
     /// A name that is not a function or an operator, and its label matchers.
     private static final Pattern SELECTOR = Pattern
-            .compile("\\b(?!(?:and|or|unless|bool|offset)\\b)([a-z_]\\w*+)(?! *\\()(?:\\{([^}]*)})?");
+            .compile("\\b(?!(?:and|or|unless|bool|offset)\\b)([A-Za-z_]\\w*+)(?! *\\()(?:\\{([^}]*)})?");
     private static final Pattern MATCHER = Pattern.compile("(\\w+)(=~|!~|!=|=)(\"[^\"]*\")");
     /// Prometheus adds these when it scrapes.
     private static final Set<String> TARGET_LABELS = Set.of("job", "instance");
@@ -81,6 +81,8 @@ final class MonitoringIT {
         for (List<String> queries : List.of(dashboardQueries(), ruleQueries())) {
             queries.forEach(query -> missing.addAll(series(query)));
         }
+        // Prometheus creates these itself
+        missing.removeIf(series -> Set.of("up", "ALERTS").contains(series.metric));
         // some series need a peer or an archive, and others a certificate or an alarm
         String archive = Files.createDirectory(dir.resolve("archive")).toString();
         try (RealCluster pair = RealCluster.steady(Files.createDirectory(dir.resolve("pair")), 2, "--backup-to", archive);

@@ -266,7 +266,10 @@ class FiringAlertsTest {
 
     @Test
     void eachRuleIsTested() throws IOException {
-        assertThat(matches("alert: (\\w+)")).containsExactlyInAnyOrderElementsOf(faults().map(AlertFault::alert).toList());
+        Set<String> alerts = matches("alert: (\\w+)");
+        // these fire without a member's metrics; OutageAlertsTest covers them
+        alerts.removeAll(Set.of("RaftdAllMembersDown", "RaftdClusterMissing"));
+        assertThat(alerts).containsExactlyInAnyOrderElementsOf(faults().map(AlertFault::alert).toList());
     }
 
     @ParameterizedTest
