@@ -1,7 +1,9 @@
 package dev.raftd.it;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.Bytes;
+import dev.raftd.api.MembersResponse;
 import dev.raftd.api.Paths;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.raftpb.Entry;
@@ -19,9 +21,18 @@ import dev.raftd.server.storage.SegmentedLog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,16 +49,8 @@ final class StateDiffersIT {
     @Timeout(900)
     void memberWithADifferentStoreIsDetectedAndStopsServing() throws Exception {
         try (RealCluster cluster = RealCluster.steady(dir, 3, "--hash-check", "500ms")) {
-            Member member = cluster.members.stream().filter(m -> m != cluster.awaitLeader()).findFirst().orElseThrow();
-            long index = 0;
-            for (int i = 0; i < 10; i++) {
-                WriteResponse written = Member.JSON.readValue(cluster.awaitLeader().put("key-" + i, "value", "once" + i).body(),
-                        WriteResponse.class);
-                index = i == 5 ? written.index() : index;
-                cluster.awaitApplied(written.index());
-            }
-            assertThat(member.stop()).isZero();
-            change(dir.resolve("node-" + member.id), index);
+            Member member = follower(cluster);
+            long index = stopAndChange(cluster, member);
             member.start();
             for (Member each : cluster.members) {
                 cluster.await("member " + each.id + " to raise the alarm", () -> isRaised(each));
@@ -56,6 +59,136 @@ final class StateDiffersIT {
             checkAlarms(cluster, member, index);
             checkServing(cluster, member);
         }
+    }
+
+    @Test
+    @Tag("gate")
+    @Timeout(900)
+    void verdictSurvivesAKillAndThePrintedStepsReplaceTheMember() throws Exception {
+        try (RealCluster cluster = RealCluster.steady(dir, 3, "--hash-check", "500ms")) {
+            Member member = follower(cluster);
+            Member leader = cluster.awaitLeader();
+            stopAndChange(cluster, member);
+            start(member);
+            cluster.await("the alarm", () -> isRaised(member));
+            member.kill();
+            // without comparisons, only the stored verdict can stop it
+            try (Member restarted = member.withCommand(words -> words.stream().map(w -> w.equals("500ms") ? "0s" : w).toList(), Map.of())) {
+                start(restarted);
+                checkServing(cluster, member);
+                restarted.warmUp();
+                String why = Dist.run("raftctl", "why", "-e", leader.clientUrl).out().replaceAll("\\s+", " ");
+                List<String> replace = printed(why, "stop member " + member.id + ", run '(raftctl [^']+)'");
+                assertThat(restarted.stop()).isZero();
+                replace.addAll(List.of("-e", leader.clientUrl));
+                Dist.Result replaced = Dist.run("", replace);
+                assertThat(replaced.status()).as(replaced.err()).isZero();
+                List<String> join = printed(replaced.out() + replaced.err(), "start it with: (raftd .*) --listen-client");
+                // the suggested client port may belong to another test
+                join.addAll(List.of("--listen-client", member.clientUrl, "--data-dir", dir.resolve("node-4").toString()));
+                cluster.members.add(new Member(4, member.clientUrl, dir.resolve("raftd-4.log"), join, Map.of()));
+            }
+            start(cluster.members.getLast());
+            awaitReplacement(cluster, cluster.members.getLast(), member.id);
+
+            Dist.Result recovery = Dist.run("raftd", "recover", "apply", "--as-new-cluster", "--from", data(member).toString(),
+                    "--data-dir", dir.resolve("recovered").toString(), "--id", "9");
+            assertThat(recovery.status()).as(recovery.err()).isEqualTo(78);
+            assertThat(recovery.err()).contains("wal/state-differs");
+        }
+    }
+
+    @Test
+    @Timeout(900)
+    void selfRepairReplacesTheMember() throws Exception {
+        try (RealCluster cluster = RealCluster.steady(dir, 3, "--hash-check", "500ms", "--self-repair", "--self-repair-limit=20")) {
+            Member member = follower(cluster);
+            stopAndChange(cluster, member);
+            member.start();
+            assertThat(member.awaitExit()).as(member.output()).isEqualTo(75);
+            assertThat(member.output()).contains("raftd: state_differs: ");
+
+            // while the others need its vote, it runs with its verdict
+            Member other = cluster.members.stream().filter(m -> m.id != member.id).findFirst().orElseThrow();
+            Member third = cluster.members.get((int) (5 - member.id - other.id));
+            other.kill();
+            cluster.await("the loss of the leader", () -> third.metric("raftd_has_leader") == 0);
+            start(member);
+            assertThat(third.put("key-10", "value", "once10").statusCode()).isEqualTo(200);
+            assertThat(member.get(Paths.KV + "/key-5").body()).contains("\"code\":\"state_differs\"");
+
+            start(other);
+            assertThat(member.awaitExit()).as(member.output()).isEqualTo(75);
+            start(member);
+            awaitReplacement(cluster, member, member.id);
+            assertThat(data(member).resolve("set-aside-1/wal/state-differs")).exists();
+        }
+    }
+
+    @Test
+    @Timeout(900)
+    void runningWatchEndsWithTheVerdict() throws Exception {
+        try (RealCluster cluster = RealCluster.steady(dir, 3, "--hash-check", "500ms"); HttpClient http = HttpClient.newHttpClient()) {
+            Member member = follower(cluster);
+            stopAndChange(cluster, member);
+            // no majority contradicts it while this one is down
+            Member other = follower(cluster);
+            other.kill();
+            start(member);
+            member.awaitRead(Paths.KV + "/key-5", JsonNode.class);
+            HttpRequest request = HttpRequest.newBuilder(URI.create(member.clientUrl + Paths.WATCH + "?key=key-5"))
+                    .version(HttpClient.Version.HTTP_1_1).build();
+            HttpResponse<Stream<String>> watch = http.send(request, HttpResponse.BodyHandlers.ofLines());
+            assertThat(watch.statusCode()).isEqualTo(200);
+            other.start();
+            assertThat(watch.body().toList()).isNotEmpty();
+            assertThat(member.get("/readyz/data_corruption").statusCode()).isEqualTo(503);
+        }
+    }
+
+    private static Member follower(RealCluster cluster) {
+        long leader = cluster.awaitLeader().id;
+        return cluster.members.stream().filter(m -> m.isRunning() && m.id != leader).findFirst().orElseThrow();
+    }
+
+    private static void start(Member member) throws IOException {
+        member.start();
+        member.awaitStartOrExit();
+    }
+
+    private Path data(Member member) {
+        return dir.resolve("node-" + member.id);
+    }
+
+    /// The command in the first group of the pattern.
+    private static List<String> printed(String output, String pattern) {
+        Matcher found = Pattern.compile(pattern).matcher(output);
+        assertThat(found.find()).as(output).isTrue();
+        String[] words = found.group(1).split(" ", -1);
+        return Dist.command(words[0], Arrays.copyOfRange(words, 1, words.length));
+    }
+
+    private static void awaitReplacement(RealCluster cluster, Member successor, long formerId) throws IOException {
+        assertThat(successor.awaitRead(Paths.KV + "/key-5", JsonNode.class).findValuesAsText("value")).containsExactly("value");
+        cluster.await("the replacement", () -> successor.get("/readyz").statusCode() == 200
+                && successor.get(Paths.MEMBERS, MembersResponse.class).members().stream().noneMatch(m -> m.id() == formerId));
+        for (Member each : cluster.members) {
+            cluster.await("the end of the alarm", () -> !each.isRunning() || alarms(each).isEmpty());
+        }
+    }
+
+    /// Writes ten keys, stops the member, and changes its `key-5`. Returns the index of that entry.
+    private long stopAndChange(RealCluster cluster, Member member) throws Exception {
+        long index = 0;
+        for (int i = 0; i < 10; i++) {
+            WriteResponse written = Member.JSON.readValue(cluster.awaitLeader().put("key-" + i, "value", "once" + i).body(),
+                    WriteResponse.class);
+            index = i == 5 ? written.index() : index;
+            cluster.awaitApplied(written.index());
+        }
+        assertThat(member.stop()).isZero();
+        change(data(member), index);
+        return index;
     }
 
     /// Changes the value that the entry at this index puts.
@@ -108,11 +241,16 @@ final class StateDiffersIT {
     private static void checkServing(RealCluster cluster, Member wrong) throws Exception {
         for (Member member : cluster.members) {
             int expected = member == wrong ? 503 : 200;
-            for (String path : List.of(Paths.KV + "/key-5", Paths.KV + "/key-5?serializable=true", Paths.KV, Paths.HEALTH)) {
+            for (String path : List.of(Paths.KV + "/key-5", Paths.KV + "/key-5?serializable=true", Paths.KV, Paths.HEALTH, "/readyz")) {
                 assertThat(member.get(path).statusCode()).as("%s on %d", path, member.id).isEqualTo(expected);
             }
         }
         assertThat(wrong.get(Paths.KV + "/key-5").body()).contains("\"code\":\"state_differs\"");
+        assertThat(wrong.get("/livez").statusCode()).isEqualTo(200);
+        assertThat(wrong.get("/livez/serializable_read").statusCode()).isEqualTo(200);
+        cluster.await("a leader", () -> wrong.metric("raftd_has_leader") == 1);
+        assertThat(wrong.get(Paths.WATCH + "?key=key-5&after=0").body()).contains("\"code\":\"state_differs\"");
+        assertThat(wrong.get(Paths.SNAPSHOT).body()).contains("\"code\":\"state_differs\"");
         assertThat(wrong.put("key-5", "x", "last").body()).contains("\"code\":\"state_differs\"").contains("\"outcome\":\"not-applied\"");
         Member right = cluster.members.stream().filter(m -> m != wrong).findFirst().orElseThrow();
         Dist.Result got = Dist.run("raftctl", "get", "key-5", "-e", wrong.clientUrl + "," + right.clientUrl);

@@ -28,11 +28,13 @@ import dev.raftd.server.net.ReadPool;
 import dev.raftd.server.process.CollectionTrigger;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.HeapWarning;
+import dev.raftd.server.process.LostDataException;
 import dev.raftd.server.process.ProcessExit;
 import dev.raftd.server.process.ProcessMetrics;
 import dev.raftd.server.process.RemovedException;
 import dev.raftd.server.process.RepeatedTask;
 import dev.raftd.server.process.ServiceManager;
+import dev.raftd.server.process.StateDiffersException;
 import dev.raftd.server.process.StopSignal;
 import dev.raftd.server.recording.RecordingWriter;
 import dev.raftd.server.replica.Replica.FlightRecording;
@@ -183,8 +185,11 @@ public final class Raftd {
                     .add(new SnapshotPreload(RealDisk.openReadOnly(config.storage().dataDir()), identity.clusterId()));
             Recovery.Recovered recovered = Recovery.open(dir, configs.log(), preload::isVerified);
             opened.add(recovered.log());
+            LostDataException.throwIfRolledBack(config.id(), recovered.verdicts());
             if (repair != null) {
                 repair.opened(recovered.log().lastIndex());
+            } else {
+                exit.storeRollbackIn(recovered.verdicts());
             }
             SecureRandom random = new SecureRandom();
             StartRecord start = dir.start(random.nextLong(), random.nextLong());
@@ -217,6 +222,7 @@ public final class Raftd {
                     new EtcdServices.LocalMember(identity.clusterId(), config.id(), config.timing().election().toMillis(),
                             replica::term, replica::revision, this::connectedMillis),
                     config.clients().etcd().limits(), gate, background);
+            replica.onStateDiffers(gate.watches()::checkPermits);
             replica.beforeCompactions(etcd::compacting);
             replica.onLevel(level -> background.execute(() -> markFormatLevel(level)));
             timer.scheduleWithFixedDelay(new RepeatedTask("the watch progress report", etcd::tick), EtcdServices.TICK.toMillis(),
@@ -260,6 +266,7 @@ public final class Raftd {
             }
             scheduleHashChecks(replica);
             if (repair != null) {
+                scheduleReplacement(replica);
                 checks.scheduleWithFixedDelay(new RepeatedTask("the check of the log", () -> repair.checkLog(replica, identity, exit)), 1,
                         1,
                         TimeUnit.SECONDS);
@@ -402,6 +409,7 @@ public final class Raftd {
 
     /// The first comparison runs soon after startup, because a member with a corrupt store serves wrong data until then.
     private void scheduleHashChecks(Replica replica) {
+        checks.scheduleWithFixedDelay(new RepeatedTask("keeping the verdict on the store", replica::keepVerdict), 1, 1, TimeUnit.SECONDS);
         long periodMillis = config.timing().hashCheck().toMillis();
         if (periodMillis == 0) {
             return;
@@ -409,6 +417,16 @@ public final class Raftd {
         StateCheck check = new StateCheck(replica.comparison(), new HashClient(dialer));
         checks.scheduleWithFixedDelay(new RepeatedTask("the store hash check", check::run),
                 Math.min(FIRST_CHECK_MILLIS, periodMillis), periodMillis, TimeUnit.MILLISECONDS);
+    }
+
+    /// Ends the process once a member whose store differs may be replaced. Its next start then repairs it like a damaged member.
+    private void scheduleReplacement(Replica replica) {
+        StateCheck check = new StateCheck(replica.comparison(), new HashClient(dialer));
+        var _ = checks.scheduleWithFixedDelay(new RepeatedTask("the check for a replacement", () -> {
+            if (check.mayBeReplaced(replica.leader()) && replica.isVerdictStored() && !replica.view().removed()) {
+                exit.halt(new StateDiffersException(config.id()));
+            }
+        }), 1, 1, TimeUnit.SECONDS);
     }
 
     private long connectedMillis(long peer) {

@@ -105,7 +105,7 @@ public final class Gate implements AutoCloseable {
 
             @Override
             public void changed(AuthState now) {
-                watches.authChanged();
+                watches.checkPermits();
             }
         });
     }

@@ -1,6 +1,7 @@
 package dev.raftd.server.gate;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.server.auth.Digests;
 import dev.raftd.server.fair.WriteTurns;
 import dev.raftd.server.kv.AuthRefusal;
@@ -57,6 +58,13 @@ final class Guard {
 
     AuthState auth() {
         return requests.auth();
+    }
+
+    /// The failure for a request for data if this member's store differs from the majority's; otherwise null.
+    @Nullable
+    Failure stateDiffers() {
+        Failure reason = requests.notServingReason();
+        return reason != null && reason.code() == ErrorCode.STATE_DIFFERS ? reason : null;
     }
 
     long leaseCount() {

@@ -48,7 +48,7 @@ public final class WatchGate {
         public void onRevoked(Consumer<Failure> task) {
             onRevoked = task;
             permits.add(this);
-            if (isOlderThan(guard.auth())) {
+            if (isOlderThan(guard.auth()) || guard.stateDiffers() != null) {
                 watches.execute(this::holds);
             }
             Failure exceeded = exceededLimit;
@@ -84,6 +84,11 @@ public final class WatchGate {
 
         /// Checks the permission again if users or roles have changed. They are never older than the changes that a watch is about to report.
         private boolean holds() {
+            Failure wrongStore = guard.stateDiffers();
+            if (wrongStore != null) {
+                revoked = true;
+                end(wrongStore);
+            }
             AuthState state = guard.auth();
             if (!revoked && isOlderThan(state)) {
                 checked = state;
@@ -186,6 +191,10 @@ public final class WatchGate {
             guard.refuses(caller, action, refusal, _ -> {});
             return new Result.Failed<>(refusal);
         }
+        Failure wrongStore = guard.stateDiffers();
+        if (wrongStore != null) {
+            return new Result.Failed<>(wrongStore);
+        }
         WatchMemory.WatchReservation reservation = memory.reserve(heldBytes);
         if (reservation == null) {
             return new Result.Failed<>(Failure.notApplied(ErrorCode.OVERLOADED, WatchMemory.REFUSAL));
@@ -200,8 +209,8 @@ public final class WatchGate {
         return new Result.Ok<>(permit);
     }
 
-    /// Revokes the permits that have lost their permission, also those of idle watches.
-    void authChanged() {
+    /// Revokes the permits that have lost their permission, or all if the store is wrong, also those of idle watches.
+    public void checkPermits() {
         if (!checkScheduled.getAndSet(true)) {
             watches.execute(() -> {
                 checkScheduled.set(false);

@@ -25,6 +25,7 @@ public record ExitReason(String code, String message, int exitStatus) {
                     ExitStatus.DISK_STALLED);
             case RecoveryException r -> new ExitReason(r.code().name().toLowerCase(Locale.ROOT), r.getMessage(), exitStatus(r));
             case UnreadableStoreException u -> new ExitReason("corrupt", u.getMessage(), ExitStatus.CORRUPT);
+            case StateDiffersException s -> new ExitReason("state_differs", s.getMessage(), ExitStatus.CORRUPT);
             case NewerFormatException n ->
                 new ExitReason("newer_format", n.getMessage(), ExitStatus.OTHER_IDENTITY);
             default -> new ExitReason("bug", e.toString(), ExitStatus.BUG);

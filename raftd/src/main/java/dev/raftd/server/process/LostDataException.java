@@ -2,6 +2,7 @@ package dev.raftd.server.process;
 
 import dev.raftd.MemberIds;
 import dev.raftd.api.MembersResponse;
+import dev.raftd.server.storage.Verdicts;
 import java.nio.file.Path;
 
 /// The member has lost votes or acknowledged entries. If it kept running, it could vote twice in a term, or elect a leader that lacks
@@ -30,6 +31,15 @@ public final class LostDataException extends Exception {
                 dataDir + " is older than the state of " + MemberIds.member(id) + " that " + MemberIds.member(reportedBy) + " knows"
                         + "; it was restored from a copy, or another raftd is running on a copy. Stop all of them and "
                         + replaceAdvice(id));
+    }
+
+    /// Throws if an earlier process found the directory rolled back. The member that reported it may be down by now, and no member
+    /// recognizes the copy after 64 further starts.
+    public static void throwIfRolledBack(long id, Verdicts verdicts) throws LostDataException {
+        if (verdicts.has(Verdicts.Kind.ROLLED_BACK)) {
+            throw new LostDataException("data_rolled_back", verdicts.describe(Verdicts.Kind.ROLLED_BACK) + "; " + replaceAdvice(id)
+                    + ". If all members have been rolled back to the same moment since then, delete that file instead");
+        }
     }
 
     /// The leader has an acknowledgement for an entry that the log lacks.

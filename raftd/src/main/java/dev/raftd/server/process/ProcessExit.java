@@ -4,6 +4,7 @@ import dev.raftd.server.replica.FatalHandler;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.storage.StorageException;
+import dev.raftd.server.storage.Verdicts;
 import dev.raftd.server.transport.PeerDialer;
 import dev.raftd.server.transport.ProcessNotice;
 import java.nio.file.Path;
@@ -80,6 +81,23 @@ public final class ProcessExit implements FatalHandler {
         beforeReport = store;
     }
 
+    /// Makes a halt for a rolled-back directory store that verdict. Use it instead of [#onHalt].
+    public void storeRollbackIn(Verdicts verdicts) {
+        beforeReport = cause -> {
+            try {
+                if (isRollback(cause)) {
+                    verdicts.store(Verdicts.Kind.ROLLED_BACK, String.valueOf(cause.getMessage()));
+                }
+            } catch (StorageException e) {
+                LOG.error("{}; do not start this member again", e.getMessage());
+            }
+        };
+    }
+
+    private static boolean isRollback(Throwable cause) {
+        return cause instanceof LostDataException lost && !lost.isOtherDirectory();
+    }
+
     /// Terminates the process immediately, because the member cannot continue safely. No request is answered and nothing is flushed. If
     /// there are several causes, only the first one is reported.
     @Override
@@ -92,7 +110,7 @@ public final class ProcessExit implements FatalHandler {
                 beforeReport.accept(cause);
                 report(reason);
             });
-            reporter.join(reason.equals(ExitReason.of(cause)) ? HALT_TIMEOUT : STORE_TIMEOUT);
+            reporter.join(reason.equals(ExitReason.of(cause)) && !isRollback(cause) ? HALT_TIMEOUT : STORE_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

@@ -209,9 +209,10 @@ final class ClientRequests implements Requests {
     @Override
     public @Nullable Failure notServingReason() {
         MemberView view = processor.view();
-        ErrorCode code = view.removed()
-                ? ErrorCode.MEMBER_REMOVED
-                : closing ? ErrorCode.SHUTTING_DOWN : replica.isWrong() ? ErrorCode.STATE_DIFFERS : null;
+        // a wrong store comes first, because watches continue in the other cases
+        ErrorCode code = replica.isWrong()
+                ? ErrorCode.STATE_DIFFERS
+                : view.removed() ? ErrorCode.MEMBER_REMOVED : closing ? ErrorCode.SHUTTING_DOWN : null;
         return code == null ? null : Failure.notApplied(code, ReadyProcessor.closedDetail(code, view));
     }
 

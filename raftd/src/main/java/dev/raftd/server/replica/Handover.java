@@ -1,7 +1,9 @@
 package dev.raftd.server.replica;
 
 import dev.raftd.raft.RawNode;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedSet;
 
 /// Hands the leadership to a member that is better suited for it. Confined to the raft loop.
@@ -14,8 +16,10 @@ final class Handover {
     private final ReplicaConfig config;
     private final long self;
     private final RawNode raft;
-    /// The members whose store matches the majority's, one of which should lead; empty unless this member's store has diverged.
+    /// The members whose store matches the majority's, one of which should lead; empty unless this process found the divergence.
     private SortedSet<Long> correctMembers = Collections.emptySortedSet();
+    private boolean hasDiverged;
+    private int transferCount;
 
     Handover(ReadyProcessor processor, ReplicaConfig config, RawNode raft) {
         this.processor = processor;
@@ -25,16 +29,19 @@ final class Handover {
     }
 
     void stateDiffers(SortedSet<Long> correct) {
+        hasDiverged = true;
         correctMembers = correct;
     }
 
-    /// The active voter with the most up-to-date log, other than this member; 0 if there is none.
+    /// The active voter with the most up-to-date log, other than this member; 0 if there is none. See also [#nextInTurn].
     long successor() {
+        if (hasDiverged) {
+            return nextInTurn();
+        }
         long[] bestId = {0};
         long[] bestMatch = {0};
         raft.withProgress((id, progress) -> {
-            boolean correct = correctMembers.isEmpty() || correctMembers.contains(id);
-            if (id != self && correct && !progress.isLearner() && progress.recentActive() && progress.match() >= bestMatch[0]) {
+            if (id != self && !progress.isLearner() && progress.recentActive() && progress.match() >= bestMatch[0]) {
                 bestId[0] = id;
                 bestMatch[0] = progress.match();
             }
@@ -42,21 +49,37 @@ final class Handover {
         return bestId[0];
     }
 
+    /// Prefers the members that are known to be correct. These may be unknown or replaced, so the candidates take turns: two diverged
+    /// members could otherwise pass the leadership back and forth.
+    private long nextInTurn() {
+        List<Long> active = new ArrayList<>();
+        raft.withProgress((id, progress) -> {
+            if (id != self && !progress.isLearner() && progress.recentActive()) {
+                active.add(id);
+            }
+        });
+        List<Long> correct = active.stream().filter(correctMembers::contains).toList();
+        List<Long> candidates = correct.isEmpty() ? active : correct;
+        return candidates.isEmpty() ? 0 : candidates.get(Math.floorMod(transferCount, candidates.size()));
+    }
+
     /// Transfers leadership if another member can take over.
     void transferLeadership() {
         long to = processor.view().leads() ? successor() : 0;
         if (to != 0) {
+            transferCount++;
             raft.transferLeader(to);
         }
     }
 
     /// A member whose store has diverged keeps voting and replicating its log, but leads only if no other member can.
     void avoidLeading() {
-        if (correctMembers.isEmpty()) {
+        if (!hasDiverged) {
             return;
         }
         raft.setRandomizedElectionTimeout(AVOID_LEADING_TIMEOUTS * config.timing().electionTicks());
-        if (processor.view().leads() && processor.tick() % config.timing().electionTicks() == 0) {
+        // not at a fixed period: that could coincide with the quorum check, after which no member counts as active
+        if (processor.view().leads() && raft.basicStatus().leadTransferee() == 0) {
             transferLeadership();
         }
     }

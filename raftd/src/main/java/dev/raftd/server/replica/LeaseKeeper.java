@@ -38,6 +38,10 @@ final class LeaseKeeper {
     ///
     /// @return whether the next turn has new expiries to propose
     boolean expire() {
+        // a leader that rejects renewals, or whose store is wrong, must not delete keys
+        if (!processor.isOpen()) {
+            return false;
+        }
         List<Lease> expired = leases.ticked(processor.tick());
         // the store rejects expiries during a CORRUPT alarm, so they would only fill the log
         if (expired.isEmpty() || processor.view().store().corruptAlarm()) {

@@ -5,16 +5,20 @@ import dev.raftd.api.Alarm;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.inspect.Alarms;
+import dev.raftd.server.storage.StorageException;
+import dev.raftd.server.storage.Verdicts;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongPredicate;
 
 /// Raises alarms for messages that reveal a fault in a peer or in this member. Such messages are rejected, but never halt this member.
 /// Otherwise, an attacker who controls one member could stop all others.
 ///
 /// An alarm is cleared once all the affected members have been removed. An alarm about a peer is also cleared if that peer is active
-/// and has sent no such message for ten minutes. An alarm about data that this member lost persists. Thread-safe.
+/// and has sent no such message for ten minutes. An alarm about data that this member lost persists, also across restarts.
+/// Thread-safe.
 final class PeerAlarms {
     /// Even with one election per millisecond, it takes 34 years to get this many terms ahead.
     static final long TERM_JUMP_MAX = 1L << 40;
@@ -30,13 +34,23 @@ final class PeerAlarms {
     private final long self;
     private final long quietTicks;
     private final Alarms alarms;
+    private final Verdicts verdicts;
+    private final Replica.ReplicaEnvironment environment;
+    private final AtomicBoolean isLossStored = new AtomicBoolean();
     /// The open alarms, by code and then by affected member.
     private final Map<String, TreeMap<Long, PeerAlarm>> openAlarms = new TreeMap<>();
 
-    PeerAlarms(long self, long tickMillis, Alarms alarms) {
+    PeerAlarms(long self, long tickMillis, Alarms alarms, Verdicts verdicts, Replica.ReplicaEnvironment environment) {
         this.self = self;
         this.alarms = alarms;
         quietTicks = Math.ceilDiv(QUIET_MILLIS, tickMillis);
+        this.verdicts = verdicts;
+        this.environment = environment;
+        String loss = verdicts.read(Verdicts.Kind.ENTRIES_MISSING);
+        if (loss != null) {
+            isLossStored.set(true);
+            entriesMissing(loss, 0);
+        }
     }
 
     /// Whether a message's term is too high to be the result of elections.
@@ -57,14 +71,34 @@ final class PeerAlarms {
     void refused(Message m, String reason, long lastIndex, long tick) {
         // a leader's commit index never exceeds what this member has acknowledged in the same term, which must be durable
         if (m.type() == MessageType.MSG_HEARTBEAT && m.commit() > lastIndex) {
-            raise(self, tick, new Alarm(ENTRIES_MISSING, MemberIds.member(m.from()) + " is the leader of term "
+            entriesMissing(MemberIds.member(m.from()) + " is the leader of term "
                     + m.term() + " and has an acknowledgement for index " + m.commit() + " from " + MemberIds.member(self)
-                    + ", whose log ends at " + lastIndex + "; durable entries were lost",
-                    "stop " + MemberIds.member(self) + " and replace it: raftctl members replace"));
+                    + ", whose log ends at " + lastIndex + "; durable entries were lost", tick);
         } else {
             raise(m.from(), tick, new Alarm(INVALID_MESSAGE,
                     MemberIds.member(m.from()) + " sent a " + m.type() + " that a correct member never sends: " + reason,
                     "run the same version of raftd on all members; if it recurs, check the memory of " + MemberIds.member(m.from())));
+        }
+    }
+
+    /// Only the current leader knows of the acknowledgement, so this member must remember the loss.
+    private void entriesMissing(String detail, long tick) {
+        raise(self, tick,
+                new Alarm(ENTRIES_MISSING, detail, "stop " + MemberIds.member(self) + " and replace it: raftctl members replace"));
+        if (isLossStored.compareAndSet(false, true)) {
+            environment.background().execute(() -> storeLoss(detail));
+        }
+    }
+
+    private void storeLoss(String detail) {
+        try {
+            verdicts.store(Verdicts.Kind.ENTRIES_MISSING, detail);
+        } catch (StorageException e) {
+            if (e.code() == StorageException.StorageFault.NO_SPACE) {
+                isLossStored.set(false);
+            } else {
+                environment.fatal().halt(e);
+            }
         }
     }
 

@@ -318,10 +318,10 @@ final class ReadyProcessor implements ReadyHandler {
 
     /// Called when this member's store differs from the majority's. From now on it serves no requests and sends no snapshots.
     void stateDiffers(SortedSet<Long> correct) {
+        handover.stateDiffers(correct);
+        storage.log.withhold();
+        handover.transferLeadership();
         if (closed == null) {
-            handover.stateDiffers(correct);
-            storage.log.withhold();
-            handover.transferLeadership();
             close(ErrorCode.STATE_DIFFERS);
         }
     }

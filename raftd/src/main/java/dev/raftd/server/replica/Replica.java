@@ -39,6 +39,7 @@ import dev.raftd.server.statecheck.HashRing;
 import dev.raftd.server.statecheck.LocalState;
 import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.SegmentedLog;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
@@ -112,6 +113,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     private final RequestLimiter limiter;
     private final ClientRequests requests;
     private final RepairRequests repairs;
+    private volatile Runnable onStateDiffers = () -> {};
     private volatile boolean diskFull;
     /// Completed once there are no pending requests.
     private volatile @Nullable CompletableFuture<Void> allAnswered;
@@ -142,9 +144,9 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         StartingStore start = StartingStore.load(stored, files, values, preloaded);
         KvStore store = start.store();
         hashes = new HashRing(store.appliedIndex(), store.hash());
-        PeerAlarms peerAlarms = new PeerAlarms(self, config.timing().tickMillis(), instruments.alarms());
+        PeerAlarms peerAlarms = new PeerAlarms(self, config.timing().tickMillis(), instruments.alarms(), stored.verdicts(), environment);
         inbox = new Inbox(self, config.timing().electionTicks(), counters, peerAlarms, journeys);
-        comparison = new StateComparison(config.self(), this::view, hashes, instruments.alarms(), this::stateDiffers);
+        comparison = new StateComparison(config.self(), this::view, hashes, instruments.alarms(), stored.verdicts(), this::stateDiffers);
         SnapshotGate gate = new SnapshotGate(log, start.conf());
         raft = core.rawNode(instruments.recorder(), gate, store.appliedIndex(), bootstrap.founders());
         committedAtStartup = raft.basicStatus().commit();
@@ -173,6 +175,10 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
                         config.limits().flow().uncommittedBytes(),
                         config.limits().flow().inflightMessages()),
                 this, instruments, log, background, nanoTime, config.timing().clock());
+        if (comparison.isWrong()) {
+            processor.stateDiffers(Collections.emptySortedSet());
+            comparison.keepVerdict();
+        }
         // the transport may call this replica from now on
         processor.updatePeers();
     }
@@ -220,6 +226,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
 
     private void stateDiffers(SortedSet<Long> correct) {
         runOnLoop(() -> processor.stateDiffers(correct));
+        onStateDiffers.run();
     }
 
     // the raft loop
@@ -265,6 +272,10 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         }
         if (!isComplete) {
             return false;
+        }
+        if (comparison.isStored()) {
+            // the alarm's steps depend on the members, which are known now
+            comparison.keepVerdict();
         }
         recovered.complete(null);
         boolean isOnlyVoter = now.isVoter(self) && now.conf().voters().size() == 1 && now.conf().votersOutgoing().isEmpty();
@@ -463,6 +474,21 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     /// This replica's side of the store comparison.
     public LocalState comparison() {
         return comparison;
+    }
+
+    /// Sets the listener that runs when a comparison has found this member's store wrong.
+    public void onStateDiffers(Runnable listener) {
+        onStateDiffers = listener;
+    }
+
+    /// See [StateComparison#keepVerdict]. Call it periodically on the thread that compares the stores.
+    public void keepVerdict() {
+        comparison.keepVerdict();
+    }
+
+    /// Whether the next process will know that this member's store is wrong.
+    public boolean isVerdictStored() {
+        return comparison.isStored();
     }
 
     /// Answers another member's request for hashes.

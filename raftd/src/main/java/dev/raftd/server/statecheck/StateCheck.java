@@ -4,6 +4,7 @@ import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.statecheck.LocalState.ComparedGroup;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -24,6 +25,8 @@ public final class StateCheck {
     private static final Logger LOG = LoggerFactory.getLogger(StateCheck.class);
     /// Enough requests to search the whole history, even if entries are removed from it meanwhile.
     private static final int ROUNDS_MAX = 8;
+    /// Higher than any applied index.
+    private static final long INDEX_MAX = 1L << 56;
 
     /// @param wasInterrupted whether the search ended because the member did not respond
     private record FirstDifference(long index, boolean isExact, boolean wasInterrupted) {
@@ -64,6 +67,32 @@ public final class StateCheck {
         } else if (differing.isEmpty() && !newest.isEmpty()) {
             self.storesAgree(newest.values().stream().mapToLong(HashResponse::to).min().orElseThrow());
         }
+    }
+
+    /// Asks the other members for their hashes if this member's store is wrong, and applies the [ReplacementRule].
+    ///
+    /// @param leader 0 if there is none
+    public boolean mayBeReplaced(long leader) {
+        if (!self.isWrong()) {
+            return false;
+        }
+        ComparedGroup group = self.group();
+        List<HashResponse> newest = group.others().keySet().stream().map(id -> ask(group, id, HashRequest.newest(INDEX_MAX)))
+                .filter(response -> response != null && !response.hashes().isEmpty()).toList();
+        // the members have applied different indexes, and the lowest may be older than the histories of the others
+        return newest.stream().mapToLong(HashResponse::to).distinct()
+                .anyMatch(index -> ReplacementRule.allows(self.isWrong(), group, leader, hashesAt(group, index, newest)));
+    }
+
+    private SortedMap<Long, Long> hashesAt(ComparedGroup group, long index, List<HashResponse> newest) {
+        SortedMap<Long, Long> hashes = new TreeMap<>(Long::compareUnsigned);
+        for (HashResponse response : newest) {
+            Long hash = hashAt(group, index, response, false);
+            if (hash != null) {
+                hashes.put(response.member(), hash);
+            }
+        }
+        return hashes;
     }
 
     /// Each peer's newest hash, provided that its index is also in this member's history.

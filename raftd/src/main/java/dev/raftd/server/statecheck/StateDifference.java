@@ -4,6 +4,7 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.ErrorCode;
 import java.util.SortedSet;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
 /// A difference between the members' stores.
@@ -25,7 +26,9 @@ public record StateDifference(long index, boolean isExact, HashGroups groups) {
     }
 
     /// The alarm to raise. Members with the same information produce the same text.
-    public Alarm alarm() {
+    ///
+    /// @param stepsToReplace gives the operator's steps for replacing a member
+    public Alarm alarm(LongFunction<String> stepsToReplace) {
         String since = isExact ? "since index " + index : "at index " + index + ", or earlier,";
         if (groups.majority().isEmpty()) {
             String stores = groups.groups().stream().map(MemberIds::members).collect(Collectors.joining(", another on "));
@@ -34,11 +37,10 @@ public record StateDifference(long index, boolean isExact, HashGroups groups) {
                     "compare the contents with 'raftctl get --serializable', and replace the members that are wrong");
         }
         SortedSet<Long> wrong = groups.wrongMembers();
-        String member = wrong.size() == 1 ? Long.toUnsignedString(wrong.first()) : "ID";
         return new Alarm(CODE,
                 since + " the store of " + MemberIds.members(wrong) + " differs from that of the majority, "
                         + MemberIds.members(groups.majority())
                         + "; " + (wrong.size() == 1 ? "it no longer serves" : "they no longer serve") + " requests",
-                "replace " + MemberIds.members(wrong) + ": raftctl members replace " + member + " NEW=URL");
+                wrong.isEmpty() ? "run 'raftctl why'" : stepsToReplace.apply(wrong.first()));
     }
 }

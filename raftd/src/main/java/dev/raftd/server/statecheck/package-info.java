@@ -11,6 +11,8 @@
 /// 3. A member is wrong if it differs from a majority of all voters, in both halves of a joint configuration. Without such a majority, the
 ///    correct store is unknown.
 /// 4. A member that does not answer counts as neither equal nor different.
+/// 5. A wrong member stays wrong until its data is replaced, even if its hashes match again after a restart. [ReplacementRule] decides
+///    when it may stop for that.
 ///
 /// This package never changes the store or the log, and never blocks the raft loop.
 ///

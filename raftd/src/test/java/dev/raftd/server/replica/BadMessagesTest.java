@@ -133,6 +133,15 @@ class BadMessagesTest {
         assertThat(alarms(follower)).containsExactly("entries_missing");
     }
 
+    @Test
+    void theAlarmForMissingEntriesSurvivesARestart() {
+        assertHarmless(fromLeader(MessageType.MSG_HEARTBEAT).commit(last + 1_000).build());
+        List<Alarm> before = cluster.status(follower).alarms();
+        cluster.kill(follower);
+        cluster.start(follower);
+        assertThat(cluster.status(follower).alarms()).hasSize(1).isEqualTo(before);
+    }
+
     private void remove(long id) {
         TestCluster.ok(cluster.<dev.raftd.api.MembersResponse>ask(
                 reply -> cluster.replica(leader).requests().change(new MemberChange.Remove(id), true, reply)));

@@ -9,10 +9,13 @@ import dev.raftd.api.TransferResponse;
 import dev.raftd.api.WriteResponse;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.HardState;
+import dev.raftd.raftpb.MessageType;
+import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.CommandCodec.DecodedEntry;
 import dev.raftd.server.kv.CommandCodec;
 import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.kv.Proposal;
+import dev.raftd.server.kv.Requester;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.MemberChange;
 import dev.raftd.server.replica.TestCluster.PendingReply;
@@ -26,6 +29,7 @@ import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.SegmentedLog;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.server.storage.SimDisks;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -127,6 +131,90 @@ class StateDiffersTest {
         cluster.put(cluster.leader(), "still", "served");
         cluster.compareStores();
         assertThat(alarms(cluster, cluster.leader()).getFirst().detail()).contains("since index " + (last - 7) + " ");
+    }
+
+    /// Gives the members a wrong store, lets them find out, and restarts them.
+    private static void restartWithVerdict(TestCluster cluster, long... ids) {
+        long last = puts(cluster, 4);
+        for (long id : ids) {
+            tamper(cluster, id, last - 3);
+            puts(cluster, 3);
+        }
+        cluster.compareStores();
+        for (long id : ids) {
+            cluster.kill(id);
+            assertThat(cluster.start(id).isWrong()).isTrue();
+        }
+    }
+
+    @Test
+    void aRestartedMemberServesNothingFromItsFirstMoment() {
+        TestCluster cluster = TestCluster.of(3, 11);
+        long corrupted = cluster.follower();
+        restartWithVerdict(cluster, corrupted);
+        assertThat(TestCluster.failure(read(cluster, corrupted, true)).code()).isEqualTo(ErrorCode.STATE_DIFFERS);
+        cluster.tick(5);
+        assertThat(TestCluster.failure(read(cluster, corrupted, false)).code()).isEqualTo(ErrorCode.STATE_DIFFERS);
+        assertThat(alarms(cluster, corrupted)).hasSize(1).isEqualTo(alarms(cluster, cluster.leader()));
+    }
+
+    @Test
+    void aVerdictThatCannotBeStoredHoldsAndIsStoredLater() {
+        TestCluster cluster = TestCluster.of(3, 12);
+        long corrupted = cluster.follower();
+        tamper(cluster, corrupted, puts(cluster, 10) - 3);
+        puts(cluster, 3);
+        SimDisks.failNow(cluster.nodes.get(corrupted).disk);
+        cluster.compareStores();
+        assertThat(cluster.replica(corrupted).isVerdictStored()).isFalse();
+        assertThat(write(cluster, corrupted).code()).isEqualTo(ErrorCode.STATE_DIFFERS);
+        cluster.replica(corrupted).keepVerdict();
+        cluster.kill(corrupted);
+        assertThat(cluster.start(corrupted).isWrong()).isTrue();
+    }
+
+    @Test
+    void twoRestartedMembersDoNotPassTheLeadershipBackAndForth() {
+        for (long first : List.of(1L, 4L)) {
+            TestCluster cluster = TestCluster.of(5, 13);
+            transfer(cluster, 3);
+            restartWithVerdict(cluster, first, first + 1);
+            cluster.tick(5);
+            transfer(cluster, first);
+            cluster.tick(5 * TestCluster.ELECTION_TICKS);
+            assertThat(cluster.leader()).isNotIn(first, first + 1);
+        }
+    }
+
+    private static void transfer(TestCluster cluster, long to) {
+        TestCluster.ok(cluster.<TransferResponse>ask(reply -> cluster.replica(cluster.leader()).requests().transfer(to, reply)));
+    }
+
+    @Test
+    void aRestartedMemberThatMustLeadSendsNoSnapshotAndExpiresNoLease() {
+        TestCluster cluster = TestCluster.of(3, 14, SMALL);
+        long leader = cluster.leader();
+        long corrupted = cluster.follower();
+        long behind = 6 - leader - corrupted;
+        restartWithVerdict(cluster, corrupted);
+        cluster.isolate(behind);
+        for (int i = 0; i < 300; i++) {
+            cluster.put(leader, "key" + i, "v".repeat(1_000));
+        }
+        TestCluster.ok(cluster.<CommandResult>ask(
+                reply -> cluster.replica(leader).requests().write(Requester.ANONYMOUS, new Command.GrantLease(7, 2), null, reply)));
+        cluster.drops = message -> message.type() == MessageType.MSG_TIMEOUT_NOW && message.from() == corrupted;
+        transfer(cluster, corrupted);
+        assertThat(cluster.nodes.get(corrupted).recovered.log().firstIndex()).isGreaterThan(100);
+        cluster.heal();
+        cluster.drops = message -> message.type() == MessageType.MSG_TIMEOUT_NOW;
+        cluster.tick(20 * TestCluster.ELECTION_TICKS);
+        assertThat(cluster.leader()).isEqualTo(corrupted);
+        assertThat(cluster.replica(behind).instruments().counters().snapshotsInstalled.sum()).isZero();
+        assertThat(cluster.replica(corrupted).waiting().writes()).as("expiries that wait for the next leader").isZero();
+        assertThat(cluster.store(leader).leaseCount()).isEqualTo(1);
+        cluster.drops = message -> false;
+        cluster.until("a correct leader's snapshot", () -> cluster.replica(behind).instruments().counters().snapshotsInstalled.sum() > 0);
     }
 
     @Test
