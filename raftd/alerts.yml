@@ -158,6 +158,13 @@ groups:
           summary: "{{ $labels.instance }} cannot write to the archive, or cannot delete its old files"
           next: "Run 'raftctl status' to see the error."
           cause: "backup_behind; 'raftctl why --explain backup_behind' explains it"
+      - alert: RaftdRolledBack
+        expr: raftd_backup_lost_revisions > 0
+        labels: {severity: page, why: rolled_back}
+        annotations:
+          summary: "{{ $labels.job }} was rolled back, and its archive holds {{ $value | humanize }} revisions that it lacks"
+          next: "Run 'raftctl why' to see the lost revisions and the command that restores them."
+          cause: "rolled_back; 'raftctl why --explain rolled_back' explains it"
       - alert: RaftdStoreFilling
         expr: raftd_client_trouble{code="store_filling"} == 1
         for: 1m

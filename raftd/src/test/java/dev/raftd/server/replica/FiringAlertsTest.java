@@ -33,6 +33,7 @@ import dev.raftd.server.tls.TlsMetrics;
 import dev.raftd.server.tls.TlsSettings;
 import dev.raftd.server.tls.TlsSetupException;
 import dev.raftd.tls.CertificateRequest;
+import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.ByteArrayOutputStream;
@@ -200,6 +201,8 @@ class FiringAlertsTest {
                 // ArchiverTest shows that an outage of the target leads to this status
                 new AlertFault("RaftdBackupBehind", site -> report(site, new BackupStatus("/b", true, 7, 3, 2, 61_000, null))),
                 new AlertFault("RaftdBackupFails", site -> report(site, new BackupStatus("/b", true, 7, 3, 0, 0, "cannot delete"))),
+                new AlertFault("RaftdRolledBack",
+                        site -> Gauge.builder().name("raftd_backup_lost_revisions").register(site.registry).set(50)),
                 new AlertFault("RaftdStoreFilling", site -> space(site, 120_000, List.of())),
                 new AlertFault("RaftdLeasesExpired",
                         site -> space(site, -1, List.of(new SpaceTrend.MassExpiry(20_000, 20_000, null, 900, 0)))),
