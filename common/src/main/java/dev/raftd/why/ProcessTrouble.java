@@ -1,6 +1,7 @@
 package dev.raftd.why;
 
 import dev.raftd.MemberIds;
+import dev.raftd.api.Alarm;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence.Cpu;
 import dev.raftd.api.Evidence;
@@ -44,10 +45,17 @@ final class ProcessTrouble {
                     .of(Cause.of(CauseCode.REMOVED, e.id(), name + " was removed from the cluster", name + ": it reports its own removal"));
         }
         return ErrorCode.STATE_DIFFERS.toString().equals(e.notServingReason())
-                ? Optional.of(Cause.of(CauseCode.STATE_DIFFERS, e.id(),
+                ? Optional.of(new Cause(CauseCode.STATE_DIFFERS, e.id(),
                         name + "'s store differs from the majority's, so it does not serve requests",
-                        name + ": it leads only if no other member can"))
+                        stepsToReplace(e), List.of(name + ": it leads only if no other member can"), 0))
                 : Optional.empty();
+    }
+
+    /// The member's alarm has the complete command, because only a member knows which ids were used before.
+    private static String stepsToReplace(Evidence e) {
+        List<Alarm> alarms = e.status() == null ? List.of() : e.status().alarms();
+        return alarms.stream().filter(alarm -> alarm.code().equals(e.notServingReason())).map(Alarm::next).findFirst()
+                .orElse(CauseCode.STATE_DIFFERS.next());
     }
 
     private static Optional<Cause> fullDisk(Evidence e) {
