@@ -2,6 +2,31 @@
 groups:
   - name: raftd
     rules:
+      # A job counts as a cluster if it had raftd's metrics within a day, if this alert is active for it, or by its name.
+      - alert: RaftdAllMembersDown
+        expr: >
+          (
+            max by (job, namespace, cluster) (up)
+            and on (job, namespace, cluster) (max_over_time(raftd_has_leader[1d]) or ALERTS{alertname="RaftdAllMembersDown"})
+            or max by (job, namespace, cluster) (up{job=~".*raftd.*"}) == 0
+          )
+          unless on (job, namespace, cluster) raftd_has_leader
+        for: 1m
+        labels: {severity: page, why: unreachable}
+        annotations:
+          summary: "All members of {{ $labels.job }} are down, unreachable, or waiting for a repair"
+          next: "Run 'raftctl why'. A waiting member also logs what it waits for."
+          cause: "unreachable; 'raftctl why --explain unreachable' explains it"
+      - alert: RaftdClusterMissing
+        expr: >
+          max by (job, namespace, cluster) (max_over_time(raftd_has_leader[1d]))
+          unless on (job, namespace, cluster) (up or raftd_has_leader)
+        for: 2m
+        labels: {severity: page, why: unreachable}
+        annotations:
+          summary: "Service discovery finds no member of {{ $labels.job }}"
+          next: "Check that its pods or machines exist, then run 'raftctl why'. If you deleted the cluster, silence this alert for a day."
+          cause: "unreachable; 'raftctl why --explain unreachable' explains it"
       - alert: RaftdNoLeader
         expr: max without (instance) (raftd_has_leader) == 0
         for: 10s
@@ -133,6 +158,13 @@ groups:
           summary: "{{ $labels.instance }} cannot write to the archive, or cannot delete its old files"
           next: "Run 'raftctl status' to see the error."
           cause: "backup_behind; 'raftctl why --explain backup_behind' explains it"
+      - alert: RaftdRolledBack
+        expr: raftd_backup_lost_revisions > 0
+        labels: {severity: page, why: rolled_back}
+        annotations:
+          summary: "{{ $labels.job }} was rolled back, and its archive holds {{ $value | humanize }} revisions that it lacks"
+          next: "Run 'raftctl why' to see the lost revisions and the command that restores them."
+          cause: "rolled_back; 'raftctl why --explain rolled_back' explains it"
       - alert: RaftdStoreFilling
         expr: raftd_client_trouble{code="store_filling"} == 1
         for: 1m
