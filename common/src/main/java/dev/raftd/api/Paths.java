@@ -75,6 +75,7 @@ public final class Paths {
     public static final String DRY_RUN = "dryRun";
     public static final String TRANSFER = "/v1/transfer";
     public static final String WHY = "/v1/why";
+    public static final String RECOVERY = "/v1/recovery";
     /// Query parameter of [#WHY]: forward the request to the leader.
     public static final String LEADER = "leader";
     public static final String INCIDENTS = "/v1/incidents";

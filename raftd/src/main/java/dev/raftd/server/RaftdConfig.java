@@ -10,6 +10,7 @@ import dev.raftd.server.memory.MemoryPlan;
 import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.recovery.MemberLaunch;
 import dev.raftd.server.replica.ReplicaConfig;
 import dev.raftd.server.tls.MemberTls;
 import dev.raftd.server.tls.TlsSettings;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param name display name
 public record RaftdConfig(long id, String name, ClusterOptions cluster, Addresses addresses, Timing timing, StorageOptions storage,
-        RecordingConfig recording, ClientOptions clients, TlsSettings.BothPorts tls) {
+        RecordingConfig recording, ClientOptions clients, TlsSettings.BothPorts tls, MemberLaunch launch) {
 
     /// The cluster to create or to join. Used only at the first start; afterwards, the log contains the members.
     ///
@@ -49,7 +50,7 @@ public record RaftdConfig(long id, String name, ClusterOptions cluster, Addresse
 
     /// A copy with another id and other members.
     public RaftdConfig withMember(long newId, ClusterOptions newCluster) {
-        return new RaftdConfig(newId, name, newCluster, addresses, timing, storage, recording, clients, tls);
+        return new RaftdConfig(newId, name, newCluster, addresses, timing, storage, recording, clients, tls, launch);
     }
 
     /// @param listenClient    address to listen on for clients
@@ -151,7 +152,7 @@ public record RaftdConfig(long id, String name, ClusterOptions cluster, Addresse
     /// A copy with the options of `raftd etcd`.
     public RaftdConfig forEtcd(String newName, Addresses newAddresses, EtcdOptions options, UserOptions users) {
         return new RaftdConfig(id, newName, cluster, newAddresses, timing, storage, recording,
-                new ClientOptions(clients.connections, clients.hosts, options, users), tls);
+                new ClientOptions(clients.connections, clients.hosts, options, users), tls, launch);
     }
 
     /// Recording of the Raft core's events, for `raftctl replay`.
@@ -163,13 +164,19 @@ public record RaftdConfig(long id, String name, ClusterOptions cluster, Addresse
 
     /// A copy with other TLS options.
     public RaftdConfig withTls(TlsSettings.BothPorts settings) {
-        return new RaftdConfig(id, name, cluster, addresses, timing, storage, recording, clients, settings);
+        return new RaftdConfig(id, name, cluster, addresses, timing, storage, recording, clients, settings, launch);
+    }
+
+    /// A copy with other options for printed commands.
+    public RaftdConfig withLaunch(MemberLaunch newLaunch) {
+        return new RaftdConfig(id, name, cluster, addresses, timing, storage, recording, clients, tls, newLaunch);
     }
 
     /// A copy with a continuous backup.
     public RaftdConfig withArchive(ArchiveSettings archive) {
         return new RaftdConfig(id, name, cluster, addresses, timing,
-                new StorageOptions(storage.dataDir, storage.tuning, storage.history, storage.features, archive), recording, clients, tls);
+                new StorageOptions(storage.dataDir, storage.tuning, storage.history, storage.features, archive), recording, clients, tls,
+                launch);
     }
 
     /// Reads the keys and certificates.

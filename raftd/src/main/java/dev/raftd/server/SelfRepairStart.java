@@ -4,8 +4,6 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.Problem;
 import dev.raftd.server.archive.ArchiveFinding;
-import dev.raftd.server.archive.ArchiveSettings;
-import dev.raftd.server.archive.BackgroundProbe;
 import dev.raftd.server.process.ExitReason;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.LostDataException;
@@ -14,6 +12,8 @@ import dev.raftd.server.process.RemovedException;
 import dev.raftd.server.process.ServiceManager;
 import dev.raftd.server.process.UnavailableException;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.recovery.PrintedCommand;
+import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairIds;
@@ -41,9 +41,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,9 +49,7 @@ import org.slf4j.LoggerFactory;
 /// Runs [SelfRepair] with real sockets and time, until it is known with which id the member starts.
 final class SelfRepairStart {
     private static final Logger LOG = LoggerFactory.getLogger(SelfRepairStart.class);
-    private static final int REQUEST_MILLIS = 2_000;
-    /// Also limits the wait for name servers and TLS handshakes.
-    private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(5);
+    private static final ArchiveFinding NOT_PROBED = new ArchiveFinding.Unknown("this member has not looked at it yet", false);
     private static final Duration PAUSE = Duration.ofMillis(300);
     /// Running members reconnect every second, so by then one that is missing from the list has shown itself.
     private static final long QUIET_MILLIS = 2_000;
@@ -68,8 +63,11 @@ final class SelfRepairStart {
     private final ListenAddresses addresses;
     private final RepairPlan plan;
     private final SelfRepair repair;
-    private final @Nullable BackgroundProbe probe;
-    private final Map<String, String> failures = new ConcurrentHashMap<>();
+    private final RepairSurvey survey;
+    private final RecoveryAdvisor advisor;
+    /// What the latest round has found.
+    private Map<String, PeerState> peers = Map.of();
+    private ArchiveFinding archive = NOT_PROBED;
     private @Nullable WaitingPorts ports;
     private @Nullable String leaderUrl;
     private String lastReport = "";
@@ -94,8 +92,8 @@ final class SelfRepairStart {
         Disk disk = RealDisk.open(config.storage().dataDir());
         addresses.selfSign(disk);
         repair = new SelfRepair(plan, disk);
-        ArchiveSettings archive = config.storage().archive();
-        probe = archive == null ? null : new BackgroundProbe(archive.target());
+        survey = new RepairSurvey(dialer);
+        advisor = new RecoveryAdvisor(config, dialer);
     }
 
     /// Waits until the member may run, and returns its configuration. Meanwhile, it serves the member's ports.
@@ -136,8 +134,9 @@ final class SelfRepairStart {
             throw new UsageException("--self-repair: the data directory " + config.storage().dataDir()
                     + " is empty, and no other member is listed; list all members of the cluster");
         }
-        Map<String, PeerState> peers = survey(id);
-        StartStep step = repair.decide(peers, archive(peers), objection());
+        peers = survey.ask(plan.others(), id);
+        archive = needsArchive() ? advisor.archive(PAUSE) : NOT_PROBED;
+        StartStep step = repair.decide(peers, archive, objection());
         if (!(step instanceof AskLeader ask)) {
             return step;
         }
@@ -145,26 +144,9 @@ final class SelfRepairStart {
         return repair.answered(ask, send(ask));
     }
 
-    private Map<String, PeerState> survey(long id) throws InterruptedException {
-        Map<String, PeerState> answers = new ConcurrentHashMap<>();
-        List<Thread> threads = plan.others().stream().map(url -> Thread.ofVirtual().name("repair-survey").start(() -> {
-            try {
-                answers.put(url, RepairClient.state(dialer, url, id, REQUEST_MILLIS));
-                failures.remove(url);
-            } catch (IOException e) {
-                failures.put(url, String.valueOf(e.getMessage()));
-            }
-        })).toList();
-        long endNanos = System.nanoTime() + SURVEY_TIMEOUT.toNanos();
-        for (Thread thread : threads) {
-            thread.join(Duration.ofNanos(Math.max(1, endNanos - System.nanoTime())));
-        }
-        return Map.copyOf(answers);
-    }
-
     private RepairAnswer send(AskLeader ask) {
         try {
-            return RepairClient.ask(dialer, ask.leaderUrl(), ask.request(), REQUEST_MILLIS);
+            return RepairClient.ask(dialer, ask.leaderUrl(), ask.request(), RepairSurvey.REQUEST_MILLIS);
         } catch (IOException e) {
             return RepairAnswer.waiting("the leader at " + ask.leaderUrl() + " does not answer: " + e.getMessage());
         }
@@ -182,28 +164,32 @@ final class SelfRepairStart {
     }
 
     /// A member that starts at once, or that finds a leader, does not access the archive.
-    private ArchiveFinding archive(Map<String, PeerState> peers) throws InterruptedException {
-        if (probe == null) {
-            return new ArchiveFinding.Absent();
-        }
-        boolean isNeeded = !repair.isIntact() && peers.values().stream().allMatch(peer -> peer.leaderUrl() == null);
-        return isNeeded ? probe.await(PAUSE) : new ArchiveFinding.Unknown("this member has not looked at it yet", false);
+    private boolean needsArchive() {
+        return !repair.isIntact() && peers.values().stream().allMatch(peer -> peer.leaderUrl() == null);
     }
 
     private void report(KeepWaiting waiting) throws UnavailableException {
         CauseCode code = waiting.isMajorityLost() ? CauseCode.MAJORITY_LOST : CauseCode.REPAIR_WAITING;
         String detail = "the data directory of " + plan.name() + " is " + repair.condition() + ", and " + waiting.detail();
+        boolean areAllWaiting = peers.size() == plan.others().size()
+                && peers.values().stream().noneMatch(peer -> peer.phase() == PeerState.Phase.RUNNING);
+        boolean waitsForArchive = repair.condition().equals(MemberSite.EMPTY) && areAllWaiting && !repair.mayFound();
+        if (waitsForArchive) {
+            detail += "; to give up any earlier data and start an empty cluster, run this on each waiting member, with its directory: "
+                    + PrintedCommand.join("raftd", "recover", "start-empty", config.storage().dataDir().toString());
+        }
         Problem problem = Problem.of(503, code.toString(), detail, Outcome.NOT_APPLIED, code.next());
+        PeerState state = repair.state().withSite(advisor.site(repair.condition()));
         if (ports == null) {
-            WaitingPorts opened = new WaitingPorts(repair.state(), problem);
+            WaitingPorts opened = new WaitingPorts(state, problem);
             ports = opened;
             addresses.bind(opened::port);
         }
-        ports.publish(repair.state(), problem);
+        boolean needsOperator = waitsForArchive || (waiting.isMajorityLost() && needsArchive());
+        ports.publish(state, problem, needsOperator ? advisor.advice(advisor.script(plan.peerUrl(), state, peers), archive) : null);
         if (!detail.equals(lastReport)) {
             lastReport = detail;
-            String silent = new TreeMap<>(failures).entrySet().stream().map(e -> " (" + e.getKey() + ": " + e.getValue() + ")")
-                    .collect(Collectors.joining());
+            String silent = survey.failures();
             if (waiting.isMajorityLost()) {
                 LOG.error("self-repair: {}: {}; {}{}", code, detail, code.next(), silent);
             } else {
@@ -270,7 +256,7 @@ final class SelfRepairStart {
     void checkLog(Replica replica, Identity identity, ProcessExit exit) {
         try {
             long acknowledged = replica.mayHaveLostEntries()
-                    ? SelfRepair.acknowledgedIndex(survey(identity.memberId()), identity.clusterId())
+                    ? SelfRepair.acknowledgedIndex(survey.ask(plan.others(), identity.memberId()), identity.clusterId())
                     : 0;
             if (acknowledged > 0) {
                 var _ = replica.onLoop(raft -> {

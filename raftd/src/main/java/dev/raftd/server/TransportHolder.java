@@ -3,6 +3,7 @@ package dev.raftd.server;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.server.process.LostDataException;
 import dev.raftd.server.process.ProcessExit;
+import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairRequest;
 import dev.raftd.server.repair.RepairRules;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Connects the transport and the replica, which need each other. The replica's constructor creates the transport, which uses the
@@ -26,6 +28,7 @@ final class TransportHolder implements ClusterView {
     private final BiFunction<Transport.MessageReceiver, ClusterView, HttpTransport> factory;
     private @Nullable HttpTransport created;
     private volatile @Nullable Replica replica;
+    private volatile @Nullable Supplier<MemberSite> site;
 
     TransportHolder(RaftdConfig config, ProcessExit exit, BiFunction<Transport.MessageReceiver, ClusterView, HttpTransport> factory) {
         this.config = config;
@@ -40,6 +43,17 @@ final class TransportHolder implements ClusterView {
 
     void connect(Replica started) {
         replica = started;
+    }
+
+    /// @param current must not block
+    void reportSite(Supplier<MemberSite> current) {
+        site = current;
+    }
+
+    @Override
+    public @Nullable MemberSite site() {
+        Supplier<MemberSite> current = site;
+        return current == null ? null : current.get();
     }
 
     HttpTransport transport() {

@@ -27,6 +27,7 @@ import dev.raftd.api.PutRequest;
 import dev.raftd.api.RangeResponse;
 import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.api.ReadyResponse;
+import dev.raftd.api.RecoveryAdvice;
 import dev.raftd.api.RevisionResponse;
 import dev.raftd.api.SessionResponse;
 import dev.raftd.api.SpaceResponse;
@@ -213,6 +214,11 @@ public final class Cluster {
     /// @param index index of the entry in question, 0 for none
     public Attempt<Evidence> why(Endpoint endpoint, long index, Duration timeLimit) {
         return evidence(endpoint, new RequestTarget(Paths.WHY).parameter("index", index), timeLimit);
+    }
+
+    /// Asks one member how to continue without a majority.
+    public Attempt<RecoveryAdvice> recovery(Endpoint endpoint, Duration timeLimit) {
+        return transport.attempt(endpoint, ApiRequest.read(Paths.RECOVERY, RecoveryAdvice.class), timeLimit);
     }
 
     /// Fetches the leader's evidence through another member.

@@ -99,6 +99,12 @@ final class ClusterSurvey {
         return evidence();
     }
 
+    /// The endpoints of the members that answered, followed by those of the members that wait.
+    List<Endpoint> liveEndpoints() {
+        Stream<Endpoint> running = evidenceById().values().stream().flatMap(evidence -> Stream.ofNullable(endpointOf(evidence)));
+        return Stream.concat(running, asked.stream().filter(endpoint -> waitingProblem(endpoint) != null)).toList();
+    }
+
     private @Nullable Problem waitingProblem(Endpoint endpoint) {
         return attempts.get(endpoint) instanceof Attempt.RefusedRequest<Evidence>(Problem problem)
                 && WaitingMembers.isWaiting(problem.code())

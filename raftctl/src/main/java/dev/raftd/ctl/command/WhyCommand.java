@@ -110,9 +110,11 @@ final class WhyCommand implements Callable<Integer> {
         if (follow) {
             return new DiagnosisWatcher(invocation, question).run();
         }
-        ClusterEvidence evidence = new ClusterSurvey(invocation.cluster(), index == null ? 0 : index).collectOrWaiting();
-        return invocation.show(Why.diagnose(evidence, question), (diagnosis, out) -> {
-            WhyView.print(diagnosis, out);
+        Cluster cluster = invocation.cluster();
+        ClusterSurvey survey = new ClusterSurvey(cluster, index == null ? 0 : index);
+        ClusterEvidence evidence = survey.collectOrWaiting();
+        return invocation.show(WhyReport.of(Why.diagnose(evidence, question), evidence, cluster, survey.liveEndpoints()), (report, out) -> {
+            report.print(out);
             if (!evidence.evidence().isEmpty()) {
                 StatusView.slowWatches(ClusterStatus.of(evidence), out);
             }

@@ -1,6 +1,7 @@
 package dev.raftd.ctl.view;
 
 import dev.raftd.MemberIds;
+import dev.raftd.api.RecoveryAdvice;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Paragraph;
 import dev.raftd.ctl.output.Printable;
@@ -34,6 +35,17 @@ public final class WhyView {
         printOtherCauses(diagnosis, out);
         for (SilentMember silent : diagnosis.silent()) {
             out.line(Style.FAINT, Printable.line(MemberIds.member(silent.id()) + " did not answer: " + silent.detail()));
+        }
+    }
+
+    /// The script's lines are indented by four spaces, and can be pasted into a shell.
+    public static void print(RecoveryAdvice advice, LineOutput out) {
+        out.line("");
+        out.line(Style.HEADING, Printable.line("recovery  " + advice.sentence()));
+        advice.evidence().forEach(line -> out.line(Printable.line("          " + line)));
+        if (!advice.script().isEmpty()) {
+            out.line("");
+            advice.script().forEach(line -> out.line(Printable.line("    " + line)));
         }
     }
 

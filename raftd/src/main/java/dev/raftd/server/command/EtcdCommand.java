@@ -13,6 +13,7 @@ import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.UnavailableException;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.recovery.MemberLaunch;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
@@ -227,6 +228,8 @@ final class EtcdCommand implements Callable<Integer> {
     private Map<String, String> environment;
     private final List<String> ignored = new ArrayList<>();
     private final Map<String, String> flags = new LinkedHashMap<>();
+    private List<Settings.GivenValue> given = List.of();
+    private @Nullable String usedFile;
 
     EtcdCommand() {
         this(System.getenv());
@@ -246,7 +249,8 @@ final class EtcdCommand implements Callable<Integer> {
     }
 
     /// A configuration file replaces the other flags and their environment variables. Those for S3 stay, to keep secrets out of the file.
-    void useConfigFile() {
+    void useConfigFile(String path) {
+        usedFile = path;
         environment = new HashMap<>(environment);
         environment.keySet().removeIf(variable -> !variable.startsWith("AWS_"));
         ignored.clear();
@@ -255,6 +259,11 @@ final class EtcdCommand implements Callable<Integer> {
     /// The flags that were given, by name and without secrets, for the log.
     Map<String, String> flags() {
         return flags;
+    }
+
+    /// Remembers the settings with their sources.
+    void use(Settings settings) {
+        given = List.copyOf(settings.given());
     }
 
     /// Remembers a flag that has no effect, for the startup warning.
@@ -300,7 +309,7 @@ final class EtcdCommand implements Callable<Integer> {
         RaftdConfig config = config();
         if (forceNewCluster) {
             var _ = RaftdConfig.openTls(config.tls());
-            StartChecks.forceNewCluster(data);
+            StartChecks.forceNewCluster(data, config.storage().archive());
         } else {
             StartChecks.requireFounders(config, initial, advertised);
         }
@@ -337,7 +346,9 @@ final class EtcdCommand implements Callable<Integer> {
                         new RequestLimits(requestBytes(), operationsMax), limits(), streams(), snapshotEntries(), quota(),
                         processOptions()),
                 auth.config());
-        return repair.addTo(config, initial.urls().getOrDefault(name, peers.getFirst()), true);
+        MemberLaunch launch = new MemberLaunch(true, name, LaunchOptions.listed(initial.urls()), clusterToken,
+                LaunchOptions.s3(given, environment, usedFile));
+        return repair.addTo(config.withLaunch(launch), initial.urls().getOrDefault(name, peers.getFirst()), true);
     }
 
     private @Nullable Identity storedIdentity(Path data) {

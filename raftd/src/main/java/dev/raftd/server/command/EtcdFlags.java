@@ -134,6 +134,7 @@ final class EtcdFlags implements IParameterPreprocessor {
         } catch (UsageException e) {
             throw new ParameterException(command.commandLine(), e.getMessage());
         }
+        target.use(flags.settings);
         flags.settings.given().forEach(given -> target.flags().put(given.name(), given.shown()));
         return false;
     }
@@ -162,7 +163,7 @@ final class EtcdFlags implements IParameterPreprocessor {
 
     /// As in etcd, a configuration file replaces all other flags and the environment variables.
     private static GivenFlags fromFile(String path, CommandSpec command, EtcdCommand target) throws UsageException {
-        target.useConfigFile();
+        target.useConfigFile(path);
         GivenFlags flags = new GivenFlags(command, target);
         ConfigFile file = ConfigFile.read(path, "--config-file", ConfigFile.Dialect.ETCD);
         if (file.hasMoreDocuments()) {

@@ -2,6 +2,7 @@ package dev.raftd.server.command;
 
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.Founders;
+import dev.raftd.server.recovery.FoundersOrigin;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.TargetDirectory.RevisionBump;
 import dev.raftd.server.recovery.TargetDirectory;
@@ -19,6 +20,8 @@ import picocli.CommandLine.Option;
 /// The options of commands that create a data directory for a new cluster.
 final class NewClusterOptions {
     private static final long REVISIONS_MAX = 1L << 53;
+    /// A member creates the certificates of `--auto-tls` here, even while it waits without data.
+    private static final String SELF_SIGNED = "fixtures";
 
     @Option(names = "--bump-revision", paramLabel = "N", description = {
             "Amount by which to advance the store's revision; must exceed the number of lost writes. With 0, the revisions and the "
@@ -69,6 +72,7 @@ final class NewClusterOptions {
             Path entry = RealDisk.resolve(path.resolve(name));
             // file systems and volume drivers create lost+found and hidden entries
             boolean isExpected = DataDirRewrite.isOwnName(name) || name.equals("lost+found") || name.startsWith(".")
+                    || name.equals(SELF_SIGNED) || name.startsWith(FoundersOrigin.FILE)
                     || name.matches("cluster-[0-9a-f]{16}.*") || sources.stream().anyMatch(source -> source.startsWith(entry));
             if (!isExpected) {
                 throw RecoveryException

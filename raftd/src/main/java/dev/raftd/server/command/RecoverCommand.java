@@ -2,10 +2,10 @@ package dev.raftd.server.command;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.raftd.api.ApiJson;
-import dev.raftd.server.Address;
 import dev.raftd.server.ResourceStack;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.recovery.ArchiveComparison;
 import dev.raftd.server.recovery.ClusterRecovery;
 import dev.raftd.server.recovery.Findings;
 import dev.raftd.server.recovery.FindingsText;
@@ -15,8 +15,12 @@ import dev.raftd.server.recovery.ReportFile;
 import dev.raftd.server.recovery.Survivor;
 import dev.raftd.server.recovery.SurvivorInspection;
 import dev.raftd.server.recovery.TargetDirectory;
-import dev.raftd.server.storage.Identity;
+import dev.raftd.server.repair.KeptCopies;
+import dev.raftd.server.repair.SelfRepair;
+import dev.raftd.server.storage.DataDirRewrite;
 import dev.raftd.server.storage.RealDisk;
+import dev.raftd.server.storage.StorageException;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,7 +37,7 @@ import picocli.CommandLine.Spec;
 
 /// `raftd recover`: inspects the remains of a cluster that lost its majority, and creates a new cluster from them.
 @Command(name = "recover", description = {"Recovers data from a cluster that permanently lost the majority of its members.",
-        "Pass the remaining data directories. Their members must be stopped; the directories are not changed."}, mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND")
+        "Pass the remaining data directories. Their members must be stopped; 'inspect' and 'apply' do not change them."}, mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND")
 final class RecoverCommand {
     private enum Output {
         TEXT,
@@ -47,21 +51,29 @@ final class RecoverCommand {
         return spec.commandLine().getOut();
     }
 
-    @Command(name = "inspect", mixinStandardHelpOptions = true, description = {
+    @Command(name = "inspect", mixinStandardHelpOptions = true, preprocessor = MemberDefaults.class, description = {
             "Shows which log is the most up to date, whether there is a quorum, and which entries are certainly committed, possibly committed, or lost.",
             "The exit status is 1 if a directory is damaged."})
     int inspect(
             @Parameters(arity = "1..*", paramLabel = "DIR", description = "Data directories of the remaining members.") List<String> dirs,
             @Option(names = "--entries", paramLabel = "N", defaultValue = "20", description = "Maximum number of entries to list per range (default: ${DEFAULT-VALUE}).") int entriesMax,
             @Option(names = {"-o",
-                    "--output"}, paramLabel = "text|json", defaultValue = "text", description = "Output format (default: ${DEFAULT-VALUE}).") Output output)
+                    "--output"}, paramLabel = "text|json", defaultValue = "text", description = "Output format (default: ${DEFAULT-VALUE}).") Output output,
+            @Mixin ComparedArchive archive)
             throws Exception {
         if (entriesMax < 0) {
             throw new UsageException("--entries: must be 0 or more");
         }
         try (ResourceStack opened = new ResourceStack()) {
             List<Survivor> survivors = open(opened, dirs);
-            print(SurvivorInspection.of(survivors, entriesMax), output);
+            Findings found = SurvivorInspection.of(survivors, entriesMax);
+            if (!found.quorumPresent()) {
+                long bestId = found.best();
+                Survivor best = survivors.stream().filter(s -> s.identity().memberId() == bestId).findFirst().orElse(null);
+                ArchiveComparison comparison = archive.compare(best, false);
+                found = found.withNext((comparison == null ? "" : comparison.text() + "; ") + ComparedArchive.next(comparison, found.next()));
+            }
+            print(found, output);
             return survivors.stream().allMatch(Survivor::isUsable) ? ExitStatus.OK : ExitStatus.FINDINGS;
         }
     }
@@ -88,8 +100,9 @@ final class RecoverCommand {
         return survivors;
     }
 
-    @Command(name = "apply", mixinStandardHelpOptions = true, description = {
-            "Creates the data directory of a new cluster with one member from the most up-to-date directory.",
+    @Command(name = "apply", mixinStandardHelpOptions = true, preprocessor = MemberDefaults.class, description = {
+            "Creates the data directory of a new cluster's member from the most up-to-date directory.",
+            "With a list of members, run it for each of them on a copy of that directory.",
             "Prints a report of the entries that were kept, only possibly committed, or dropped, and stores it in NEW/recovery.txt.",
             "Entries that only the lost members had cannot be recovered. Members of the old cluster cannot join the new one."})
     int apply(
@@ -97,32 +110,77 @@ final class RecoverCommand {
             @Option(names = "--from", required = true, paramLabel = "DIR", description = "Data directory to create the new cluster from.") String from,
             @Parameters(arity = "0..*", paramLabel = "DIR", description = "All other remaining data directories, for comparison.") @Nullable List<String> others,
             @Option(names = "--data-dir", required = true, paramLabel = "NEW", description = "Data directory to create; must be new or empty.") String dataDir,
-            @Option(names = "--id", required = true, paramLabel = "ID", description = {
-                    "Id of the new cluster's only member; must not belong to a member that was removed from the old cluster."}) String id,
-            @Option(names = "--peer-url", paramLabel = "URL", description = {
-                    "Peer URL of this member (default: the previous URL of this id, else http://127.0.0.1:2380)."}) @Nullable String peerUrl,
+            @Mixin RestoredMembers members,
+            @Option(names = "--self-repair", arity = "0..1", fallbackValue = "true", paramLabel = "BOOL", description = {
+                    "Create the cluster with this member only, because the other listed members join by self-repair."}) boolean selfRepair,
+            @Mixin ComparedArchive archive,
             @Mixin NewClusterOptions newCluster,
             @Option(names = "--committed-only", description = "Drop entries that are not certainly committed.") boolean committedOnly,
             @Option(names = "--report", paramLabel = "FILE", description = "Also write the report to this file.") @Nullable String report,
-            @Option(names = "--i-accept-losing-writes", description = "Use --from even if another directory has a more up-to-date log.") boolean acceptLosingWrites,
+            @Option(names = "--i-accept-losing-writes", description = "Use --from even if another directory has a more up-to-date log, or the archive is newer or unreadable.") boolean acceptLosingWrites,
             @Option(names = "--i-accept-two-clusters", description = "Create a new cluster even if the old one still has a quorum.") boolean acceptTwoClusters)
             throws Exception {
+        if (!members.namesMember()) {
+            throw new UsageException("Missing required option: '--id=ID'; name the member with --id, --name or --config-file");
+        }
         Path reportPath = report == null ? null : NewClusterOptions.path("--report", report);
         try (ResourceStack opened = new ResourceStack()) {
             List<String> dirs = new ArrayList<>(List.of(from));
             dirs.addAll(others == null ? List.of() : others);
             List<Survivor> survivors = open(opened, dirs);
-            Founders founders = Founders.alone(new Identity(StartCommand.parseId("--id", id), NewClusterOptions.newClusterId()),
-                    peerUrl == null ? null : Address.parse("--peer-url", peerUrl).url());
+            Founders founders = selfRepair ? members.founders().withoutOthers(NewClusterOptions.newClusterId()) : members.founders();
             TargetDirectory target = newCluster.target(NewClusterOptions.path("--data-dir", dataDir), founders,
                     survivors.stream().map(s -> RealDisk.resolve(Path.of(s.directory()))).toList(), EtcdDataDir.RestoreOptions.UNKNOWN);
             ClusterRecovery.Consent consent = new ClusterRecovery.Consent(committedOnly, acceptLosingWrites, acceptTwoClusters);
+            ArchiveComparison comparison = acceptLosingWrites ? null : archive.compare(survivors.getFirst(), committedOnly);
+            if (comparison != null) {
+                ComparedArchive.requireNoLoss(comparison, "--from", "add --i-accept-losing-writes");
+                spec.commandLine().getErr().println("raftd: " + comparison.text());
+            }
             List<String> lines = ClusterRecovery.run(survivors, survivors.getFirst(), consent, target);
             lines.forEach(out()::println);
             out().flush();
             writeReport(reportPath, lines);
             return ExitStatus.OK;
         }
+    }
+
+    @Command(name = "set-aside", mixinStandardHelpOptions = true, description = {
+            "Moves the data of a stopped member into the subdirectory set-aside-N, so that a restore or a recovery can use the directory.",
+            "The subdirectory is a complete data directory, and raftd never deletes it."})
+    int setAside(@Parameters(paramLabel = "DIR", description = "Data directory of the member.") String dir) throws Exception {
+        Path path = existingDirectory(dir);
+        try {
+            String copy = KeptCopies.setAside(RealDisk.open(path), name -> RealDisk.exists(Path.of(name)));
+            out().println(copy == null ? path + " holds no data" : "moved the data to " + copy);
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot set aside the data in " + path);
+        }
+        out().flush();
+        return ExitStatus.OK;
+    }
+
+    @Command(name = "start-empty", mixinStandardHelpOptions = true, description = {
+            "Lets a member that waits with --self-repair start an empty cluster, although an earlier cluster exists or may exist.",
+            "Run it for each member. It applies only to the process that is waiting, and does not change the archive."})
+    int startEmpty(@Parameters(paramLabel = "DIR", description = "Data directory of the waiting member.") String dir) throws Exception {
+        Path path = existingDirectory(dir);
+        if (DataDirRewrite.hasData(RealDisk.openReadOnly(path))) {
+            throw RecoveryException.holdsData(path.toString());
+        }
+        ReportFile.write(RealDisk.open(path), SelfRepair.OVERRIDE_FILE, List.of());
+        out().println("the member that waits on " + path + " may start an empty cluster; a restart of the member cancels this");
+        out().flush();
+        return ExitStatus.OK;
+    }
+
+    private static Path existingDirectory(String dir) throws UsageException, RecoveryException {
+        Path path = NewClusterOptions.path("DIR", dir);
+        if (!RealDisk.isDirectory(path)) {
+            throw new UsageException("DIR: " + path + " is not a directory; use the member's --data-dir");
+        }
+        EtcdDataDir.refuse(path);
+        return path;
     }
 
     private static void writeReport(@Nullable Path path, List<String> lines) throws UsageException {

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine;
 
 /// `raftd restore`: creates a new cluster from a backup.
-@Command(name = "restore", mixinStandardHelpOptions = true, description = {
+@Command(name = "restore", mixinStandardHelpOptions = true, preprocessor = MemberDefaults.class, description = {
         "Creates the data directory of a new cluster's member from a backup.",
         "Restores an archive that a cluster wrote with --backup-to, up to a revision, a time, or its end.",
         "Also accepts files written by 'raftctl snapshot save' or 'etcdctl snapshot save', including backups of an etcd cluster, and the flags "
@@ -37,9 +37,15 @@ final class RestoreCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = {
-            "Backup file, archive (a directory or s3://BUCKET/PREFIX), or member/snap/db of a stopped etcd."})
+    @Parameters(index = "0", arity = "0..1", paramLabel = "FILE", description = {
+            "Backup file, archive (a directory or s3://BUCKET/PREFIX), or member/snap/db of a stopped etcd (default: --backup-to)."})
     private String file = "";
+
+    @Option(names = "--config-file", paramLabel = "FILE", description = MemberDefaults.HELP)
+    private @Nullable String configFile;
+
+    @Option(names = "--backup-to", paramLabel = "DIR|URL", description = "The cluster's archive, which is restored if FILE is omitted.")
+    private String backupTo = "";
 
     @Option(names = "--data-dir", paramLabel = "NEW", description = {
             "Data directory to create; must be new or empty (default: raftd-ID or NAME.etcd)."})
@@ -78,6 +84,12 @@ final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         CommandLine line = spec.commandLine();
+        if (!line.getParseResult().hasMatchedPositional(0)) {
+            if (backupTo.isBlank()) {
+                throw new UsageException("Missing required parameter: 'FILE'; name a backup, or a --config-file that has backup-to");
+            }
+            file = backupTo;
+        }
         List<String> report;
         try (TerminalProgress progress = new TerminalProgress(line.getErr())) {
             report = isArchive() ? restoreArchive(progress) : restoreFile(progress);

@@ -14,12 +14,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The options of `raftd restore` that describe the new cluster, with the names of `raftd start` and of `etcdutl snapshot restore`.
+/// The options of `raftd restore` and `raftd recover apply` that describe the new cluster, with the names of `raftd start` and of
+/// `etcdutl snapshot restore`.
 final class RestoredMembers {
     private static final String ID = "[1-9]\\d{0,17}";
 
     @Option(names = "--id", paramLabel = "ID", description = {
-            "Id of this member, for 'raftd start'; must not belong to a member that was removed from the old cluster."})
+            "Id of this member, for 'raftd start'; use its usual --id, even if self-repair has given it another one."})
     private @Nullable String id;
 
     @Option(names = "--name", paramLabel = "NAME", description = "Name of this member, for 'raftd etcd' (default: default).")
@@ -40,6 +41,10 @@ final class RestoredMembers {
 
     boolean hasId() {
         return id != null;
+    }
+
+    boolean namesMember() {
+        return id != null || name != null;
     }
 
     /// The default of `raftd start` or `raftd etcd`.

@@ -3,11 +3,16 @@ package dev.raftd.server.command;
 import dev.raftd.MemberIds;
 import dev.raftd.server.Address;
 import dev.raftd.server.RaftdConfig;
+import dev.raftd.server.archive.ArchiveSettings;
+import dev.raftd.server.archive.ArchiveTarget;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.recovery.ArchiveComparison;
 import dev.raftd.server.recovery.Founders.Founder;
 import dev.raftd.server.recovery.Founders;
+import dev.raftd.server.recovery.FoundersOrigin;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.SingleMemberCluster;
+import dev.raftd.server.recovery.Survivor;
 import dev.raftd.server.storage.DataDirRewrite;
 import dev.raftd.server.storage.RealDisk;
 import java.nio.file.Path;
@@ -41,9 +46,22 @@ final class StartChecks {
     }
 
     /// Implements `--force-new-cluster`.
-    static void forceNewCluster(Path dir) throws RecoveryException {
+    static void forceNewCluster(Path dir, @Nullable ArchiveSettings archive) throws RecoveryException {
         if (RealDisk.exists(dir.resolve("identity"))) {
+            if (archive != null) {
+                requireNoNewerArchive(dir, archive.target());
+            }
             logNewCluster(SingleMemberCluster.make(RealDisk.open(dir), NewClusterOptions.newClusterId(), NewClusterOptions.now()));
+        }
+    }
+
+    private static void requireNoNewerArchive(Path dir, ArchiveTarget archive) throws RecoveryException {
+        try (Survivor member = Survivor.open(dir.toString(), RealDisk.openReadOnly(dir))) {
+            if (member.isUsable() && !SingleMemberCluster.isAlone(member)) {
+                ArchiveComparison comparison = ComparedArchive.compare(member, false, archive);
+                ComparedArchive.requireNoLoss(comparison, "--force-new-cluster", "start the member once without --backup-to");
+                LoggerFactory.getLogger(StartChecks.class).warn("--force-new-cluster: {}", comparison.text());
+            }
         }
     }
 
@@ -73,6 +91,10 @@ final class StartChecks {
         List<Founder> founders = founders(dir);
         Map<Long, Address> peers = config.cluster().peers();
         if (founders.isEmpty()) {
+            return;
+        }
+        Founder self = founders.stream().filter(founder -> founder.id() == config.id()).findFirst().orElse(null);
+        if (self != null && mayListOthers(config) && (!peers.containsKey(self.id()) || isAt(self, peers.get(self.id())))) {
             return;
         }
         boolean agrees = peers.isEmpty() || peers.size() == founders.size();
@@ -107,7 +129,7 @@ final class StartChecks {
             for (Address url : initial.urls().values()) {
                 agrees &= isAnyAt(founders, url);
             }
-            if (!agrees) {
+            if (!agrees && !mayListOthers(config)) {
                 throw contradiction("--initial-cluster", initial.urls().values(), dir, founders, options);
             }
             if (!isAt(self, ownUrl)) {
@@ -117,6 +139,14 @@ final class StartChecks {
         if (advertised != null && !isAt(self, advertised)) {
             throw otherMember(InitialCluster.ADVERTISE, advertised, dir, self);
         }
+    }
+
+    private static boolean mayListOthers(RaftdConfig config) {
+        return switch (FoundersOrigin.read(config.storage().dataDir())) {
+            case CHOSEN -> false;
+            case FORMER_MEMBERS -> true;
+            case SURVIVOR -> config.cluster().repair() != null;
+        };
     }
 
     private static List<Founder> founders(Path dir) throws RecoveryException {

@@ -8,6 +8,7 @@ import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.memory.MemoryPlan;
 import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.recovery.MemberLaunch;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.replica.ReplicaConfig;
 import dev.raftd.server.storage.RealDisk;
@@ -42,6 +43,7 @@ import picocli.CommandLine;
         "  raftd start --id 2 --peers $P --listen-client http://127.0.0.1:2479",
         "  raftd start --id 3 --peers $P --listen-client http://127.0.0.1:2579"})
 final class StartCommand implements Callable<Integer> {
+    static final String DEFAULT_TOKEN = "raftd";
     private static final Duration DEFAULT_RETENTION = Duration.ofMinutes(10);
     /// Without this limit, memory would depend on the write rate: ten minutes of 5,000 small puts per second take 1 GiB.
     private static final long DEFAULT_OLD_BYTES_MAX = 128L << 20;
@@ -72,7 +74,7 @@ final class StartCommand implements Callable<Integer> {
             "Add this member to the cluster first: raftctl members add ID=URL"})
     private List<String> join = new ArrayList<>();
 
-    @Option(names = "--cluster-token", paramLabel = "TEXT", defaultValue = "raftd", description = {
+    @Option(names = "--cluster-token", paramLabel = "TEXT", defaultValue = DEFAULT_TOKEN, description = {
             "Token to distinguish new clusters with the same members (default: ${DEFAULT-VALUE})."})
     private String clusterToken = "";
 
@@ -326,7 +328,8 @@ final class StartCommand implements Callable<Integer> {
                                 metricsAddresses(clients, peerAddresses),
                                 peerAddresses.subList(1, peerAddresses.size())),
                         auth.config()),
-                tls.settings());
+                tls.settings(), new MemberLaunch(false, Long.toString(self), LaunchOptions.listed(members), clusterToken,
+                        LaunchOptions.s3(sources.settings().given(), sources.environment(), configFile)));
         return backup.addTo(config, sources.environment());
     }
 

@@ -126,7 +126,8 @@ public final class BackupRestore {
             throws RecoveryException {
         ClusterSeed seed = ClusterSeed.of(former.store(), former.term(), target);
         List<String> report = target.report(former.source(), former.clusterId(), seed, former.details());
-        NewCluster.make(target, seed, report, bytes -> progress.accept(new ArchiveProgress("writing the data directory", bytes, 0)));
+        NewCluster.make(target, seed, FoundersOrigin.of(former.store(), seed), report,
+                bytes -> progress.accept(new ArchiveProgress("writing the data directory", bytes, 0)));
         return report;
     }
 

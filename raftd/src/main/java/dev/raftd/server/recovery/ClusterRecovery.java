@@ -2,6 +2,7 @@ package dev.raftd.server.recovery;
 
 import dev.raftd.MemberIds;
 import dev.raftd.raftpb.HardState;
+import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.recovery.Findings.EntryFate;
 import dev.raftd.server.recovery.Findings.InspectedRange;
 import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
@@ -42,12 +43,12 @@ public final class ClusterRecovery {
     public static List<String> run(List<Survivor> survivors, Survivor from, Consent consent, TargetDirectory target)
             throws RecoveryException {
         RecoveryPlan plan = plan(survivors, from, consent, target);
-        NewCluster.make(target, plan.seed(), plan.report(), _ -> {});
+        NewCluster.make(target, plan.seed(), plan.origin(), plan.report(), _ -> {});
         return plan.report();
     }
 
     /// The contents of the new directory, and the report on them.
-    record RecoveryPlan(ClusterSeed seed, List<String> report) {}
+    record RecoveryPlan(ClusterSeed seed, FoundersOrigin origin, List<String> report) {}
 
     /// Does everything except write.
     static RecoveryPlan plan(List<Survivor> survivors, Survivor from, Consent consent, TargetDirectory target) throws RecoveryException {
@@ -81,12 +82,18 @@ public final class ClusterRecovery {
             throw new RecoveryException(RecoveryFault.UNUSABLE, "--from: nothing is stored in " + from.directory()
                     + (from.lastIndex() == 0 ? "" : " that is certainly committed") + "; use another directory, or restore a backup");
         }
-        ClusterSeed seed = ClusterSeed.of(RecoveredStore.of(from, lastKept), from.member().term(lastKept), target);
+        KvStore former = RecoveredStore.of(from, lastKept);
+        ClusterSeed seed = ClusterSeed.of(former, from.member().term(lastKept), target);
         HardState state = from.member().hardState();
         String what = MemberIds.member(from.id()) + "'s directory " + from.directory() + " (term " + state.term()
                 + ", commit " + state.commit() + ", snapshot " + from.member().snapshot().index() + ", log up to index " + from.lastIndex()
                 + " of term " + from.lastTerm() + ")";
-        return new RecoveryPlan(seed, target.report(what, from.identity().clusterId(), seed, describeFates()));
+        FoundersOrigin origin = target.founders().all().size() == 1 ? FoundersOrigin.SURVIVOR : FoundersOrigin.of(former, seed);
+        List<String> details = describeFates();
+        if (origin == FoundersOrigin.SURVIVOR) {
+            details.add("with --self-repair, skip the next step: start all members with their usual options, and the empty ones join");
+        }
+        return new RecoveryPlan(seed, origin, target.report(what, from.identity().clusterId(), seed, details));
     }
 
     private List<String> describeFates() {

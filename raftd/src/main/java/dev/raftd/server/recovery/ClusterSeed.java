@@ -1,6 +1,5 @@
 package dev.raftd.server.recovery;
 
-import dev.raftd.MemberIds;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.kv.FoundingStore;
@@ -8,7 +7,6 @@ import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.MemberInfo;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.recovery.Founders.Founder;
-import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
 import dev.raftd.server.storage.Identity;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +20,7 @@ record ClusterSeed(Identity identity, KvStore store, long term) {
     private static final String ETCD_DEFAULT_PEER_URL = "http://localhost:2380";
 
     /// @param former the store of the former cluster
-    static ClusterSeed of(KvStore former, long term, TargetDirectory target) throws RecoveryException {
+    static ClusterSeed of(KvStore former, long term, TargetDirectory target) {
         StoreState state = former.publish();
         List<MemberInfo> members = new ArrayList<>();
         for (Founder founder : target.founders().all()) {
@@ -33,14 +31,8 @@ record ClusterSeed(Identity identity, KvStore store, long term) {
                 term);
     }
 
-    private static MemberInfo member(StoreState former, Founder founder) throws RecoveryException {
+    private static MemberInfo member(StoreState former, Founder founder) {
         boolean isNamed = !founder.name().isEmpty();
-        if (!isNamed && former.wasRemoved(founder.id())) {
-            throw new RecoveryException(RecoveryFault.UNUSABLE,
-                    "--id: " + MemberIds.member(founder.id())
-                            + " was removed from the cluster; choose an id that was never used; removed ids are "
-                            + MemberIds.list(former.membership().removed().keySet()));
-        }
         MemberInfo before = former.members().get(founder.id());
         String fallback = before != null ? before.peerUrl() : isNamed ? ETCD_DEFAULT_PEER_URL : DEFAULT_PEER_URL;
         return new MemberInfo(founder.id(), founder.peerUrl() != null ? founder.peerUrl() : fallback, null);

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 public record Findings(String clusterId, List<InspectedMember> members, long best, boolean quorumPresent, List<Long> missing,
         boolean missingMayHoldMore, List<InspectedRange> ranges, String next) {
 
+    public Findings withNext(String step) {
+        return new Findings(clusterId, members, best, quorumPresent, missing, missingMayHoldMore, ranges, step);
+    }
+
     /// An inspected directory.
     ///
     /// @param config  the newest committed configuration in the directory

@@ -30,6 +30,10 @@ public record Founders(Founder self, List<Founder> all, LongUnaryOperator cluste
         return new Founders(self, List.of(self), _ -> identity.clusterId());
     }
 
+    public Founders withoutOthers(long newClusterId) {
+        return new Founders(self, List.of(self), _ -> newClusterId);
+    }
+
     /// A line with the id and the peer URL for each member.
     String text() {
         return all.stream().map(f -> Long.toUnsignedString(f.id()) + " " + (f.peerUrl() == null ? ANY_URL : f.peerUrl()) + "\n")

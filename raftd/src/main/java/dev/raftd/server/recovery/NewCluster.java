@@ -28,7 +28,8 @@ final class NewCluster {
     /// @param written receives the size of the snapshot while it grows
     /// @throws StorageException  NO_SPACE, NOT_WRITABLE, LOCKED (by a concurrent attempt), IO
     /// @throws RecoveryException EXISTS
-    static void make(TargetDirectory target, ClusterSeed seed, List<String> report, LongConsumer written) throws RecoveryException {
+    static void make(TargetDirectory target, ClusterSeed seed, FoundersOrigin origin, List<String> report, LongConsumer written)
+            throws RecoveryException {
         try {
             Disk dir = target.opener().open();
             try (DataDirRewrite rewrite = DataDirRewrite.lock(dir)) {
@@ -37,6 +38,7 @@ final class NewCluster {
                 }
                 rewrite.begin();
                 write(rewrite, dir, seed, report, written);
+                origin.write(dir);
                 rewrite.writeFounders(target.founders().text());
                 rewrite.commit();
             }

@@ -64,7 +64,8 @@ public final class RecoveryException extends Exception {
     }
 
     public static RecoveryException holdsData(String path) {
-        return exists("--data-dir: " + path + " is not empty: it holds a member's data; move its contents away, or use another directory");
+        return exists("--data-dir: " + path + " is not empty: it holds a member's data; use another directory, or stop the member and "
+                + "move its data into a subdirectory: " + PrintedCommand.join("raftd", "recover", "set-aside", path));
     }
 
     public static RecoveryException exists(String message) {

@@ -71,7 +71,8 @@ public final class SingleMemberCluster {
         return ClusterRecovery.plan(List.of(member), member, new ClusterRecovery.Consent(false, true, true), target);
     }
 
-    private static boolean isAlone(Survivor member) {
+    /// Whether the member is the only one of its cluster, so that [#make] does nothing.
+    public static boolean isAlone(Survivor member) {
         if (!member.isUsable()) {
             return false;
         }

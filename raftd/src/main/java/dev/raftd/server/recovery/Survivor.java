@@ -5,6 +5,7 @@ import dev.raftd.raftpb.Codec;
 import dev.raftd.raftpb.CodecException;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
+import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.Identity;
@@ -12,6 +13,7 @@ import dev.raftd.server.storage.StoppedMember;
 import dev.raftd.server.storage.StorageException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The data directory of a surviving member: the member's log and configurations, or the damage that makes it unusable.
@@ -128,6 +130,12 @@ public final class Survivor implements AutoCloseable {
 
     long lastTerm() {
         return member().term(lastIndex());
+    }
+
+    /// The end of the log, or of the part that the member knows to be committed.
+    public MemberSite.LogEnd logEnd(boolean committedOnly, Set<Long> directoryIds) {
+        long index = committedOnly ? Math.max(commit(), member().snapshot().index()) : lastIndex();
+        return new MemberSite.LogEnd(identity.clusterId(), index, member().term(index), directoryIds);
     }
 
     /// Whether Raft considers this log more up to date than the other's.

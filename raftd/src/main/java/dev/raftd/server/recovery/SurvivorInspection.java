@@ -90,6 +90,6 @@ public final class SurvivorInspection {
         String missing = analysis.missing().stream().map(Long::toUnsignedString).collect(Collectors.joining(", "));
         return "find the data " + (analysis.missing().size() == 1 ? "directory of member " : "directories of members ") + missing
                 + " and include them in another inspection; if they are permanently lost: raftd recover apply --as-new-cluster --from "
-                + analysis.best().directory() + " --data-dir NEW --id ID";
+                + PrintedCommand.join(analysis.best().directory()) + " --data-dir NEW --id ID";
     }
 }

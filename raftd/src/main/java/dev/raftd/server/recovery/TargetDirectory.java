@@ -81,7 +81,8 @@ public record TargetDirectory(String path, DirectoryOpener opener, Founders foun
                         self.peerUrl())
                 : PrintedCommand.join("raftd", "etcd", "--name", name, "--data-dir", path, "--listen-peer-urls", self.peerUrl());
         if (founders.all().size() > 1) {
-            return start + "; restore the same backup with the same options on the other members, which must print the same cluster id";
+            return start + "; restore the same backup with the same options on the other members, which must print the same cluster id"
+                    + "; a member that has run before can start with its usual options";
         }
         return start + (name.isEmpty()
                 ? "; then add members with 'raftctl members add ID=URL', using new ids, and start them with --join " + self.peerUrl()

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// @param known     the latest incarnation of the starting member that it has seen, null for none
 /// @param acknowledgedIndex the last committed entry that the starting member has acknowledged to it; 0 unless it leads
 /// @param isRemoved whether it has applied the starting member's removal
+/// @param site      null if its release does not report it
 public record PeerState(Phase phase, long clusterId, List<Member> members, @Nullable Incarnation known, long acknowledgedIndex,
-        boolean isRemoved) {
+        boolean isRemoved, @Nullable MemberSite site) {
     public enum Phase {
         /// It has no data, and has never seen a cluster.
         EMPTY,
@@ -32,6 +33,15 @@ public record PeerState(Phase phase, long clusterId, List<Member> members, @Null
 
     public PeerState(Phase phase, long clusterId, List<Member> members, @Nullable Incarnation known, long acknowledgedIndex) {
         this(phase, clusterId, members, known, acknowledgedIndex, false);
+    }
+
+    public PeerState(Phase phase, long clusterId, List<Member> members, @Nullable Incarnation known, long acknowledgedIndex,
+            boolean isRemoved) {
+        this(phase, clusterId, members, known, acknowledgedIndex, isRemoved, null);
+    }
+
+    public PeerState withSite(@Nullable MemberSite newSite) {
+        return new PeerState(phase, clusterId, members, known, acknowledgedIndex, isRemoved, newSite);
     }
 
     /// The peer URL of the leader that this member knows, null for none.

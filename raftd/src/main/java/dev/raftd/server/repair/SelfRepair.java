@@ -71,6 +71,11 @@ public final class SelfRepair {
         return new PeerState(phase, phase == Phase.LOST ? 0 : plan.clusterId(), List.of(), null, 0);
     }
 
+    /// Whether the archive or an operator permitted a new cluster at the latest decision.
+    public boolean mayFound() {
+        return mayFound;
+    }
+
     public boolean isIntact() {
         return volume instanceof Volume.Intact;
     }
@@ -80,7 +85,7 @@ public final class SelfRepair {
         return switch (volume) {
             case Volume.Noted(RepairNote note) when note.stage() == NoteStage.REMOVED -> "that of a removed member";
             case Volume.Noted(RepairNote note) when note.hasData() -> note.stage() == NoteStage.DAMAGED ? "damaged" : "rolled back";
-            case Volume.Noted _,Volume.Blank _ -> "empty";
+            case Volume.Noted _,Volume.Blank _ -> MemberSite.EMPTY;
             case Volume.Intact _ -> "intact";
         };
     }

@@ -1,6 +1,7 @@
 package dev.raftd.server.transport;
 
 import dev.raftd.api.MembersResponse;
+import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairRequest;
 import dev.raftd.server.statecheck.HashRequest;
@@ -39,6 +40,11 @@ public interface ClusterView {
     /// Reports the last committed entry that a member has acknowledged, or 0 if this member does not lead. Must not block.
     default void acknowledgedIndex(long member, LongConsumer reply) {
         reply.accept(0);
+    }
+
+    /// Where this member keeps its data, and where its log ends; null if not known yet. Must not block.
+    default @Nullable MemberSite site() {
+        return null;
     }
 
     /// A starting member asks for a new id. Must not block; the answer may arrive on any thread.

@@ -13,6 +13,7 @@ import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.incarnation.KnownPeers.HandshakeVerdict;
 import dev.raftd.server.net.BrowserCheck;
 import dev.raftd.server.net.TlsHandshake;
+import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairRequest;
 import dev.raftd.server.statecheck.HashRequest;
@@ -505,9 +506,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         state = PeerConnectionState.DONE;
         MembersResponse members = server.member().view().members();
         boolean isRemoved = server.member().view().isRemoved(asker);
+        MemberSite site = server.member().view().site();
         server.member().view().acknowledgedIndex(asker,
                 index -> respondLater(ctx, new PeerState(PeerState.Phase.RUNNING, Long.parseUnsignedLong(server.config().clusterId(), 16),
-                        members == null ? List.of() : members.members(), server.senders().known().of(asker), index, isRemoved)));
+                        members == null ? List.of() : members.members(), server.senders().known().of(asker), index, isRemoved, site)));
     }
 
     private void repair(ChannelHandlerContext ctx, @Nullable RepairRequest request) {

@@ -1,6 +1,8 @@
 package dev.raftd.server.transport;
 
+import dev.raftd.api.Paths;
 import dev.raftd.api.Problem;
+import dev.raftd.api.RecoveryAdvice;
 import dev.raftd.server.net.BrowserCheck;
 import dev.raftd.server.net.EventLoops;
 import dev.raftd.server.net.ListenerRole;
@@ -25,6 +27,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// The ports of a member that waits to found, join or repair. They report its state to other starting members, answer `/livez`, and
 /// reject everything else with the reason for the wait. They do not speak HTTP/2, so that gRPC clients use other members. Thread-safe.
@@ -36,6 +39,7 @@ public final class WaitingPorts implements AutoCloseable {
     private final PeerAdmission admission = new PeerAdmission(TransportConfig.TransportLimits.DEFAULT);
     private volatile PeerState state;
     private volatile Problem problem;
+    private volatile @Nullable RecoveryAdvice advice;
     private volatile long streamNanos = System.nanoTime();
     private volatile boolean hasSeenStream;
 
@@ -44,7 +48,9 @@ public final class WaitingPorts implements AutoCloseable {
         this.problem = problem;
     }
 
-    public void publish(PeerState newState, Problem newProblem) {
+    /// @param newAdvice served on the client port; null if the member does not wait for an operator
+    public void publish(PeerState newState, Problem newProblem, @Nullable RecoveryAdvice newAdvice) {
+        advice = newAdvice;
         state = newState;
         problem = newProblem;
     }
@@ -96,7 +102,7 @@ public final class WaitingPorts implements AutoCloseable {
                 ctx.close();
             } else if (message instanceof HttpRequest request && !hasAnswered) {
                 hasAnswered = true;
-                ctx.writeAndFlush(role == ListenerRole.PEERS ? toPeer(request) : toClient(request));
+                ctx.writeAndFlush(role == ListenerRole.PEERS ? toPeer(request) : toClient(request, role));
             }
         }
 
@@ -120,9 +126,14 @@ public final class WaitingPorts implements AutoCloseable {
         return response;
     }
 
-    private FullHttpResponse toClient(HttpRequest request) {
+    private FullHttpResponse toClient(HttpRequest request, ListenerRole role) {
         if (request.uri().matches("/livez([/?].*)?")) {
             return response(200, "text/plain; charset=utf-8", "ok\n".getBytes(StandardCharsets.UTF_8));
+        }
+        RecoveryAdvice advised = advice;
+        if (advised != null && role == ListenerRole.CLIENTS && request.uri().equals(Paths.RECOVERY)
+                && !BrowserCheck.isFromBrowser(request.headers())) {
+            return response(200, "application/json", RepairClient.json(advised));
         }
         Problem current = problem;
         return response(current.status(), Problem.MEDIA_TYPE, RepairClient.json(current));

@@ -117,6 +117,84 @@ final class RestoreCommandTest {
         assertThat(identity("again").memberId()).as("a name can be used again after its removal").isEqualTo(identity("a").memberId());
     }
 
+    private String snapshotOf(String name) {
+        return "@" + name + "/snap/" + RealDisk.names(dir.resolve(name + "/snap")).getFirst();
+    }
+
+    @Test
+    void theOldCommandLinesWorkAfterAReplacement() throws Exception {
+        String replaced = NUMBERED.replace("3", "4");
+        succeed("restore @backup --data-dir @first --id 1 --peers " + NUMBERED);
+        succeed("restore " + snapshotOf("first") + " --data-dir @replaced --id 1 --peers " + replaced);
+
+        succeed("restore " + snapshotOf("replaced") + " --data-dir @3 --id 3 --peers " + NUMBERED);
+        assertThat(start("--id 3 --data-dir @3 --peers " + NUMBERED).id()).isEqualTo(3);
+        succeed("restore " + snapshotOf("replaced") + " --data-dir @1 --id 1 --peers " + replaced);
+        assertThat(start("--id 1 --data-dir @1 --peers " + NUMBERED).id()).isEqualTo(1);
+        succeed("recover apply --as-new-cluster --from @replaced --data-dir @4 --id 4 --peers " + replaced);
+        assertThat(start("--id 4 --data-dir @4 --join http://127.0.0.1:3").id()).isEqualTo(4);
+        assertThat(identity("4").clusterId()).isEqualTo(identity("1").clusterId());
+    }
+
+    @Test
+    void aSurvivorIsRecoveredInPlaceWithItsConfigurationFile() throws Exception {
+        Files.writeString(dir.resolve("1.yml"), "id: 1\nself-repair: yes\ndata-dir: " + dir + "/1\npeers: " + NUMBERED);
+        for (String name : List.of("self-repair", "set-aside-1/identity", "fixtures/peer/cert.pem")) {
+            write("1/" + name, new byte[1]);
+        }
+        succeed("restore @backup --config-file @1.yml");
+        Identity former = identity("1");
+        try (DataDir _ = DataDir.open(RealDisk.open(dir.resolve("1")), former)) {
+            assertThat(run("recover set-aside @1")).isEqualTo(73);
+        }
+        assertThat(run("recover start-empty @1")).isNotZero();
+        succeed("recover set-aside @1");
+        succeed("recover apply --as-new-cluster --from @1/set-aside-3 --config-file @1.yml");
+        assertThat(start("--config-file @1.yml").id()).isEqualTo(1);
+        assertThatThrownBy(() -> start("--config-file @1.yml --self-repair=false")).hasMessageContaining("the only member");
+        succeed("recover set-aside @1");
+        assertThat(output).contains("@1/set-aside-4");
+        assertThat(identity("1/set-aside-3")).isEqualTo(former);
+    }
+
+    @Test
+    void etcdsConfigurationFileGivesTheSameClusterAsFlags() throws Exception {
+        Files.writeString(dir.resolve("a.yml"), "name: a\ndata-dir: " + dir + "/a\ninitial-cluster: " + THREE
+                + "\ninitial-cluster-token: t\npeer-transport-security: {auto-tls: true}");
+        succeed("restore @backup --config-file=@a.yml");
+        succeed("restore @backup --data-dir @b --name b --cluster-token t --initial-cluster " + THREE);
+        assertThat(identity("a").clusterId()).isEqualTo(identity("b").clusterId());
+    }
+
+    private List<String> completed(String line, Map<String, String> variables) {
+        CommandLine restore = new CommandLine(new RestoreCommand());
+        restore.getCommandSpec().preprocessor(new MemberDefaults(variables));
+        return restore.parseArgs(words(line)).matchedOptions().stream()
+                .map(option -> option.names()[0] + "=" + option.originalStringValues().getFirst()).toList();
+    }
+
+    @Test
+    void flagsOverrideVariablesAndVariablesOverrideTheFile() throws IOException {
+        Files.writeString(dir.resolve("m.yml"), "id: 1\nname: one\ndata-dir: file\nbackup-to: s3://bucket\nbackup-s3-region: file");
+        Map<String, String> variables = Map.of("RAFTD_CONFIG_FILE", dir + "/m.yml", "RAFTD_DATA_DIR", "variable", "RAFTD_BACKUP_S3_REGION",
+                "variable");
+        assertThat(completed("--backup-s3-region flag", variables)).containsExactlyInAnyOrder("--id=1", "--data-dir=variable",
+                "--backup-to=s3://bucket", "--backup-s3-region=flag");
+        assertThat(completed("--id 9", variables)).as("another member").doesNotContain("--data-dir=variable");
+        assertThat(completed("file", Map.of("ETCD_NAME", "a", "ETCD_DATA_DIR", "d"))).containsExactlyInAnyOrder("--name=a", "--data-dir=d");
+    }
+
+    @Test
+    void printedCommandsRepeatTheOptionsForS3ButNotTheKeys() throws Exception {
+        String s3 = "backup-to: s3://bucket\nbackup-s3-endpoint: http://127.0.0.1:1\nbackup-s3-region: r\nbackup-s3-access-key: A\n"
+                + "backup-s3-secret-key: S\ndata-dir: " + dir + "/data";
+        Files.writeString(dir.resolve("m.yml"), s3);
+        for (RaftdConfig config : List.of(start("--id 1 --config-file @m.yml"), etcd("--config-file @m.yml"))) {
+            assertThat(config.launch().s3().options()).containsExactly("--backup-s3-endpoint=http://127.0.0.1:1", "--backup-s3-region=r");
+            assertThat(config.launch().s3().keysFile()).isEqualTo(dir + "/m.yml");
+        }
+    }
+
     @Test
     void contradictoryOptionsCreateNothing() throws IOException {
         List<String> before = tree();

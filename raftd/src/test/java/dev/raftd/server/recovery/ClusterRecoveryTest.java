@@ -125,9 +125,6 @@ final class ClusterRecoveryTest {
         List<String> report = salvage(NONE, TestDirectory.of(1, 1, -2, -1).put(2, "a").write(2, 3));
         assertThat(report).filteredOn(line -> line.startsWith("unknown: ") || line.startsWith("removed member ids")).hasSize(2)
                 .allMatch(line -> line.contains("18446744073709551615"));
-        assertThatThrownBy(() -> ClusterSeed.of(store(parent.subdirectory("new")), 2,
-                new TargetDirectory(parent, "other", new Identity(1, 78), null, 0, "now")))
-                .hasMessageContaining("18446744073709551615");
     }
 
     private static TestDirectory survivorWithAllCommands() {
@@ -216,9 +213,9 @@ final class ClusterRecoveryTest {
     }
 
     @Test
-    void theIdOfARemovedMemberIsRejected() {
+    void theNewClusterMayUseTheIdOfARemovedMember() throws RecoveryException {
         TestDirectory removed = TestDirectory.of(1, 1, 2, 9).remove(1, 9).write(1, 4);
-        assertThatThrownBy(() -> salvage(NONE, removed)).isInstanceOf(RecoveryException.class).hasMessageContaining("member 9 was removed");
+        assertThat(salvage(NONE, removed)).contains("removed member ids, which must not be reused: 1, 2");
     }
 
     @Test

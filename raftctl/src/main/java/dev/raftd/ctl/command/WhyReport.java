@@ -1,0 +1,57 @@
+package dev.raftd.ctl.command;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.raftd.api.Evidence;
+import dev.raftd.api.RecoveryAdvice;
+import dev.raftd.ctl.client.Attempt;
+import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.output.LineOutput;
+import dev.raftd.ctl.view.WhyView;
+import dev.raftd.why.Cause;
+import dev.raftd.why.CauseCode;
+import dev.raftd.why.ClusterEvidence;
+import dev.raftd.why.Diagnosis;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The result of `raftctl why`.
+///
+/// @param recovery null unless the majority may have lost its data, and a member gave advice
+record WhyReport(@JsonUnwrapped Diagnosis diagnosis, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RecoveryAdvice recovery) {
+    /// How long a member may wait for the other members and the archive.
+    private static final Duration MEMBER_WAIT = Duration.ofSeconds(8);
+
+    /// Asks the members until one can decide, because the archive may be readable on only some of them.
+    static WhyReport of(Diagnosis diagnosis, ClusterEvidence evidence, Cluster cluster, List<Endpoint> members) {
+        RecoveryAdvice undecided = null;
+        for (Endpoint member : needsAdvice(diagnosis, evidence) ? members : List.<Endpoint>of()) {
+            Attempt<RecoveryAdvice> attempt = cluster.recovery(member, cluster.timeout().plus(MEMBER_WAIT));
+            if (attempt instanceof Attempt.Answered<RecoveryAdvice>(RecoveryAdvice advice)) {
+                if (!advice.source().equals(RecoveryAdvice.UNDECIDED)) {
+                    return new WhyReport(diagnosis, advice);
+                }
+                undecided = undecided == null ? advice : undecided;
+            }
+        }
+        return new WhyReport(diagnosis, undecided);
+    }
+
+    /// Members that are down have usually not lost their data, so a lost quorum alone needs advice only if there is an archive to compare.
+    private static boolean needsAdvice(Diagnosis diagnosis, ClusterEvidence evidence) {
+        List<CauseCode> codes = diagnosis.causes().stream().map(Cause::code).toList();
+        boolean hasArchive = evidence.evidence().stream().map(Evidence::status).anyMatch(status -> status != null && status.backup() != null);
+        boolean lacksQuorum = codes.contains(CauseCode.QUORUM_LOST) || codes.contains(CauseCode.ISOLATED);
+        return evidence.evidence().isEmpty() || codes.contains(CauseCode.MAJORITY_LOST)
+                || (lacksQuorum && (hasArchive || codes.contains(CauseCode.LOST_DATA)));
+    }
+
+    void print(LineOutput out) {
+        WhyView.print(diagnosis, out);
+        if (recovery != null) {
+            WhyView.print(recovery, out);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package dev.raftd.server.recovery;
+
+import dev.raftd.server.archive.ArchiveFinding;
+import dev.raftd.server.archive.ArchiveFinding.RestorableEnd;
+import dev.raftd.server.repair.MemberSite.LogEnd;
+import dev.raftd.server.storage.Identity;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether a surviving log or the archive has the newer data. No IO.
+///
+/// @param log null if no member has usable data
+public record ArchiveComparison(@Nullable LogEnd log, String location, ArchiveFinding archive) {
+    public enum Newer {
+        ARCHIVE,
+        /// The log has every entry of the archive.
+        LOG,
+        /// The target cannot be read.
+        UNKNOWN,
+        /// The target holds nothing of this cluster. Its real archive may be elsewhere, or not mounted.
+        UNRELATED
+    }
+
+    public Newer newer() {
+        RestorableEnd end = end();
+        if (archive instanceof ArchiveFinding.Unknown) {
+            return Newer.UNKNOWN;
+        }
+        if (end == null || isOfOtherCluster()) {
+            return Newer.UNRELATED;
+        }
+        // Archived entries are committed. A longer log of an older term ends with entries that a later leader has replaced.
+        return log != null && log.index() >= end.index() && log.term() >= end.term() ? Newer.LOG : Newer.ARCHIVE;
+    }
+
+    private @Nullable RestorableEnd end() {
+        return archive instanceof ArchiveFinding.Present present ? present.end() : null;
+    }
+
+    private boolean isOfOtherCluster() {
+        if (log == null || !(archive instanceof ArchiveFinding.Present present)) {
+            return false;
+        }
+        boolean isFoundedAgain = !log.directoryIds().isEmpty() && !present.directoryIds().isEmpty()
+                && Collections.disjoint(log.directoryIds(), present.directoryIds());
+        return present.clusterId() != log.clusterId() || isFoundedAgain;
+    }
+
+    /// Whether a recovery from the log loses, or may lose, writes that the archive has.
+    public boolean mayLoseWrites() {
+        return newer() == Newer.ARCHIVE || newer() == Newer.UNKNOWN;
+    }
+
+    /// The options with which `raftd restore` selects the compared end of the archive.
+    public List<String> restoreOptions() {
+        RestorableEnd end = end();
+        return end == null ? List.of() : end.restoreOptions();
+    }
+
+    /// What the archive holds.
+    public String archiveText() {
+        RestorableEnd end = end();
+        return "the archive " + location + switch (archive) {
+            case ArchiveFinding.Absent _ -> " does not exist";
+            case ArchiveFinding.Unknown unknown -> " cannot be read: " + unknown.reason();
+            case ArchiveFinding.Present present when isOfOtherCluster() ->
+                " belongs to another cluster (" + Identity.hex(present.clusterId()) + ")";
+            case ArchiveFinding.Present _ -> end == null
+                    ? " holds nothing that can be restored"
+                    : " ends at " + entry(end.index(), end.term()) + " (revision " + end.revision() + ", "
+                            + Instant.ofEpochMilli(end.millis()) + ")";
+        };
+    }
+
+    /// Both positions.
+    public String text() {
+        return (log == null ? "no log is usable" : "the log ends at " + entry(log.index(), log.term())) + ", and " + archiveText();
+    }
+
+    static String entry(long index, long term) {
+        return "entry " + index + " of term " + term;
+    }
+}

@@ -1,0 +1,137 @@
+package dev.raftd.server.recovery;
+
+import dev.raftd.api.RecoveryAdvice;
+import dev.raftd.quorum.MajorityConfig;
+import dev.raftd.server.archive.ArchiveFinding;
+import dev.raftd.server.repair.MemberSite.LogEnd;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses the data with which a cluster without a quorum should continue. No IO.
+///
+/// @param location null if the member has no `--backup-to`
+public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullable String location, ArchiveFinding archive) {
+    private static final String AGAIN = "and run 'raftctl why' again";
+    private static final Comparator<LogEnd> UP_TO_DATE = Comparator.comparingLong(LogEnd::term).thenComparingLong(LogEnd::index);
+
+    public RecoveryAdvice advice() {
+        List<Seat> running = seats(seat -> seat.site().log() != null);
+        if (running.stream().map(seat -> log(seat).clusterId()).distinct().count() > 1) {
+            return undecided("the running members belong to different clusters; stop those of the wrong one, " + AGAIN, List.of());
+        }
+        if (running.size() >= MajorityConfig.quorum(script.seats().size())) {
+            return undecided("a majority of the members has its data, so do not recover or restore", List.of());
+        }
+        Seat survivor = survivor();
+        return survivor == null ? withoutSurvivor() : withSurvivor(survivor);
+    }
+
+    private RecoveryAdvice withSurvivor(Seat survivor) {
+        ArchiveComparison comparison = comparison();
+        List<String> recover = script.fromSurvivor(survivor, hasSelfRepair, List.of());
+        if (comparison == null) {
+            return decided("survivor", "there is no --backup-to, so continue with the log of " + survivor.label()
+                    + ", unless you have a newer snapshot file", recover);
+        }
+        return switch (comparison.newer()) {
+            case LOG -> decided("survivor", "the log of " + survivor.label() + " has all that the archive has, so continue with that log",
+                    recover);
+            case ARCHIVE -> decided("archive", "the archive is newer than the log of " + survivor.label() + ", so restore the archive",
+                    script.fromArchive(comparison.location(), comparison.restoreOptions()));
+            case UNKNOWN, UNRELATED -> undecided(
+                    "the log of " + survivor.label() + " cannot be compared with the archive; make this cluster's archive readable, " + AGAIN,
+                    notAdvised("To continue with that log, and lose the writes that only the archive has:",
+                            script.fromSurvivor(survivor, hasSelfRepair, List.of("--i-accept-losing-writes"))));
+        };
+    }
+
+    private RecoveryAdvice withoutSurvivor() {
+        ArchiveComparison comparison = comparison();
+        boolean isRestorable = comparison != null && comparison.newer() == ArchiveComparison.Newer.ARCHIVE;
+        List<String> restore = comparison != null && isRestorable
+                ? script.fromArchive(comparison.location(), comparison.restoreOptions())
+                : List.of();
+        if (!seats(Seat::isAssumed).isEmpty()) {
+            return withSilentMembers(restore);
+        }
+        List<String> lines = new ArrayList<>(restore);
+        if (seats(Seat::hasData).isEmpty()) {
+            lines.addAll(notAdvised("To give up the data and start an empty cluster instead, while the members wait:", script.startEmpty()));
+        } else {
+            lines.addAll(0, inspections("To see first what the remaining directories hold:", Seat::hasData));
+        }
+        if (isRestorable) {
+            return decided("archive", "no member has usable data, so restore the archive", lines);
+        }
+        return undecided(comparison == null
+                ? "no member has usable data, and there is no --backup-to; attach the volumes, or run 'raftd restore' with a snapshot file"
+                : "no member has usable data, and no archive can be restored; make the archive readable, " + AGAIN, lines);
+    }
+
+    /// @param restore empty if the archive cannot be restored
+    private RecoveryAdvice withSilentMembers(List<String> restore) {
+        List<String> lines = new ArrayList<>(inspections("If a member has data but cannot start, compare that data:", Seat::isAssumed));
+        if (!restore.isEmpty()) {
+            lines.addAll(notAdvised("If the archive is newer, or that data is permanently lost:", restore));
+        }
+        return undecided("the newest data may be on " + silent() + "; start all members, on empty volumes if theirs are lost, " + AGAIN, lines);
+    }
+
+    private List<String> inspections(String heading, Predicate<Seat> condition) {
+        return notAdvised(heading, seats(condition).stream().flatMap(seat -> script.inspect(seat, location).stream()).toList());
+    }
+
+    /// Turns commands into comments, so that pasting the whole script does not run them.
+    private static List<String> notAdvised(String heading, List<String> lines) {
+        return Stream.concat(Stream.of(heading), lines.stream().map(line -> "  " + line)).map(RestoreScript::comment).toList();
+    }
+
+    private RecoveryAdvice decided(String source, String sentence, List<String> lines) {
+        String condition = seats(Seat::isAssumed).isEmpty() ? "" : "only if the data of " + silent() + " is permanently lost: ";
+        return new RecoveryAdvice(source, condition + sentence, evidence(), lines);
+    }
+
+    private RecoveryAdvice undecided(String sentence, List<String> lines) {
+        return new RecoveryAdvice(RecoveryAdvice.UNDECIDED, sentence, evidence(), lines);
+    }
+
+    private List<String> evidence() {
+        Stream<String> members = script.seats().stream().map(seat -> seat.label() + ": " + state(seat));
+        return Stream.concat(members, Stream.ofNullable(comparison()).map(ArchiveComparison::archiveText)).toList();
+    }
+
+    private static String state(Seat seat) {
+        LogEnd log = seat.site().log();
+        if (log != null) {
+            return "its log ends at " + ArchiveComparison.entry(log.index(), log.term());
+        }
+        return seat.isAssumed() ? "it did not report its data" : "its data directory is " + seat.site().condition();
+    }
+
+    private @Nullable ArchiveComparison comparison() {
+        Seat survivor = survivor();
+        return location == null ? null : new ArchiveComparison(survivor == null ? null : log(survivor), location, archive);
+    }
+
+    private @Nullable Seat survivor() {
+        return seats(seat -> seat.site().log() != null).stream().max(Comparator.comparing(DisasterRules::log, UP_TO_DATE)).orElse(null);
+    }
+
+    private static LogEnd log(Seat running) {
+        return Objects.requireNonNull(running.site().log());
+    }
+
+    private String silent() {
+        return seats(Seat::isAssumed).stream().map(Seat::label).collect(Collectors.joining(" and "));
+    }
+
+    private List<Seat> seats(Predicate<Seat> condition) {
+        return script.seats().stream().filter(condition).toList();
+    }
+}

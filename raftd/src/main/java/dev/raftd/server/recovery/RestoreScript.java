@@ -1,0 +1,105 @@
+package dev.raftd.server.recovery;
+
+import dev.raftd.api.QuotedText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Builds the shell commands that rebuild a cluster, after which its members start with their usual options. No command deletes data.
+public record RestoreScript(MemberLaunch launch, List<Seat> seats) {
+    private static final String STOP = "# Stop all members.";
+    private static final String START = "# Start all members with their usual options.";
+    private static final String SAME_ID = "# All members must have printed the same new cluster id.";
+
+    /// Restores all members from an archive.
+    ///
+    /// @param options further options of `raftd restore`, which must select the same moment on all members
+    public List<String> fromArchive(String location, List<String> options) {
+        List<String> lines = new ArrayList<>(List.of(STOP));
+        if (launch.s3().needsKeys()) {
+            lines.add("# Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to the members' keys.");
+        }
+        for (Seat seat : seats) {
+            lines.addAll(prepare(seat));
+            lines.add(command(List.of(List.of("raftd", "restore", location), options, identity(seat), members(), s3(seat))));
+        }
+        lines.addAll(List.of(SAME_ID, START));
+        return lines;
+    }
+
+    /// Continues with the log of one member. With self-repair the others join it; otherwise each of them needs a copy of that log.
+    List<String> fromSurvivor(Seat survivor, boolean hasSelfRepair, List<String> options) {
+        String copy = survivor.site().nextCopy();
+        List<String> apply = List.of("raftd", "recover", "apply", "--as-new-cluster", "--from", copy);
+        List<String> lines = new ArrayList<>(List.of(STOP));
+        lines.addAll(prepare(survivor));
+        List<Seat> others = seats.stream().filter(seat -> !seat.equals(survivor)).toList();
+        if (hasSelfRepair) {
+            lines.add(command(List.of(apply, options, identity(survivor), List.of("--peer-url", survivor.peerUrl()))));
+            others.stream().filter(Seat::hasData).forEach(seat -> lines.addAll(prepare(seat)));
+        } else {
+            lines.add(command(List.of(apply, options, identity(survivor), members())));
+            lines.add(comment("Copy " + copy + " to the same path on the other members' machines."));
+            for (Seat seat : others) {
+                lines.addAll(prepare(seat));
+                lines.add(command(List.of(apply, options, identity(seat), members())));
+            }
+            lines.add(SAME_ID);
+        }
+        lines.add(START);
+        return lines;
+    }
+
+    /// Compares the directory of a stopped member with the archive, if there is one.
+    List<String> inspect(Seat seat, @Nullable String location) {
+        List<String> archive = location == null ? List.of() : List.of("--backup-to", location);
+        return List.of(heading(seat), command(List.of(List.of("raftd", "recover", "inspect", seat.site().dataDir()), archive, s3(seat))));
+    }
+
+    /// Lets waiting members found an empty cluster.
+    List<String> startEmpty() {
+        return seats.stream()
+                .flatMap(seat -> Stream.of(heading(seat), PrintedCommand.join("raftd", "recover", "start-empty", seat.site().dataDir())))
+                .toList();
+    }
+
+    private static List<String> prepare(Seat seat) {
+        return seat.hasData()
+                ? List.of(heading(seat), PrintedCommand.join("raftd", "recover", "set-aside", seat.site().dataDir()))
+                : List.of(heading(seat));
+    }
+
+    private static String heading(Seat seat) {
+        return comment("On " + seat.label() + " (" + seat.peerUrl() + "), as the user that runs it"
+                + (seat.isAssumed() ? "; it did not answer, so check the path of its data directory:" : ":"));
+    }
+
+    private List<String> identity(Seat seat) {
+        return List.of(launch.isEtcd() ? "--name" : "--id", seat.site().key(), "--data-dir", seat.site().dataDir());
+    }
+
+    private List<String> members() {
+        String list = seats.stream().map(seat -> seat.site().key() + "=" + seat.peerUrl()).collect(Collectors.joining(","));
+        return launch.isEtcd()
+                ? List.of("--initial-cluster", list, "--initial-cluster-token=" + launch.token())
+                : List.of("--peers", list, "--cluster-token=" + launch.token());
+    }
+
+    private List<String> s3(Seat seat) {
+        String file = seat.site().keysFile();
+        return file == null
+                ? launch.s3().options()
+                : Stream.concat(launch.s3().options().stream(), Stream.of("--config-file", file)).toList();
+    }
+
+    private static String command(List<List<String>> parts) {
+        return PrintedCommand.join(parts.stream().flatMap(List::stream).toList());
+    }
+
+    /// Escapes line breaks, which would end the comment.
+    static String comment(String text) {
+        return "# " + QuotedText.line(text);
+    }
+}

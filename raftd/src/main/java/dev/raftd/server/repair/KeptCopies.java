@@ -1,0 +1,63 @@
+package dev.raftd.server.repair;
+
+import dev.raftd.server.repair.RepairNote.NoteStage;
+import dev.raftd.server.storage.DataDir;
+import dev.raftd.server.storage.DataDirRewrite;
+import dev.raftd.server.storage.Disk;
+import dev.raftd.server.storage.Identity;
+import dev.raftd.server.storage.RepairFiles;
+import dev.raftd.server.storage.StorageException;
+import java.io.IOException;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The copies of a member's data that an operator sets aside. Their numbers follow those of self-repair, which never deletes them.
+public final class KeptCopies {
+    /// The note stores the number as one digit.
+    private static final int NUMBER_MAX = 9;
+
+    private KeptCopies() {}
+
+    /// The subdirectory that [#setAside] would use.
+    ///
+    /// @param exists whether a path exists
+    public static String nextPath(Disk root, Predicate<String> exists) {
+        RepairFiles files = new RepairFiles(root);
+        return files.copyPath(nextNumber(files, exists));
+    }
+
+    private static int nextNumber(RepairFiles files, Predicate<String> exists) {
+        int number = RepairFiles.COPIES + 1;
+        while (exists.test(files.copyPath(number))) {
+            number++;
+        }
+        return number;
+    }
+
+    /// Moves the data of a stopped member into a subdirectory, or completes an interrupted move. The remaining note prevents a founding.
+    ///
+    /// @return the subdirectory; null if there is no data
+    /// @throws StorageException LOCKED, UNFINISHED, NO_SPACE, NOT_WRITABLE, IO
+    public static @Nullable String setAside(Disk root, Predicate<String> exists) throws IOException {
+        // fails if a member runs, which must not find the note at its next start
+        DataDirRewrite.lock(root).close();
+        RepairFiles files = new RepairFiles(root);
+        String text = files.readNote();
+        RepairNote note = text == null ? null : RepairNote.decode(text);
+        if (note == null || note.stage() != NoteStage.SETTING_ASIDE) {
+            if (!DataDirRewrite.hasData(root)) {
+                return null;
+            }
+            int number = nextNumber(files, exists);
+            if (number > NUMBER_MAX) {
+                throw new IOException("it holds too many copies; move " + files.copyPath(NUMBER_MAX) + " to another directory");
+            }
+            Identity identity = DataDir.identityUnlessDamaged(root);
+            note = new RepairNote(NoteStage.SETTING_ASIDE, identity == null ? 0 : identity.clusterId(), 0, 0, number);
+            files.writeNote(note.encode());
+        }
+        files.moveToCopy(note.copy());
+        files.writeNote(new RepairNote(NoteStage.EMPTIED, note.clusterId(), 0).encode());
+        return files.copyPath(note.copy());
+    }
+}
