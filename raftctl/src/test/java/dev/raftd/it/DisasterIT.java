@@ -1,0 +1,180 @@
+package dev.raftd.it;
+
+import static dev.raftd.it.DisasterCluster.ALL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.it.DisasterCluster.Launcher;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// After each disaster, the commands that `raftctl why` prints bring back exactly the acknowledged writes.
+@Tag("full")
+@Tag("soak-backup")
+class DisasterIT {
+    private static final String ALL_LOST = "recovery  no member has usable data, so restore the archive";
+
+    @TempDir
+    private Path dir;
+    private DisasterCluster cluster;
+
+    @AfterEach
+    void stopMembers() {
+        cluster.close();
+    }
+
+    private void found(Launcher launcher, boolean hasSelfRepair) throws IOException {
+        cluster = new DisasterCluster(dir, launcher, hasSelfRepair);
+        cluster.start(ALL);
+        cluster.assertComplete();
+        cluster.write(1, 10);
+        cluster.awaitArchived();
+    }
+
+    private void loseOneVolume(int n) throws IOException {
+        cluster.lose(n);
+        cluster.start(n);
+        cluster.assertComplete();
+    }
+
+    /// Members without self-repair would exit on empty volumes, so they stay down.
+    private String whyWithSurvivor(boolean hasSelfRepair, String advice) throws IOException {
+        cluster.start(1);
+        return cluster.awaitWhy(1,
+                "recovery  " + (hasSelfRepair ? "" : "only if the data of member 2 and member 3 is permanently lost: ") + advice);
+    }
+
+    @Test
+    @Tag("gate")
+    void allVolumesAreRestoredAfterASelfRepair() throws Exception {
+        found(Launcher.START, true);
+        loseOneVolume(3);
+        cluster.write(3, 10);
+        cluster.awaitArchived();
+
+        cluster.lose(ALL);
+        cluster.start(ALL);
+        cluster.carryOut(cluster.awaitWhy(2, ALL_LOST));
+        cluster.assertComplete();
+        loseOneVolume(3);
+    }
+
+    @Test
+    void membersWaitWhileTheArchiveIsUnreadableOrHasVanished() throws Exception {
+        found(Launcher.ETCD, true);
+        cluster.lose(ALL);
+        Path owner = cluster.archive.resolve("owner");
+        byte[] intact = Files.readAllBytes(owner);
+        Files.write(owner, Arrays.copyOf(intact, 10));
+        cluster.start(ALL);
+        String why = cluster.awaitWhy(1, "no archive can be restored");
+        assertThat(DisasterCluster.script(why)).allMatch(line -> line.startsWith("#"));
+        cluster.await("the reason", () -> cluster.member(1).get("/readyz").body().contains("owner is damaged"));
+        assertThat(cluster.member(1).get("/livez").statusCode()).isEqualTo(200);
+
+        cluster.close();
+        Files.write(owner, intact);
+        Path unmounted = cluster.moveAway(cluster.archive);
+        cluster.start(ALL);
+        assertThat(cluster.awaitWhy(1, "no archive can be restored")).contains("majority_lost");
+        Files.move(unmounted, cluster.archive);
+        cluster.carryOut(cluster.awaitWhy(1, ALL_LOST));
+        cluster.assertComplete();
+    }
+
+    /// In Kubernetes, the commands run in the containers of the waiting members.
+    @Test
+    void aMajorityIsRestoredWhileItWaits() throws Exception {
+        found(Launcher.ETCD, true);
+        cluster.lose(ALL);
+        cluster.start(ALL);
+        List<String> script = DisasterCluster.script(cluster.awaitWhy(1, ALL_LOST));
+        var _ = DisasterCluster.sh(script.stream().filter(line -> !line.startsWith("#")).limit(2).toList());
+        cluster.assertComplete();
+    }
+
+    @Test
+    void theOverrideStartsAnEmptyClusterOnlyOnce() throws Exception {
+        found(Launcher.START, true);
+        cluster.lose(ALL);
+        cluster.start(ALL);
+        var _ = DisasterCluster.sh(DisasterCluster.alternatives(cluster.awaitWhy(1, ALL_LOST)));
+        cluster.acknowledged.clear();
+        cluster.assertComplete();
+
+        cluster.lose(2, 3);
+        cluster.start(2, 3);
+        String why = cluster.awaitWhy(1, "belongs to another cluster");
+        assertThat(DisasterCluster.script(why)).allMatch(line -> line.startsWith("#"));
+        cluster.lose(1);
+        cluster.start(1);
+        var _ = cluster.awaitWhy(1, ALL_LOST);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ETCD, true", "START, false"})
+    void theArchiveIsRestoredIfTheSurvivorIsBehind(Launcher launcher, boolean hasSelfRepair) throws Exception {
+        found(launcher, hasSelfRepair);
+        cluster.member(1).kill();
+        cluster.write(2, 50);
+        cluster.awaitArchived();
+        cluster.lose(2, 3);
+
+        if (hasSelfRepair) {
+            cluster.start(2, 3);
+            String whileDown = cluster.awaitWhy(2, "the newest data may be on member m1;");
+            assertThat(DisasterCluster.sh(DisasterCluster.alternatives(whileDown).subList(0, 1))).contains("the archive is newer");
+            assertRecoveryIsRefused();
+        }
+        cluster.carryOut(whyWithSurvivor(hasSelfRepair, "the archive is newer"));
+        cluster.assertComplete();
+        assertThat(cluster.data(1).resolve("set-aside-3/identity")).exists();
+    }
+
+    private void assertRecoveryIsRefused() throws Exception {
+        Dist.Result applied = Dist.run("raftd", "recover", "apply", "--as-new-cluster", "--from", cluster.data(1).toString(), "--id", "1",
+                "--data-dir", dir.resolve("new").toString(), "--backup-to", cluster.archive.toString());
+        assertThat(applied.err()).contains("the archive is newer", "--i-accept-losing-writes");
+        assertThat(dir.resolve("new")).doesNotExist();
+        try (Member forced = cluster.member(1).withCommand(command -> command, Map.of("ETCD_FORCE_NEW_CLUSTER", "true"))) {
+            forced.start();
+            assertThat(forced.awaitExit()).isNotZero();
+            assertThat(forced.output()).contains("--force-new-cluster: the log ends at", "the archive is newer");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"START, true", "ETCD, true", "START, false"})
+    void theSurvivorContinuesIfTheArchiveIsBehind(Launcher launcher, boolean hasSelfRepair) throws Exception {
+        found(launcher, hasSelfRepair);
+        if (hasSelfRepair) {
+            loseOneVolume(1);
+        }
+        Path unmounted = cluster.moveAway(cluster.archive);
+        cluster.write(1, 50);
+        cluster.assertComplete();
+        cluster.lose(2, 3);
+        cluster.member(1).stop();
+        if (Files.exists(cluster.archive)) {
+            // a new leader has begun another archive
+            var _ = cluster.moveAway(cluster.archive);
+        }
+        Files.move(unmounted, cluster.archive);
+
+        if (hasSelfRepair) {
+            cluster.start(2, 3);
+        }
+        String name = launcher == Launcher.ETCD ? "m1" : "1";
+        cluster.carryOut(whyWithSurvivor(hasSelfRepair, "the log of member " + name + " has all that the archive has"));
+        cluster.assertComplete();
+    }
+}
