@@ -42,7 +42,8 @@ record WhyReport(@JsonUnwrapped Diagnosis diagnosis, @JsonInclude(JsonInclude.In
     /// Members that are down have usually not lost their data, so a lost quorum alone needs advice only if there is an archive to compare.
     private static boolean needsAdvice(Diagnosis diagnosis, ClusterEvidence evidence) {
         List<CauseCode> codes = diagnosis.causes().stream().map(Cause::code).toList();
-        boolean hasArchive = evidence.evidence().stream().map(Evidence::status).anyMatch(status -> status != null && status.backup() != null);
+        boolean hasArchive = evidence.evidence().stream().map(Evidence::status)
+                .anyMatch(status -> status != null && status.backup() != null);
         boolean lacksQuorum = codes.contains(CauseCode.QUORUM_LOST) || codes.contains(CauseCode.ISOLATED);
         return evidence.evidence().isEmpty() || codes.contains(CauseCode.MAJORITY_LOST)
                 || (lacksQuorum && (hasArchive || codes.contains(CauseCode.LOST_DATA)));

@@ -9,7 +9,7 @@ public sealed interface ArchiveFinding {
     /// The target has answered that it holds no archive, or the member has no target.
     record Absent() implements ArchiveFinding {}
 
-    /// @param directoryIds the data directories of the cluster that wrote it; they distinguish clusters that were founded with the same options
+    /// @param directoryIds the data directories of its cluster; they distinguish clusters that were founded with the same options
     /// @param end          null if nothing can be restored
     record Present(String location, long clusterId, Set<Long> directoryIds, @Nullable RestorableEnd end) implements ArchiveFinding {
         public Present {

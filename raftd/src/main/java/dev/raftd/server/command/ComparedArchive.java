@@ -79,7 +79,8 @@ final class ComparedArchive {
             case UNRELATED -> "check --backup-to and its volume, because this cluster's archive may be newer; if it has none, " + fromLog;
             case ARCHIVE -> "the archive is newer, so keep the remaining data with 'raftd recover set-aside DIR', and run this for each "
                     + "member, adding its --config-file or its id, list of members and data directory: "
-                    + PrintedCommand.join("raftd", "restore", comparison.location()) + " " + PrintedCommand.join(comparison.restoreOptions());
+                    + PrintedCommand.join("raftd", "restore", comparison.location()) + " "
+                    + PrintedCommand.join(comparison.restoreOptions());
         };
     }
 }

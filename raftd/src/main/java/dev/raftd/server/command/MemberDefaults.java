@@ -17,8 +17,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
-/// Completes the flags of `raftd restore` and `raftd recover` with a member's settings. The variables and the configuration file apply as they
-/// do for `raftd start` or `raftd etcd`, and a flag overrides both.
+/// Completes the flags of `raftd restore` and `raftd recover` with a member's settings. The variables and the configuration file apply
+/// as they do for `raftd start` or `raftd etcd`, and a flag overrides both.
 final class MemberDefaults implements IParameterPreprocessor {
     static final String HELP = "Configuration file of the member, for 'raftd start' or 'raftd etcd'. It and the RAFTD_ or ETCD_ variables "
             + "give the defaults for the member, the list of members, the data directory and the archive.";

@@ -71,7 +71,8 @@ final class RecoverCommand {
                 long bestId = found.best();
                 Survivor best = survivors.stream().filter(s -> s.identity().memberId() == bestId).findFirst().orElse(null);
                 ArchiveComparison comparison = archive.compare(best, false);
-                found = found.withNext((comparison == null ? "" : comparison.text() + "; ") + ComparedArchive.next(comparison, found.next()));
+                found = found.withNext(
+                        (comparison == null ? "" : comparison.text() + "; ") + ComparedArchive.next(comparison, found.next()));
             }
             print(found, output);
             return survivors.stream().allMatch(Survivor::isUsable) ? ExitStatus.OK : ExitStatus.FINDINGS;

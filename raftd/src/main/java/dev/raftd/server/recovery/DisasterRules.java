@@ -45,7 +45,8 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
             case ARCHIVE -> decided("archive", "the archive is newer than the log of " + survivor.label() + ", so restore the archive",
                     script.fromArchive(comparison.location(), comparison.restoreOptions()));
             case UNKNOWN, UNRELATED -> undecided(
-                    "the log of " + survivor.label() + " cannot be compared with the archive; make this cluster's archive readable, " + AGAIN,
+                    "the log of " + survivor.label() + " cannot be compared with the archive; make this cluster's archive readable, "
+                            + AGAIN,
                     notAdvised("To continue with that log, and lose the writes that only the archive has:",
                             script.fromSurvivor(survivor, hasSelfRepair, List.of("--i-accept-losing-writes"))));
         };
@@ -62,7 +63,8 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
         }
         List<String> lines = new ArrayList<>(restore);
         if (seats(Seat::hasData).isEmpty()) {
-            lines.addAll(notAdvised("To give up the data and start an empty cluster instead, while the members wait:", script.startEmpty()));
+            lines.addAll(notAdvised("To give up the data and start an empty cluster instead, while the members wait:",
+                    script.startEmpty()));
         } else {
             lines.addAll(0, inspections("To see first what the remaining directories hold:", Seat::hasData));
         }
@@ -80,7 +82,8 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
         if (!restore.isEmpty()) {
             lines.addAll(notAdvised("If the archive is newer, or that data is permanently lost:", restore));
         }
-        return undecided("the newest data may be on " + silent() + "; start all members, on empty volumes if theirs are lost, " + AGAIN, lines);
+        return undecided("the newest data may be on " + silent() + "; start all members, on empty volumes if theirs are lost, " + AGAIN,
+                lines);
     }
 
     private List<String> inspections(String heading, Predicate<Seat> condition) {

@@ -195,7 +195,9 @@ record StartRules(RepairPlan plan, Map<String, PeerState> peers, ArchiveFinding 
         List<String> survivors = voters.stream().filter(url -> !lost.contains(url)).toList();
         return new KeepWaiting(lost.size() + " of " + voters.size() + " voters have lost their data (" + String.join(", ", lost)
                 + "), so no quorum can form; "
-                + (survivors.isEmpty() ? "no member has intact data" + archiveDetail() : "data may remain at " + String.join(", ", survivors)),
+                + (survivors.isEmpty()
+                        ? "no member has intact data" + archiveDetail()
+                        : "data may remain at " + String.join(", ", survivors)),
                 true);
     }
 
