@@ -3,9 +3,9 @@ package dev.raftd.server;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.IncidentsResponse.Incident;
 import dev.raftd.server.admin.ArchiveEndpoint;
+import dev.raftd.server.admin.RecoveryEndpoint;
 import dev.raftd.server.archive.ArchiveMetrics;
 import dev.raftd.server.archive.ArchiveSettings;
-import dev.raftd.server.archive.ArchiveThreads;
 import dev.raftd.server.archive.Archiver;
 import dev.raftd.server.audit.AuditLog;
 import dev.raftd.server.etcd.EtcdServices;
@@ -221,7 +221,10 @@ public final class Raftd {
             replica.onLevel(level -> background.execute(() -> markFormatLevel(level)));
             timer.scheduleWithFixedDelay(new RepeatedTask("the watch progress report", etcd::tick), EtcdServices.TICK.toMillis(),
                     EtcdServices.TICK.toMillis(), TimeUnit.MILLISECONDS);
-            List<Route> routes = Stream.concat(etcd.routes().stream(), archiveRoutes(gate, replica, disk).stream()).toList();
+            RecoveryAdvisor advisor = new RecoveryAdvisor(config, dialer);
+            holder.reportSite(() -> advisor.site(identity.clusterId(), recovered.log(), knownPeers));
+            List<Route> routes = Stream.of(etcd.routes(), archiveRoutes(gate, replica, disk),
+                    List.of(RecoveryEndpoint.route(() -> advisor.advice(holder)))).flatMap(List::stream).toList();
             clients = opened.add(ClientPort.create(http, gate, etcd.methods(), etcd.jsonPaths(), routes, registry));
             budgets.exportTo(registry);
             audit.exportTo(registry);

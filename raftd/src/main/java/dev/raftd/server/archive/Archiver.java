@@ -92,7 +92,7 @@ public final class Archiver {
     /// Archives the entries that are applied now. Returns false if this member does not lead.
     ///
     /// @param isLast whether the member is about to stop
-    boolean writeChanges(boolean isLast) {
+    public boolean writeChanges(boolean isLast) {
         long term = source.leadingTerm();
         if (term == 0) {
             writer = null;
@@ -160,7 +160,7 @@ public final class Archiver {
     }
 
     /// Uploads a snapshot and deletes old files, if that is due.
-    void keepUp() {
+    public void keepUp() {
         ChunkWriter current = writer;
         if (current == null || !current.equals(keptWriter) || writing.message != null) {
             snapshotting.message = null;
@@ -211,7 +211,7 @@ public final class Archiver {
         }
     }
 
-    void close() {
+    public void close() {
         isClosed = true;
     }
 

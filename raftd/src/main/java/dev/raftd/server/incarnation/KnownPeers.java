@@ -67,6 +67,11 @@ public final class KnownPeers {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
+    /// The ids of the other members' data directories in a stored table.
+    public static Set<Long> directoryIdsIn(byte[] stored) {
+        return decode(stored).values().stream().map(Incarnation::directoryId).collect(Collectors.toUnmodifiableSet());
+    }
+
     /// Decides whether to accept a sender's messages. If both sides seem to have lost data, this member reports its own loss, because what
     /// it knows about the sender may be outdated.
     ///

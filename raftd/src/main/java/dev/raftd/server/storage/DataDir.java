@@ -309,6 +309,13 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
+    /// The content of [#peers] in the directory of a stopped member. Changes nothing.
+    ///
+    /// @throws StorageException CORRUPT
+    public static byte[] readPeers(Disk root, long clusterId, int bytesMax) throws IOException {
+        return SmallFile.contentOf(root, PEERS, clusterId, bytesMax);
+    }
+
     /// Returns and deletes the exit reason of the previous process; null if it stored none.
     ///
     /// @throws StorageException IO

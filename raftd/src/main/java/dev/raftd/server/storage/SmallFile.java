@@ -58,6 +58,14 @@ public final class SmallFile implements AutoCloseable {
         return file;
     }
 
+    /// Returns the content without changing the file.
+    static byte[] contentOf(Disk disk, String name, long clusterId, int bytesMax) throws IOException {
+        int slotBytes = Math.ceilDiv(HEADER_BYTES + bytesMax, SECTOR_BYTES_MAX) * SECTOR_BYTES_MAX;
+        try (DiskFile file = disk.open(name, Disk.OpenMode.READ)) {
+            return new SmallFile(disk, name, slotBytes, clusterId, file).content();
+        }
+    }
+
     /// @return false if there is no space
     private static boolean rewrite(Disk disk, String name, long clusterId, int slotBytes, NumberedContent content) throws IOException {
         try {

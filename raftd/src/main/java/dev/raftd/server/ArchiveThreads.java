@@ -1,5 +1,6 @@
-package dev.raftd.server.archive;
+package dev.raftd.server;
 
+import dev.raftd.server.archive.Archiver;
 import dev.raftd.server.process.RepeatedTask;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
