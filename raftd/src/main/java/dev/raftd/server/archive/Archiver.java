@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the archive current while this member leads, and reports the lag. It has no threads: [ArchiveThreads] calls [#writeChanges] on one
+/// Keeps the archive current while this member leads, and reports the lag. It has no threads: `ArchiveThreads` calls [#writeChanges] on one
 /// and [#keepUp] on another. [#status] is thread-safe and never blocks.
 public final class Archiver {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
@@ -232,7 +232,7 @@ public final class Archiver {
         }
     }
 
-    void close() {
+    public void close() {
         isClosed = true;
     }
 
