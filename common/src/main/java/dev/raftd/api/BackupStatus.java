@@ -13,11 +13,12 @@ import org.jspecify.annotations.Nullable;
 /// @param lagMillis  the age of the oldest of them, or the time for which the archive has been unusable, whichever is longer
 /// @param problem    the fault and the next step; null if the last attempts succeeded
 /// @param checking   true for at most a few seconds, while a new leader reads the archive for the first time
+/// @param foreign    whether the archive is that of a cluster from which this one does not descend
 /// @param timeline   the id of the timeline that the leader writes; null if there is none
 /// @param notice     a weakness of the target that does not stop the backup; null for none
 /// @param lost       what the cluster lost by rollbacks, until an operator clears the alarm
 public record BackupStatus(String location, boolean writing, long index, long revision, long lagEntries, long lagMillis,
-        @Nullable String problem, boolean checking, @Nullable String timeline, @Nullable String notice, List<LostRevisions> lost) {
+        @Nullable String problem, boolean checking, boolean foreign, @Nullable String timeline, @Nullable String notice, List<LostRevisions> lost) {
     /// A healthy backup lags by about a second.
     private static final long LAG_MILLIS_MAX = 10_000;
 
@@ -43,7 +44,7 @@ public record BackupStatus(String location, boolean writing, long index, long re
 
     public BackupStatus(String location, boolean writing, long index, long revision, long lagEntries, long lagMillis,
             @Nullable String problem) {
-        this(location, writing, index, revision, lagEntries, lagMillis, problem, false, null, null, List.of());
+        this(location, writing, index, revision, lagEntries, lagMillis, problem, false, false, null, null, List.of());
     }
 
     /// The status of a member that does not lead.

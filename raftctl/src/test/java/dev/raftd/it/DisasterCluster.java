@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Three members with an archive in a directory, whose command lines never change. Records the writes that they acknowledge.
 final class DisasterCluster implements AutoCloseable {
@@ -83,6 +84,30 @@ final class DisasterCluster implements AutoCloseable {
         }
     }
 
+    /// Kills the members, copies their volumes, and starts them again. Returns the directory with the copies.
+    Path copyVolumes() throws IOException, InterruptedException {
+        close();
+        Path copies = Files.createTempDirectory(dir, "copies");
+        for (int n : ALL) {
+            assertThat(Dist.run("", List.of("cp", "-a", data(n).toString(), copies.toString())).status()).isZero();
+        }
+        start(ALL);
+        return copies;
+    }
+
+    void rollBackTo(Path copies) throws IOException {
+        lose(ALL);
+        for (int n : ALL) {
+            Files.move(copies.resolve(data(n).getFileName()), data(n));
+        }
+        start(ALL);
+    }
+
+    Dist.Result ctl(String... arguments) throws IOException, InterruptedException {
+        return Dist.run("raftctl",
+                Stream.concat(Stream.of("-e", member(1).clientUrl, "--timeout", "2m"), Stream.of(arguments)).toArray(String[]::new));
+    }
+
     /// Returns the new path.
     Path moveAway(Path path) throws IOException {
         return Files.move(path, Files.createTempDirectory(dir, "lost").resolve(path.getFileName()));
@@ -137,7 +162,6 @@ final class DisasterCluster implements AutoCloseable {
             output[0] = Dist.run("raftctl", "-e", member(n).clientUrl, "why").out();
             return output[0].contains(text);
         }, () -> output[0] + logs());
-        System.out.println(output[0]);
         return output[0];
     }
 
@@ -151,7 +175,8 @@ final class DisasterCluster implements AutoCloseable {
         return script(why).stream().filter(line -> line.matches("# +raftd .*")).map(line -> line.substring(1)).toList();
     }
 
-    /// Does what `why` has printed: stops all members, runs the script, and starts them.
+    /// Does what `why` has printed: stops all members, runs the script, and starts them. They must have exactly the acknowledged
+    /// writes, and continue the backup.
     void carryOut(String why) throws IOException, InterruptedException {
         assertThat(script(why)).containsSubsequence("# Stop all members.", "# Start all members with their usual options.");
         for (Member member : members) {
@@ -161,6 +186,9 @@ final class DisasterCluster implements AutoCloseable {
         }
         var _ = sh(script(why));
         start(ALL);
+        assertComplete();
+        write(1, 1);
+        awaitArchived();
     }
 
     /// Runs lines that must succeed, and returns their output.
@@ -168,7 +196,6 @@ final class DisasterCluster implements AutoCloseable {
         String path = "PATH=" + Dist.HOME.resolve("bin") + ":" + System.getenv("PATH");
         Dist.Result result = Dist.run("", List.of("env", path, "sh", "-ec", String.join("\n", lines)));
         assertThat(result.status()).as("%s%n%s", lines, result).isZero();
-        System.out.println(result.out());
         return result.out();
     }
 

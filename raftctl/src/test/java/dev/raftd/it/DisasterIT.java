@@ -4,6 +4,7 @@ import static dev.raftd.it.DisasterCluster.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.it.DisasterCluster.Launcher;
+import dev.raftd.server.kv.FormatLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// After each disaster, the commands that `raftctl why` prints bring back exactly the acknowledged writes.
 @Tag("full")
@@ -36,6 +38,7 @@ class DisasterIT {
         cluster = new DisasterCluster(dir, launcher, hasSelfRepair);
         cluster.start(ALL);
         cluster.assertComplete();
+        cluster.await("the timeline", () -> cluster.member(1).status().format().level() >= FormatLevel.TIMELINES);
         cluster.write(1, 10);
         cluster.awaitArchived();
     }
@@ -64,7 +67,6 @@ class DisasterIT {
         cluster.lose(ALL);
         cluster.start(ALL);
         cluster.carryOut(cluster.awaitWhy(2, ALL_LOST));
-        cluster.assertComplete();
         loseOneVolume(3);
     }
 
@@ -73,22 +75,21 @@ class DisasterIT {
         found(Launcher.ETCD, true);
         cluster.lose(ALL);
         Path owner = cluster.archive.resolve("owner");
-        byte[] intact = Files.readAllBytes(owner);
-        Files.write(owner, Arrays.copyOf(intact, 10));
+        Files.write(owner, Arrays.copyOf(Files.readAllBytes(owner), 10));
+        Path unreadable = Files.createFile(cluster.archive.resolve("timelines"));
         cluster.start(ALL);
         String why = cluster.awaitWhy(1, "no archive can be restored");
         assertThat(DisasterCluster.script(why)).allMatch(line -> line.startsWith("#"));
-        cluster.await("the reason", () -> cluster.member(1).get("/readyz").body().contains("owner is damaged"));
+        cluster.await("the reason", () -> cluster.member(1).get("/readyz").body().contains("is not a directory"));
         assertThat(cluster.member(1).get("/livez").statusCode()).isEqualTo(200);
 
         cluster.close();
-        Files.write(owner, intact);
+        Files.delete(unreadable);
         Path unmounted = cluster.moveAway(cluster.archive);
         cluster.start(ALL);
         assertThat(cluster.awaitWhy(1, "no archive can be restored")).contains("majority_lost");
         Files.move(unmounted, cluster.archive);
         cluster.carryOut(cluster.awaitWhy(1, ALL_LOST));
-        cluster.assertComplete();
     }
 
     /// In Kubernetes, the commands run in the containers of the waiting members.
@@ -136,7 +137,6 @@ class DisasterIT {
             assertRecoveryIsRefused();
         }
         cluster.carryOut(whyWithSurvivor(hasSelfRepair, "the archive is newer"));
-        cluster.assertComplete();
         assertThat(cluster.data(1).resolve("set-aside-3/identity")).exists();
     }
 
@@ -145,11 +145,6 @@ class DisasterIT {
                 "--data-dir", dir.resolve("new").toString(), "--backup-to", cluster.archive.toString());
         assertThat(applied.err()).contains("the archive is newer", "--i-accept-losing-writes");
         assertThat(dir.resolve("new")).doesNotExist();
-        try (Member forced = cluster.member(1).withCommand(command -> command, Map.of("ETCD_FORCE_NEW_CLUSTER", "true"))) {
-            forced.start();
-            assertThat(forced.awaitExit()).isNotZero();
-            assertThat(forced.output()).contains("--force-new-cluster: the log ends at", "the archive is newer");
-        }
     }
 
     @ParameterizedTest
@@ -175,6 +170,93 @@ class DisasterIT {
         }
         String name = launcher == Launcher.ETCD ? "m1" : "1";
         cluster.carryOut(whyWithSurvivor(hasSelfRepair, "the log of member " + name + " has all that the archive has"));
+    }
+
+    @Test
+    void aForcedClusterWarnsAndLeavesTheNewerWritesInTheArchive() throws Exception {
+        found(Launcher.ETCD, false);
+        cluster.member(1).kill();
+        cluster.write(2, 50);
+        cluster.awaitArchived();
+        cluster.lose(2, 3);
+        try (Member forced = cluster.member(1).withCommand(command -> command, Map.of("ETCD_FORCE_NEW_CLUSTER", "true"))) {
+            forced.start();
+            RealCluster.await("the backup", () -> forced.status().backup().revision() > 1_000_000, forced::output);
+            assertThat(forced.output()).contains("--force-new-cluster: the log ends at", "the archive is newer");
+            assertThat(cluster.ctl("backup", "verify").out()).contains("revisions 1 to 61", "restore at revision 11", "verified: all");
+        }
+    }
+
+    /// Returns the writes that the cluster had at the time of the copy. It then loses the revisions 12 to 61.
+    private Map<String, String> rollBack() throws Exception {
+        Path copies = cluster.copyVolumes();
+        Map<String, String> copied = Map.copyOf(cluster.acknowledged);
+        cluster.write(1, 50);
+        cluster.awaitArchived();
+        cluster.rollBackTo(copies);
+        var _ = cluster.awaitWhy(1, "lacks the revisions 12 to 61");
+        cluster.awaitArchived();
+        cluster.close();
+        cluster.start(ALL);
+        return copied;
+    }
+
+    @Test
+    void theWritesThatARollbackLostAreRestored() throws Exception {
+        found(Launcher.START, true);
+        var _ = rollBack();
+        for (int n : ALL) {
+            cluster.await("the alarm on member " + n, () -> !cluster.member(n).status().backup().lost().isEmpty());
+        }
+        cluster.carryOut(cluster.awaitWhy(1, "recovery  to get the lost writes back"));
+        assertThat(cluster.member(1).status().backup().lost()).isEmpty();
+        assertThat(cluster.ctl("backup", "verify").out()).contains("rollback at revision 11", "restore at revision 61", "verified: all");
+    }
+
+    @Test
+    void anOperatorCanAcceptARollback() throws Exception {
+        found(Launcher.ETCD, false);
+        cluster.acknowledged.keySet().retainAll(rollBack().keySet());
         cluster.assertComplete();
+        assertThat(cluster.ctl("why", "--check").status()).isPositive();
+        assertThat(cluster.member(1).get("/metrics").body()).contains("raftd_backup_lost_revisions 50");
+        assertThat(cluster.awaitWhy(1, "rolled_back")).contains("'raftctl backup clear-alarm'");
+        assertThat(cluster.ctl("backup", "clear-alarm").out()).startsWith("cleared; ");
+        assertThat(cluster.ctl("why").out()).doesNotContain("rolled_back");
+        assertThat(cluster.ctl("backup", "clear-alarm").out()).contains("no alarm");
+    }
+
+    @Test
+    void aClusterThatWasFoundedAgainDoesNotRevertFromTheArchiveAndCanRestoreIt() throws Exception {
+        found(Launcher.START, false);
+        Map<String, String> earlier = Map.copyOf(cluster.acknowledged);
+        cluster.lose(ALL);
+        cluster.acknowledged.clear();
+        cluster.start(ALL);
+        cluster.write(1, 30);
+        assertThat(cluster.ctl("compact", "31").status()).isZero();
+        assertThat(cluster.ctl("revert", "--all", "--to", "5", "--yes").err()).contains("belongs to another cluster");
+        cluster.assertComplete();
+
+        String why = cluster.awaitWhy(1, "if this cluster was founded by mistake");
+        assertThat(cluster.ctl("why", "--check").status()).isPositive();
+        cluster.acknowledged.clear();
+        cluster.acknowledged.putAll(earlier);
+        cluster.carryOut(why.replace("    #   ", "    "));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClusterFromASnapshotFileContinuesTheArchive(boolean hasEtcdFormat) throws Exception {
+        found(Launcher.START, true);
+        String file = dir.resolve("backup").toString();
+        Dist.Result saved = hasEtcdFormat
+                ? Dist.run("", List.of("etcdctl", "--endpoints", cluster.member(1).clientUrl, "snapshot", "save", file))
+                : cluster.ctl("snapshot", "save", file);
+        assertThat(saved.status()).as(saved.err()).isZero();
+        cluster.lose(ALL);
+        cluster.start(ALL);
+        cluster.carryOut(cluster.awaitWhy(1, ALL_LOST).replaceAll("raftd restore .* --timeline \\w+", "raftd restore " + file));
+        assertThat(cluster.ctl("backup", "list").out()).contains("restore at revision 11");
     }
 }

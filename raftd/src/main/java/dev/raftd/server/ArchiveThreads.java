@@ -1,5 +1,6 @@
 package dev.raftd.server;
 
+import dev.raftd.api.BackupStatus;
 import dev.raftd.server.archive.Archiver;
 import dev.raftd.server.process.RepeatedTask;
 import java.time.Duration;
@@ -27,6 +28,10 @@ public final class ArchiveThreads implements AutoCloseable {
     public void start() {
         chunks.start();
         upkeep.start();
+    }
+
+    BackupStatus status() {
+        return archiver.status();
     }
 
     private void writeChunks() {

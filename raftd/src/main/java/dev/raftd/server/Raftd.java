@@ -1,5 +1,6 @@
 package dev.raftd.server;
 
+import dev.raftd.api.BackupStatus.LostRevisions;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.IncidentsResponse.Incident;
 import dev.raftd.server.admin.ArchiveEndpoint;
@@ -234,7 +235,7 @@ public final class Raftd {
             RecoveryAdvisor advisor = new RecoveryAdvisor(config, dialer);
             holder.reportSite(() -> advisor.site(identity.clusterId(), recovered.log(), knownPeers));
             List<Route> routes = Stream.of(etcd.routes(), archiveRoutes(gate, archived, disk),
-                    List.of(RecoveryEndpoint.route(() -> advisor.advice(holder)))).flatMap(List::stream).toList();
+                    List.of(RecoveryEndpoint.route(() -> advisor.advice(holder, lostRevisions())))).flatMap(List::stream).toList();
             clients = opened.add(ClientPort.create(http, gate, etcd.methods(), etcd.jsonPaths(), routes, registry));
             budgets.exportTo(registry);
             audit.exportTo(registry);
@@ -295,6 +296,10 @@ public final class Raftd {
         ArchiveMetrics.register(archiver::status, registry);
         archived.replica().inspection().reportBackup(archiver::status);
         return new ArchiveThreads(archiver);
+    }
+
+    private List<LostRevisions> lostRevisions() {
+        return archiving == null ? List.of() : archiving.status().lost();
     }
 
     private List<Route> archiveRoutes(Gate gate, ArchivedReplica archived, Disk disk) {

@@ -1,5 +1,6 @@
 package dev.raftd.server;
 
+import dev.raftd.api.BackupStatus.LostRevisions;
 import dev.raftd.api.Member;
 import dev.raftd.api.RecoveryAdvice;
 import dev.raftd.raft.Storage;
@@ -60,7 +61,7 @@ final class RecoveryAdvisor {
     }
 
     /// The builder of commands for a running member. Asks the others for their paths, which can take seconds.
-    RestoreScript script(ClusterView running) throws InterruptedException {
+    private RestoreScript script(ClusterView running) throws InterruptedException {
         List<Member> members = Objects.requireNonNull(running.members()).members();
         String ownUrl = members.stream().filter(member -> member.id() == config.id()).map(Member::peerUrl).findFirst()
                 .orElse(config.addresses().listenPeer().url());
@@ -77,13 +78,16 @@ final class RecoveryAdvisor {
     }
 
     /// The advice of a running member.
-    RecoveryAdvice advice(ClusterView running) throws InterruptedException {
-        return advice(script(running), archive(ARCHIVE_TIMEOUT));
+    RecoveryAdvice advice(ClusterView running, List<LostRevisions> lost) throws InterruptedException {
+        return rules(script(running), archive(ARCHIVE_TIMEOUT)).advice(lost);
     }
 
     RecoveryAdvice advice(RestoreScript script, ArchiveFinding finding) {
+        return rules(script, finding).advice();
+    }
+
+    private DisasterRules rules(RestoreScript script, ArchiveFinding finding) {
         ArchiveSettings archive = config.storage().archive();
-        return new DisasterRules(script, config.cluster().repair() != null, archive == null ? null : archive.target().location(), finding)
-                .advice();
+        return new DisasterRules(script, config.cluster().repair() != null, archive == null ? null : archive.target().location(), finding);
     }
 }

@@ -2,8 +2,10 @@ package dev.raftd.ctl.command;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.raftd.api.BackupStatus;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.RecoveryAdvice;
+import dev.raftd.api.StatusResponse;
 import dev.raftd.ctl.client.Attempt;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
@@ -15,11 +17,12 @@ import dev.raftd.why.ClusterEvidence;
 import dev.raftd.why.Diagnosis;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The result of `raftctl why`.
 ///
-/// @param recovery null unless the majority may have lost its data, and a member gave advice
+/// @param recovery null unless the cluster may have lost data, and a member gave advice
 record WhyReport(@JsonUnwrapped Diagnosis diagnosis, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RecoveryAdvice recovery) {
     /// How long a member may wait for the other members and the archive.
     private static final Duration MEMBER_WAIT = Duration.ofSeconds(8);
@@ -42,11 +45,14 @@ record WhyReport(@JsonUnwrapped Diagnosis diagnosis, @JsonInclude(JsonInclude.In
     /// Members that are down have usually not lost their data, so a lost quorum alone needs advice only if there is an archive to compare.
     private static boolean needsAdvice(Diagnosis diagnosis, ClusterEvidence evidence) {
         List<CauseCode> codes = diagnosis.causes().stream().map(Cause::code).toList();
-        boolean hasArchive = evidence.evidence().stream().map(Evidence::status)
-                .anyMatch(status -> status != null && status.backup() != null);
+        List<BackupStatus> backups = evidence.evidence().stream().map(Evidence::status).filter(Objects::nonNull).map(StatusResponse::backup)
+                .filter(Objects::nonNull).toList();
+        if (codes.contains(CauseCode.ROLLED_BACK) || backups.stream().anyMatch(BackupStatus::foreign)) {
+            return true;
+        }
         boolean lacksQuorum = codes.contains(CauseCode.QUORUM_LOST) || codes.contains(CauseCode.ISOLATED);
         return evidence.evidence().isEmpty() || codes.contains(CauseCode.MAJORITY_LOST)
-                || (lacksQuorum && (hasArchive || codes.contains(CauseCode.LOST_DATA)));
+                || (lacksQuorum && (!backups.isEmpty() || codes.contains(CauseCode.LOST_DATA)));
     }
 
     void print(LineOutput out) {

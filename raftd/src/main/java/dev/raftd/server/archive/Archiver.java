@@ -247,7 +247,7 @@ public final class Archiver {
         String location = settings.target().location();
         long term = source.leadingTerm();
         if (term == 0) {
-            return new BackupStatus(location, false, 0, 0, 0, 0, null, false, null, null, lost(List.of()));
+            return new BackupStatus(location, false, 0, 0, 0, 0, null, false, false, null, null, lost(List.of()));
         }
         long now = clock.millis();
         ChunkWriter current = writer;
@@ -261,7 +261,7 @@ public final class Archiver {
             sinceMillis = Math.min(sinceMillis, lastSuccessMillis);
         }
         return new BackupStatus(location, true, safe.index(), safe.revision(), lagEntries, Math.max(0, now - sinceMillis), problem(current),
-                checkedTerm != term && !isStuck, current == null ? null : current.claim().proof().timeline().label(),
+                checkedTerm != term && !isStuck, writing.isRefusal(), current == null ? null : current.claim().proof().timeline().label(),
                 Objects.equals(replacesFiles, true) ? REPLACES_FILES : null, lost(timelines.uncommittedLosses()));
     }
 

@@ -1,5 +1,6 @@
 package dev.raftd.server.archive;
 
+import dev.raftd.server.archive.ArchiveException.ArchiveFault;
 import java.io.IOException;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -7,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The last failure of a repeated task. Only its start and its end are logged, so that an outage does not fill the log. Confined to the
-/// task's thread, except for [#message].
+/// task's thread, except for [#message] and [#isRefusal].
 final class TaskFailure {
     private static final Logger LOG = LoggerFactory.getLogger(TaskFailure.class);
     private static final long PAUSE_MILLIS_MIN = 2_000;
@@ -16,6 +17,7 @@ final class TaskFailure {
     private final String task;
     private final LongSupplier monotonicMillis;
     private volatile @Nullable String message;
+    private volatile boolean isOtherCluster;
     private long pauseMillis;
     private long failedMillis;
 
@@ -30,6 +32,11 @@ final class TaskFailure {
         return message;
     }
 
+    /// Whether the last attempt found the archive of another cluster.
+    boolean isRefusal() {
+        return message != null && isOtherCluster;
+    }
+
     /// Whether to run the task. After a failure, a pause that doubles each time replaces its schedule.
     boolean isDue(boolean isScheduled) {
         return message == null ? isScheduled : monotonicMillis.getAsLong() - failedMillis >= pauseMillis;
@@ -42,6 +49,7 @@ final class TaskFailure {
         }
         pauseMillis = message == null ? PAUSE_MILLIS_MIN : Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX);
         failedMillis = monotonicMillis.getAsLong();
+        isOtherCluster = e instanceof ArchiveException unusable && unusable.fault() == ArchiveFault.OTHER_CLUSTER;
         message = text;
     }
 

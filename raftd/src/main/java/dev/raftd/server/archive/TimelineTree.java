@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// @param ownerText  the content of the file `owner`; null if it is missing
 /// @param ownerFault null if that file is intact; otherwise the other files have taken its place
 public record TimelineTree(List<ArchivedTimeline> timelines, @Nullable String ownerText, @Nullable String ownerFault) {
+    /// A directory with one of these is an archive.
+    public static final List<String> TOP_NAMES = List.of(ArchiveOwner.NAME, ArchiveNames.CHANGES, ArchiveNames.SNAPSHOTS,
+            ArchiveNames.TIMELINES);
+
     /// A timeline, as far as it is the past of a descendant or of a cluster.
     public record Ancestor(ArchivedTimeline timeline, StorePoint limit) {}
 

@@ -58,11 +58,10 @@ final class ComparedArchive {
         }
     }
 
-    /// @param override how the operator accepts the loss
-    static void requireNoLoss(ArchiveComparison comparison, String option, String override) throws RecoveryException {
+    static void requireNoLoss(ArchiveComparison comparison) throws RecoveryException {
         if (comparison.mayLoseWrites()) {
-            throw new RecoveryException(RecoveryException.RecoveryFault.REFUSED, option + ": " + comparison.text() + "; "
-                    + next(comparison, "") + "; to accept the loss of acknowledged writes instead, " + override);
+            throw new RecoveryException(RecoveryException.RecoveryFault.REFUSED, "--from: " + comparison.text() + "; "
+                    + next(comparison, "") + "; to accept the loss of acknowledged writes instead, add --i-accept-losing-writes");
         }
     }
 
@@ -75,7 +74,7 @@ final class ComparedArchive {
         }
         return switch (comparison.newer()) {
             case LOG -> "the log has all that the archive has; " + fromLog;
-            case UNKNOWN -> "the archive may be newer, so make it readable and try again";
+            case UNKNOWN -> "the archive may be newer, so make it readable and compare again";
             case UNRELATED -> "check --backup-to and its volume, because this cluster's archive may be newer; if it has none, " + fromLog;
             case ARCHIVE -> "the archive is newer, so keep the remaining data with 'raftd recover set-aside DIR', and run this for each "
                     + "member, adding its --config-file or its id, list of members and data directory: "

@@ -25,6 +25,7 @@ final class MemberDefaults implements IParameterPreprocessor {
     private static final Set<String> START = Set.of("id", "peers", "join", "cluster-token", "data-dir", "self-repair");
     private static final Set<String> ETCD = Set.of("name", "initial-cluster", "initial-advertise-peer-urls", "initial-cluster-token",
             "data-dir", "self-repair");
+    private static final Set<String> MEMBER_FLAGS = Set.of("id", "name", "data-dir");
     private static final Set<String> S3_KEYS = Set.of("backup-s3-access-key", "backup-s3-secret-key", "backup-s3-credentials-file");
 
     private final Map<String, String> environment;
@@ -44,7 +45,9 @@ final class MemberDefaults implements IParameterPreprocessor {
             return false;
         }
         try {
-            Map<String, String> settings = settings(flags);
+            // scripts that name the member must not depend on the variables around them
+            boolean isExplicit = !flags.containsKey(Settings.CONFIG_FILE) && !Collections.disjoint(flags.keySet(), MEMBER_FLAGS);
+            Map<String, String> settings = isExplicit ? s3Variables() : settings(flags);
             if (settings.containsKey("join") && !flags.containsKey("peers") && command.optionsMap().containsKey("--peers")) {
                 throw new UsageException("the member's settings have --join instead of a list of members; add --peers with all members");
             }
@@ -103,6 +106,13 @@ final class MemberDefaults implements IParameterPreprocessor {
 
     private static boolean isOfArchive(String name) {
         return name.equals("backup-to") || name.startsWith(LaunchOptions.S3_PREFIX);
+    }
+
+    private Map<String, String> s3Variables() {
+        Map<String, String> settings = variables("ETCD_");
+        settings.putAll(variables(StartSettings.VARIABLE_PREFIX));
+        settings.keySet().removeIf(name -> !name.startsWith(LaunchOptions.S3_PREFIX));
+        return settings;
     }
 
     private Map<String, String> variables(String prefix) {

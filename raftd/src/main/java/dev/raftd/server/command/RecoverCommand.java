@@ -135,7 +135,7 @@ final class RecoverCommand {
             ClusterRecovery.Consent consent = new ClusterRecovery.Consent(committedOnly, acceptLosingWrites, acceptTwoClusters);
             ArchiveComparison comparison = acceptLosingWrites ? null : archive.compare(survivors.getFirst(), committedOnly);
             if (comparison != null) {
-                ComparedArchive.requireNoLoss(comparison, "--from", "add --i-accept-losing-writes");
+                ComparedArchive.requireNoLoss(comparison);
                 spec.commandLine().getErr().println("raftd: " + comparison.text());
             }
             List<String> lines = ClusterRecovery.run(survivors, survivors.getFirst(), consent, target);

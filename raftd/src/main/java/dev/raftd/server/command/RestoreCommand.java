@@ -1,12 +1,12 @@
 package dev.raftd.server.command;
 
-import dev.raftd.server.archive.ArchiveOwner;
 import dev.raftd.server.archive.ArchiveTarget;
+import dev.raftd.server.archive.TimelineTree;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.recovery.BackupRestore;
 import dev.raftd.server.recovery.BackupRestore.EtcdChecks;
 import dev.raftd.server.recovery.BackupRestore.HashPolicy;
-import dev.raftd.server.recovery.BackupRestore;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.TargetDirectory;
 import dev.raftd.server.restore.ArchiveReader;
@@ -17,13 +17,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine;
 
 /// `raftd restore`: creates a new cluster from a backup.
 @Command(name = "restore", mixinStandardHelpOptions = true, preprocessor = MemberDefaults.class, description = {
@@ -106,10 +106,10 @@ final class RestoreCommand implements Callable<Integer> {
         Path path = NewClusterOptions.path("FILE", file);
         boolean isFile = RealDisk.exists(path) && !RealDisk.isDirectory(path);
         if (isFile && moment.isGiven()) {
-            throw new UsageException("--to-revision and --to-time need an archive, but " + path
+            throw new UsageException("--timeline, --to-revision and --to-time need an archive, but " + path
                     + " is a file; use the directory or URL of the cluster's --backup-to, or omit the option");
         }
-        return moment.isGiven() || RealDisk.exists(path.resolve(ArchiveOwner.NAME));
+        return moment.isGiven() || TimelineTree.TOP_NAMES.stream().anyMatch(name -> RealDisk.exists(path.resolve(name)));
     }
 
     private List<String> restoreArchive(TerminalProgress progress) throws UsageException, RecoveryException {
@@ -123,7 +123,7 @@ final class RestoreCommand implements Callable<Integer> {
             existing = existing.getParent();
         }
         try (ArchiveTarget files = archive.open("FILE", file)) {
-            ArchiveReader reader = ArchiveReader.open(files, ArchiveCommand.scratch(tempDir, existing), progress);
+            ArchiveReader reader = ArchiveReader.open(files, moment.timeline(), ArchiveCommand.scratch(tempDir, existing), progress);
             return ArchiveRestore.run(reader, to, target, newCluster.hasDefaultBump(), progress);
         }
     }

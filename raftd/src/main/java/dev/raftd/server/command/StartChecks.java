@@ -49,18 +49,20 @@ final class StartChecks {
     static void forceNewCluster(Path dir, @Nullable ArchiveSettings archive) throws RecoveryException {
         if (RealDisk.exists(dir.resolve("identity"))) {
             if (archive != null) {
-                requireNoNewerArchive(dir, archive.target());
+                compareWithArchive(dir, archive.target());
             }
             logNewCluster(SingleMemberCluster.make(RealDisk.open(dir), NewClusterOptions.newClusterId(), NewClusterOptions.now()));
         }
     }
 
-    private static void requireNoNewerArchive(Path dir, ArchiveTarget archive) throws RecoveryException {
+    /// Only warns: scripts rely on the flag, and the archive keeps the writes that the log lacks.
+    private static void compareWithArchive(Path dir, ArchiveTarget archive) throws RecoveryException {
         try (Survivor member = Survivor.open(dir.toString(), RealDisk.openReadOnly(dir))) {
             if (member.isUsable() && !SingleMemberCluster.isAlone(member)) {
                 ArchiveComparison comparison = ComparedArchive.compare(member, false, archive);
-                ComparedArchive.requireNoLoss(comparison, "--force-new-cluster", "start the member once without --backup-to");
-                LoggerFactory.getLogger(StartChecks.class).warn("--force-new-cluster: {}", comparison.text());
+                LoggerFactory.getLogger(StartChecks.class).warn("--force-new-cluster: {}{}", comparison.text(), comparison.mayLoseWrites()
+                        ? "; the new cluster may lack acknowledged writes; " + ComparedArchive.next(comparison, "")
+                        : "");
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.raftd.server.recovery;
 
+import dev.raftd.api.BackupStatus.LostRevisions;
 import dev.raftd.api.RecoveryAdvice;
 import dev.raftd.quorum.MajorityConfig;
 import dev.raftd.server.archive.ArchiveFinding;
@@ -13,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the data with which a cluster without a quorum should continue. No IO.
+/// Chooses the data with which a cluster should continue after a loss. No IO.
 ///
 /// @param location null if the member has no `--backup-to`
 public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullable String location, ArchiveFinding archive) {
@@ -21,15 +22,44 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
     private static final Comparator<LogEnd> UP_TO_DATE = Comparator.comparingLong(LogEnd::term).thenComparingLong(LogEnd::index);
 
     public RecoveryAdvice advice() {
+        return advice(List.of());
+    }
+
+    /// @param lost what the cluster has lost by rollbacks, oldest first
+    public RecoveryAdvice advice(List<LostRevisions> lost) {
         List<Seat> running = seats(seat -> seat.site().log() != null);
         if (running.stream().map(seat -> log(seat).clusterId()).distinct().count() > 1) {
             return undecided("the running members belong to different clusters; stop those of the wrong one, " + AGAIN, List.of());
         }
         if (running.size() >= MajorityConfig.quorum(script.seats().size())) {
-            return undecided("a majority of the members has its data, so do not recover or restore", List.of());
+            return withQuorum(lost);
         }
         Seat survivor = survivor();
         return survivor == null ? withoutSurvivor() : withSurvivor(survivor);
+    }
+
+    private RecoveryAdvice withQuorum(List<LostRevisions> lost) {
+        if (location != null && !lost.isEmpty()) {
+            return afterRollback(location, lost);
+        }
+        ArchiveComparison comparison = comparison();
+        if (comparison != null && comparison.newer() == ArchiveComparison.Newer.UNRELATED && !comparison.restoreOptions().isEmpty()) {
+            return undecided("the archive holds the data of another cluster; if this cluster was founded by mistake, restore the archive",
+                    notAdvised("To replace this cluster's data with that of the archive:",
+                            script.fromArchive(comparison.location(), comparison.restoreOptions())));
+        }
+        return undecided("a majority of the members has its data, so do not recover or restore", List.of());
+    }
+
+    private RecoveryAdvice afterRollback(String archiveLocation, List<LostRevisions> lost) {
+        LostRevisions last = lost.reversed().stream().filter(each -> each.count() > 0).findFirst().orElse(lost.getLast());
+        List<String> restore = script.fromArchive(archiveLocation, last.restoreOptions());
+        if (last.count() == 0) {
+            return new RecoveryAdvice(RecoveryAdvice.UNDECIDED, "the archive has no lost keys; check the users and leases, and run "
+                    + "'raftctl backup clear-alarm'", List.of(), notAdvised("To restore the timeline anyway:", restore));
+        }
+        return new RecoveryAdvice("archive", "to get the lost writes back, restore timeline " + last.timeline()
+                + "; the cluster then lacks the writes since the rollback, which stay in their own timeline", List.of(), restore);
     }
 
     private RecoveryAdvice withSurvivor(Seat survivor) {
