@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// @param notice     a weakness of the target that does not stop the backup; null for none
 /// @param lost       what the cluster lost by rollbacks, until an operator clears the alarm
 public record BackupStatus(String location, boolean writing, long index, long revision, long lagEntries, long lagMillis,
-        @Nullable String problem, boolean checking, boolean foreign, @Nullable String timeline, @Nullable String notice, List<LostRevisions> lost) {
+        @Nullable String problem, boolean checking, boolean foreign, @Nullable String timeline, @Nullable String notice,
+        List<LostRevisions> lost) {
     /// A healthy backup lags by about a second.
     private static final long LAG_MILLIS_MAX = 10_000;
 

@@ -24,7 +24,8 @@ final class RevertByTimeIT {
     void thePrintedCommandFinishesATerminatedRevertAfterARestart(@TempDir Path dir) throws Exception {
         Path archive = dir.resolve("mount/archive");
         Files.createDirectories(archive);
-        try (Member member = Member.alone(dir, Map.of(), "--backup-to", archive.toString(), "--quota", "8MiB", "--request-timeout", "60s")) {
+        try (Member member = Member.alone(dir, Map.of(), "--backup-to", archive.toString(), "--quota", "8MiB", "--request-timeout",
+                "60s")) {
             start(member);
             RealCluster.await("the archive", () -> member.get(Paths.BACKUP_VERIFY).body().contains("\"ok\":true"), member::output);
             Files.move(archive.getParent(), dir.resolve("unmounted"));

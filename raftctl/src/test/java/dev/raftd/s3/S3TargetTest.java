@@ -1,7 +1,6 @@
 package dev.raftd.s3;
 
 import static dev.raftd.s3.S3Operation.COMPLETE_UPLOAD;
-import static dev.raftd.s3.S3Operation.DELETE;
 import static dev.raftd.s3.S3Operation.GET;
 import static dev.raftd.s3.S3Operation.LIST;
 import static dev.raftd.s3.S3Operation.PUT;

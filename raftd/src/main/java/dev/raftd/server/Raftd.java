@@ -291,8 +291,9 @@ public final class Raftd {
     }
 
     private ArchiveThreads archiving(ArchiveSettings settings, ArchivedReplica archived, PrometheusRegistry registry) {
-        Archiver archiver = archived.archiver(settings, new Archiver.Environment(InstantSource.system(), () -> System.nanoTime() / 1_000_000,
-                new SecureRandom()::nextLong));
+        Archiver archiver = archived.archiver(settings,
+                new Archiver.Environment(InstantSource.system(), () -> System.nanoTime() / 1_000_000,
+                        new SecureRandom()::nextLong));
         ArchiveMetrics.register(archiver::status, registry);
         archived.replica().inspection().reportBackup(archiver::status);
         return new ArchiveThreads(archiver);

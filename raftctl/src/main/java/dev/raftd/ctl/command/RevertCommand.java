@@ -217,7 +217,9 @@ final class RevertCommand implements Callable<Integer> {
         // with -o json, programs read standard error as one object
         if (!invocation.isJson()) {
             invocation.session().err().line("--to is " + described + ": revision " + found.revision()
-                    + (found.isExact() ? "" : ", which may lack writes of the " + RevisionLookup.TOLERANCE_SECONDS + " s before that time"));
+                    + (found.isExact()
+                            ? ""
+                            : ", which may lack writes of the " + RevisionLookup.TOLERANCE_SECONDS + " s before that time"));
         }
         return found.revision();
     }
@@ -255,7 +257,8 @@ final class RevertCommand implements Callable<Integer> {
                         ? "reverted " + keys(done.written) + (done.left == 0 ? "" : ", left " + done.left) + "  revision " + done.revision
                         : "nothing was changed"));
         if (remaining != null && !invocation.isJson()) {
-            invocation.session().err().line((dryRun ? "to make these changes" : "to revert the keys that were left") + ", run: " + remaining);
+            invocation.session().err()
+                    .line((dryRun ? "to make these changes" : "to revert the keys that were left") + ", run: " + remaining);
         }
         return writer.left() == 0 ? ExitCode.OK : ExitCode.COMPARE_FAILED;
     }

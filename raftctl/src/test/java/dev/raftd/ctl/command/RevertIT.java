@@ -103,7 +103,8 @@ final class RevertIT {
         String preview = "change a/changed = 2\ncreate a/deleted = 1\ndelete a/new\nback to revision " + revision
                 + ", from the history: 1 to create, 1 to change, 1 to delete\n";
         String[] revert = {"revert", "--prefix", "a/", "--to", revision};
-        String advice = "to continue with the same target, run: raftctl -e " + member.clientUrl + " --timeout 180s " + String.join(" ", revert);
+        String advice = "to continue with the same target, run: raftctl -e " + member.clientUrl + " --timeout 180s "
+                + String.join(" ", revert);
 
         assertThat(succeeded(root().run("revert", "--prefix", "a/", "--to", revision, "--dry-run", "--yes")))
                 .isEqualTo(preview + "nothing was changed\n");

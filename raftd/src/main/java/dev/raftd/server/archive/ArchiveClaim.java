@@ -75,7 +75,8 @@ final class ArchiveClaim {
     boolean isValid() throws IOException {
         Tenure own = tenure;
         return Objects.equals(proof.tree.ownerText(), ArchiveOwner.text(archive))
-                && (own == null || TenureMark.since(files, term()).stream().map(TenureMark::id).distinct().toList().equals(List.of(own.id())));
+                && (own == null
+                        || TenureMark.since(files, term()).stream().map(TenureMark::id).distinct().toList().equals(List.of(own.id())));
     }
 
     void requireValid() throws IOException {

@@ -94,7 +94,8 @@ final class ChunkWriter {
     /// @param millis no entry after the state was committed before this time
     private synchronized void advance(AppliedState state, long millis) {
         if (!needsSnapshot() && state.index() >= restorable.index) {
-            restorable = new Restorable(state.index(), Math.max(restorable.revision, state.revision()), Math.max(restorable.millis, millis));
+            restorable = new Restorable(state.index(), Math.max(restorable.revision, state.revision()),
+                    Math.max(restorable.millis, millis));
         }
         archived = state;
     }

@@ -90,7 +90,8 @@ final class S3Connection implements AutoCloseable {
     }
 
     /// Null unless the endpoint is one of Amazon's and names a region.
-    @Nullable String endpointRegion() throws S3Exception {
+    @Nullable
+    String endpointRegion() throws S3Exception {
         return baseUrl().region();
     }
 

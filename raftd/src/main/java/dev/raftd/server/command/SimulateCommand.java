@@ -93,7 +93,8 @@ final class SimulateCommand implements Callable<Integer> {
             startNanos = System.nanoTime();
             long first = seed != null ? seed : new SecureRandom().nextLong(1, FIRST_SEED_MAX);
             long count = seeds != null ? seeds : time != null ? Long.MAX_VALUE - first : seed != null ? 1 : 100;
-            SeedRun run = new SeedRun(first, count, next -> backup ? BackupSimulation.run(next) : selfRepair ? RepairSimulation.run(next) : Simulation.run(next, options),
+            SeedRun run = new SeedRun(first, count,
+                    next -> backup ? BackupSimulation.run(next) : selfRepair ? RepairSimulation.run(next) : Simulation.run(next, options),
                     this::hasTimeLeft, this::showProgress);
             SeedRun.Summary summary = run.run(threads);
             clearProgress();

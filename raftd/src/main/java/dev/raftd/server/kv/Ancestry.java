@@ -122,7 +122,8 @@ public record Ancestry(List<Tenure> tenures, List<LostChanges> losses, long arch
             long archivedMillis = in.getLong();
             List<Tenure> tenures = new ArrayList<>();
             for (int left = in.getInt(); left > 0; left--) {
-                tenures.add(new Tenure(in.getLong(), in.getLong(), in.getLong(), new StorePoint(in.getLong(), in.getLong()), in.get() != 0));
+                tenures.add(
+                        new Tenure(in.getLong(), in.getLong(), in.getLong(), new StorePoint(in.getLong(), in.getLong()), in.get() != 0));
             }
             List<LostChanges> losses = new ArrayList<>();
             for (int left = in.getInt(); left > 0; left--) {

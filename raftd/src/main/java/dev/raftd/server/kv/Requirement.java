@@ -59,7 +59,8 @@ public sealed interface Requirement {
             case Command.GrantLease _,Command.OpenSession _ -> List.of(IDENTITY);
             case Command.RevokeLease revoke -> List.of(IDENTITY, new LeaseKeys(KeyPermission.Type.WRITE, revoke.id()));
             // only members propose the last four
-            case AuthCommand.Login _,Command.ExpireLease _,Command.CheckpointLeases _,Command.Announce _,TimelineCommand.BeginTenure _ -> List.of();
+            case AuthCommand.Login _,Command.ExpireLease _,Command.CheckpointLeases _,Command.Announce _,TimelineCommand.BeginTenure _ ->
+                List.of();
             case Command.Compact _,Command.SetAlarm _,AuthCommand _,LimitCommand _,TimelineCommand.ClearLosses _ -> List.of(ROOT);
         };
     }

@@ -98,7 +98,8 @@ final class TimelineReader {
     }
 
     ArchiveReplay replayToIndex(RestorableRange range, long index) throws RecoveryException {
-        return replay(range, snapshot -> snapshot.index() <= index, chunk -> chunk.firstIndex() <= index, replay -> replay.index() >= index);
+        return replay(range, snapshot -> snapshot.index() <= index, chunk -> chunk.firstIndex() <= index,
+                replay -> replay.index() >= index);
     }
 
     /// Stops at the end of the range if that does not reach the revision.

@@ -175,7 +175,8 @@ final class BackupRules {
         long hash = leader.source().hashAt(end.index() + 1);
         // the log has no times, so entries from before a timeline count from its start
         long ageMillis = nowMillis() - Math.max(backup.firstMillis(hash), startMillis.computeIfAbsent(timeline, _ -> nowMillis()));
-        check(end.index() == 0 || status.lagMillis() >= ageMillis, "TRUE_STATUS", "the entry after " + end + " is " + ageMillis + " ms old, but " + status);
+        check(end.index() == 0 || status.lagMillis() >= ageMillis, "TRUE_STATUS",
+                "the entry after " + end + " is " + ageMillis + " ms old, but " + status);
     }
 
     private StorePoint endOf(String timeline) {

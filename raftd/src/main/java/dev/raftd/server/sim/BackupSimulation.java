@@ -124,7 +124,8 @@ public final class BackupSimulation {
         endHistory(0);
         world.machines.forEach(machine -> machine.replaceVolume(new SimDisk()));
         if (random.percent(25)) {
-            backup.files.computeIfPresent(ArchiveOwner.NAME, (_, text) -> random.percent(50) ? null : Arrays.copyOf(text, random.below(40)));
+            backup.files.computeIfPresent(ArchiveOwner.NAME,
+                    (_, text) -> random.percent(50) ? null : Arrays.copyOf(text, random.below(40)));
         }
         disturb();
     }

@@ -216,7 +216,8 @@ public final class RepairSimulation {
         world.machines.forEach(RepairMachine::start);
         int count = acknowledged.size() + 1;
         await("all machines as voters with every acknowledged write",
-                () -> acknowledged.size() >= count && world.isWhole() && world.running().stream().allMatch(member -> hasWrites(member, count)));
+                () -> acknowledged.size() >= count && world.isWhole()
+                        && world.running().stream().allMatch(member -> hasWrites(member, count)));
     }
 
     private boolean hasWrites(RepairMember member, int count) {

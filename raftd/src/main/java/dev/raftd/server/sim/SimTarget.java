@@ -16,7 +16,8 @@ import java.util.function.Supplier;
 ///
 /// @param sleep lets nanoseconds pass for the caller
 record SimTarget(RepairWorld world, NavigableMap<String, byte[]> files, Supplier<TargetFault> fault, LongConsumer sleep)
-        implements ArchiveTarget {
+        implements
+            ArchiveTarget {
     /// A request whose client has given up can still take effect for this long.
     static final long LATE_NANOS_MAX = 3 * RepairWorld.SECOND;
     private static final int PAGE_FILES = 7;
@@ -87,7 +88,8 @@ record SimTarget(RepairWorld world, NavigableMap<String, byte[]> files, Supplier
     public boolean create(String name, long sizeBytes, InputStream content) throws IOException {
         byte[] bytes = content.readAllBytes();
         request();
-        if ((bytes.length > 0 && strikes(TargetFault.FULL, 100)) || (name.endsWith(".snap") && strikes(TargetFault.REFUSES_SNAPSHOTS, 100))) {
+        if ((bytes.length > 0 && strikes(TargetFault.FULL, 100))
+                || (name.endsWith(".snap") && strikes(TargetFault.REFUSES_SNAPSHOTS, 100))) {
             throw new IOException("no space is left");
         }
         boolean isNew = !files.containsKey(name);

@@ -37,7 +37,8 @@ final class ArchiveScaleTest {
     private final NavigableMap<String, byte[]> files = new ConcurrentSkipListMap<>();
     private long nowMillis = START_MILLIS;
     private final FakeLeader leader = new FakeLeader(() -> Instant.ofEpochMilli(nowMillis));
-    private final Archiver archiver = new Archiver(new ArchiveSettings(new MemoryTarget(files, 0), Duration.ofDays(30)), leader, leader.times,
+    private final Archiver archiver = new Archiver(new ArchiveSettings(new MemoryTarget(files, 0), Duration.ofDays(30)), leader,
+            leader.times,
             new Archiver.Environment(() -> Instant.ofEpochMilli(nowMillis), () -> nowMillis, new Random(1)::nextLong));
 
     /// Lists 1,000 names per request, like S3.
@@ -57,7 +58,8 @@ final class ArchiveScaleTest {
         public void list(String folder, String after, Predicate<StoredFile> visitor) throws IOException {
             request();
             int count = 0;
-            for (Map.Entry<String, byte[]> file : files.subMap(after.isEmpty() ? folder + "/" : after, false, folder + "0", false).entrySet()) {
+            for (Map.Entry<String, byte[]> file : files.subMap(after.isEmpty() ? folder + "/" : after, false, folder + "0", false)
+                    .entrySet()) {
                 if (++count % 1_000 == 0) {
                     request();
                 }

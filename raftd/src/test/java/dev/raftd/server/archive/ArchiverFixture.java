@@ -105,7 +105,8 @@ abstract class ArchiverFixture {
     }
 
     final Archiver archiverOf(FakeLeader member) {
-        return new Archiver(new ArchiveSettings(target, RETENTION), member, member.times, new Archiver.Environment(clock, () -> now.toEpochMilli(), ids::nextLong));
+        return new Archiver(new ArchiveSettings(target, RETENTION), member, member.times,
+                new Archiver.Environment(clock, () -> now.toEpochMilli(), ids::nextLong));
     }
 
     /// Lets time pass, and runs both tasks once.

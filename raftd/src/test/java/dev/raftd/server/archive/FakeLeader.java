@@ -81,7 +81,8 @@ public final class FakeLeader implements ArchiveSource {
 
     void run(Command command) {
         long index = log.lastIndex() + 1;
-        apply(new Entry(entryTerm, index, EntryType.NORMAL, CommandCodec.encode(new Proposal(new ProposalOrigin(1, 7, index), null, command))));
+        apply(new Entry(entryTerm, index, EntryType.NORMAL,
+                CommandCodec.encode(new Proposal(new ProposalOrigin(1, 7, index), null, command))));
     }
 
     private void apply(Entry entry) {
