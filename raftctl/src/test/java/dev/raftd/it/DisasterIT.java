@@ -259,4 +259,14 @@ class DisasterIT {
         cluster.carryOut(cluster.awaitWhy(1, ALL_LOST).replaceAll("raftd restore .* --timeline \\w+", "raftd restore " + file));
         assertThat(cluster.ctl("backup", "list").out()).contains("restore at revision 11");
     }
+
+    @Test
+    void aSurvivorWhoseStoreDiffersIsNotAdvised() throws Exception {
+        found(Launcher.START, true);
+        cluster.member(1).kill();
+        cluster.lose(2, 3);
+        Files.createFile(cluster.data(1).resolve("wal/state-differs"));
+        cluster.start(ALL);
+        cluster.carryOut(cluster.awaitWhy(1, ALL_LOST));
+    }
 }

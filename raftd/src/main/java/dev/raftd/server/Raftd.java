@@ -233,7 +233,7 @@ public final class Raftd {
                     EtcdServices.TICK.toMillis(), TimeUnit.MILLISECONDS);
             ArchivedReplica archived = new ArchivedReplica(identity.clusterId(), replica, recovered, knownPeers, CompletableFuture::join);
             RecoveryAdvisor advisor = new RecoveryAdvisor(config, dialer);
-            holder.reportSite(() -> advisor.site(identity.clusterId(), recovered.log(), knownPeers));
+            holder.reportSite(() -> advisor.site(archived));
             List<Route> routes = Stream.of(etcd.routes(), archiveRoutes(gate, archived, disk),
                     List.of(RecoveryEndpoint.route(() -> advisor.advice(holder, lostRevisions())))).flatMap(List::stream).toList();
             clients = opened.add(ClientPort.create(http, gate, etcd.methods(), etcd.jsonPaths(), routes, registry));

@@ -7,13 +7,13 @@ import dev.raftd.raft.Storage;
 import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.archive.ArchiveSettings;
 import dev.raftd.server.archive.BackgroundProbe;
-import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.recovery.DisasterRules;
 import dev.raftd.server.recovery.RestoreScript;
 import dev.raftd.server.recovery.Seat;
 import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.repair.PeerState;
+import dev.raftd.server.replica.ArchivedReplica;
 import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.transport.ClusterView;
 import dev.raftd.server.transport.PeerDialer;
@@ -50,10 +50,17 @@ final class RecoveryAdvisor {
         return site.with(condition, null);
     }
 
-    /// The site of this member while it runs.
-    MemberSite site(long clusterId, Storage log, KnownPeers peers) {
+    /// The site of this member while it runs. A learner cannot help to form a quorum, and a wrong store must not become a new cluster's.
+    MemberSite site(ArchivedReplica member) {
+        if (member.replica().comparison().isWrong()) {
+            return site("damaged");
+        }
+        if (member.replica().requests().isLearner()) {
+            return site("that of a learner");
+        }
+        Storage log = member.log();
         long index = log.lastIndex();
-        return site.with(site.condition(), new MemberSite.LogEnd(clusterId, index, log.term(index), peers.directoryIds()));
+        return site.with(site.condition(), new MemberSite.LogEnd(member.clusterId(), index, log.term(index), member.directoryIds()));
     }
 
     ArchiveFinding archive(Duration timeout) throws InterruptedException {

@@ -64,7 +64,7 @@ final class BackupCommand implements Configured {
         public Integer call() throws CommandException, RequestException {
             return invocation.show(new ArchiveClient(invocation.cluster(), _ -> {}).clearAlarm(),
                     (cleared, out) -> out.line(cleared.timelines().isEmpty()
-                            ? "the cluster has stored no alarm about a rollback"
+                            ? "the cluster has stored no alarm about a rollback; it stores one once its backup continues"
                             : Printable.line("cleared; the lost writes stay in timeline " + String.join(" and ", cleared.timelines()))));
         }
     }

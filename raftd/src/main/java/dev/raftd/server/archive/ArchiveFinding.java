@@ -11,7 +11,13 @@ public sealed interface ArchiveFinding {
 
     /// @param directoryIds the data directories of its cluster; they distinguish clusters that were founded with the same options
     /// @param end          null if nothing can be restored
-    record Present(String location, long clusterId, Set<Long> directoryIds, @Nullable RestorableEnd end) implements ArchiveFinding {
+    /// @param rivals       the ancestors of this timeline that another cluster has continued beside it
+    record Present(String location, long clusterId, Set<Long> directoryIds, @Nullable RestorableEnd end, List<Present> rivals)
+            implements ArchiveFinding {
+        public Present(String location, long clusterId, Set<Long> directoryIds, @Nullable RestorableEnd end) {
+            this(location, clusterId, directoryIds, end, List.of());
+        }
+
         public Present {
             directoryIds = Set.copyOf(directoryIds);
         }

@@ -2,8 +2,11 @@ package dev.raftd.server.archive;
 
 import dev.raftd.server.archive.ArchiveFinding.RestorableEnd;
 import dev.raftd.server.archive.ArchiveSource.AppliedState;
+import dev.raftd.server.archive.TimelineTree.Ancestor;
+import dev.raftd.server.kv.Ancestry.StorePoint;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -16,6 +19,7 @@ public final class ArchiveProbe {
     private static final List<String> FOLDERS = List.of(ArchiveNames.MEMBERS, ArchiveNames.SNAPSHOTS, ArchiveNames.CHANGES,
             ArchiveNames.COMPLETE, ArchiveNames.GAPS, ArchiveNames.CLOCK, ArchiveNames.TENURES);
     private static final Pattern MEMBER = ArchiveNames.pattern(ArchiveNames.MEMBERS + "/H-H");
+    private static final int DAMAGED_MAX = 8;
 
     private ArchiveProbe() {}
 
@@ -29,12 +33,24 @@ public final class ArchiveProbe {
                 return withoutOwner(target);
             }
             hasFiles = true;
-            ArchivedTimeline newest = tree.newest(target);
-            return new ArchiveFinding.Present(target.location(), newest.clusterId(), directoryIds(newest.memberNames(target)),
-                    end(newest, newest.filesIn(target)));
+            List<Ancestor> lineage = tree.lineage(tree.newest(target), StorePoint.UNBOUNDED);
+            List<ArchiveFinding.Present> rivals = new ArrayList<>();
+            for (int i = 1; i < lineage.size(); i++) {
+                ArchivedTimeline ancestor = lineage.get(i).timeline();
+                if (ArchiveTail.read(ancestor.filesIn(target)).lastMillis() >= lineage.get(i - 1).timeline().startedMillis()) {
+                    rivals.add(present(target, ancestor, List.of()));
+                }
+            }
+            return present(target, lineage.getFirst().timeline(), rivals);
         } catch (IOException e) {
             return new ArchiveFinding.Unknown(String.valueOf(e.getMessage()), hasFiles || e instanceof ArchiveException);
         }
+    }
+
+    private static ArchiveFinding.Present present(ArchiveTarget target, ArchivedTimeline timeline, List<ArchiveFinding.Present> rivals)
+            throws IOException {
+        return new ArchiveFinding.Present(target.location(), timeline.clusterId(), directoryIds(timeline.memberNames(target)),
+                end(timeline, timeline.filesIn(target), new HashSet<>()), rivals);
     }
 
     private static ArchiveFinding withoutOwner(ArchiveTarget target) throws IOException {
@@ -57,20 +73,28 @@ public final class ArchiveProbe {
                 .collect(Collectors.toSet());
     }
 
-    private static @Nullable RestorableEnd end(ArchivedTimeline timeline, ArchiveTarget files) throws IOException {
-        ArchiveTail tail = ArchiveTail.read(files);
+    /// @param damaged the chunks at the end that cannot be read; the timeline can still be restored up to them
+    private static @Nullable RestorableEnd end(ArchivedTimeline timeline, ArchiveTarget files, Set<String> damaged) throws IOException {
+        ArchiveTail tail = ArchiveTail.read(files, damaged);
         AppliedState end = tail.restorable();
         if (end.index() == 0) {
             return null;
         }
         ArchivedSnapshot snapshot = tail.newestSnapshot();
-        long term = snapshot != null && snapshot.index() == end.index() ? snapshot.term() : termAt(end.index(), timeline, files);
-        return new RestorableEnd(end.index(), term, end.revision(), tail.restorableMillis(),
-                restoreOptions(timeline.id(), end.revision(), tail.reachedIndex() > end.index()));
+        ChunkCursor last = new ChunkCursor(files, timeline.clusterId(), end.index() - 1, end.index());
+        try {
+            long term = snapshot != null && snapshot.index() == end.index() ? snapshot.term() : termAt(end.index(), last.read());
+            return new RestorableEnd(end.index(), term, end.revision(), tail.restorableMillis(),
+                    restoreOptions(timeline.id(), end.revision(), tail.reachedIndex() > end.index() || !damaged.isEmpty()));
+        } catch (ArchiveException e) {
+            if (!damaged.add(last.peek().name()) || damaged.size() > DAMAGED_MAX) {
+                throw e;
+            }
+            return end(timeline, files, damaged);
+        }
     }
 
-    private static long termAt(long index, ArchivedTimeline timeline, ArchiveTarget files) throws IOException {
-        ChunkCursor.ChunkContent content = new ChunkCursor(files, timeline.clusterId(), index - 1, index).read();
+    private static long termAt(long index, ChunkCursor.ChunkContent content) {
         return content.entries().get(Math.toIntExact(index - content.chunk().firstIndex())).entry().term();
     }
 

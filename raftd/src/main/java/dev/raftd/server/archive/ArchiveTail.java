@@ -1,9 +1,11 @@
 package dev.raftd.server.archive;
 
 import dev.raftd.server.archive.ArchiveSource.AppliedState;
+import dev.raftd.server.archive.ArchiveTarget.StoredFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +34,11 @@ public final class ArchiveTail {
         ArchiveNames.visit(target, ArchiveNames.COMPLETE, 0, CompletionMark::parse, tail::add);
         ArchiveNames.visit(target, ArchiveNames.SNAPSHOTS, 0, ArchivedSnapshot::parse,
                 snapshot -> damaged.contains(snapshot.name()) || tail.snapshots.add(snapshot));
+        // a restore prefers a merged chunk to its parts
+        List<ArchivedChunk> unusable = damaged.stream().map(name -> ArchivedChunk.parse(new StoredFile(name, 0))).filter(Objects::nonNull)
+                .toList();
         ArchiveNames.visit(target, ArchiveNames.CHANGES, tail.base().index(), ArchivedChunk::parse,
-                chunk -> damaged.contains(chunk.name()) || tail.add(chunk));
+                chunk -> unusable.stream().anyMatch(bad -> bad.contains(chunk)) || tail.add(chunk));
         return tail;
     }
 

@@ -21,6 +21,10 @@ public record ArchivedChunk(long firstIndex, long lastIndex, long revision, long
                 decimal(time.earliestMillis()), decimal(time.latestMillis())) + ".chunk";
     }
 
+    boolean contains(ArchivedChunk other) {
+        return firstIndex <= other.firstIndex && other.lastIndex <= lastIndex;
+    }
+
     static @Nullable ArchivedChunk parse(StoredFile file) {
         Matcher name = NAME.matcher(file.name());
         return name.matches()

@@ -56,7 +56,7 @@ public final class Archiver {
     private final TaskFailure deleting;
     private volatile @Nullable ChunkWriter writer;
     private volatile boolean isClosed;
-    /// When the target last accepted everything it was given, or this member last found that it does not lead.
+    /// When the target last accepted everything it was given, or this member last found that it does not lead; monotonic.
     private volatile long lastSuccessMillis;
     /// The last term in which the target has accepted something.
     private volatile long checkedTerm;
@@ -83,7 +83,7 @@ public final class Archiver {
         merging = new TaskFailure("the merging of old chunks in the archive", environment.monotonicMillis);
         deleting = new TaskFailure("the removal of old files from the archive", environment.monotonicMillis);
         startMillis = clock.millis();
-        lastSuccessMillis = startMillis;
+        lastSuccessMillis = environment.monotonicMillis.getAsLong();
     }
 
     /// Archives the entries that are applied now. Returns false if this member does not lead.
@@ -95,7 +95,7 @@ public final class Archiver {
             writer = null;
             writing.forget();
             marking.forget();
-            lastSuccessMillis = clock.millis();
+            lastSuccessMillis = environment.monotonicMillis.getAsLong();
             return false;
         }
         attempt(writing, () -> write(writerFor(term), isLast));
@@ -146,7 +146,7 @@ public final class Archiver {
     }
 
     private void succeeded(ArchiveClaim claim) {
-        lastSuccessMillis = clock.millis();
+        lastSuccessMillis = environment.monotonicMillis.getAsLong();
         checkedTerm = claim.term();
         writing.succeeded();
     }
@@ -256,9 +256,10 @@ public final class Archiver {
         // the archive's times are ahead after a clock has jumped
         long knownMillis = Math.max(safe.millis() <= now ? safe.millis() : 0, times.timeOf(safe.index() + 1).earliestMillis());
         long sinceMillis = lagEntries == 0 ? now : safe.index() > 0 && knownMillis > 0 ? knownMillis : archivedMillis();
-        boolean isStuck = writing.message() != null || now - lastSuccessMillis > SILENCE_MILLIS_MAX;
+        long silentMillis = environment.monotonicMillis.getAsLong() - lastSuccessMillis;
+        boolean isStuck = writing.message() != null || silentMillis > SILENCE_MILLIS_MAX;
         if (isStuck) {
-            sinceMillis = Math.min(sinceMillis, lastSuccessMillis);
+            sinceMillis = Math.min(sinceMillis, now - silentMillis);
         }
         return new BackupStatus(location, true, safe.index(), safe.revision(), lagEntries, Math.max(0, now - sinceMillis), problem(current),
                 checkedTerm != term && !isStuck, writing.isRefusal(), current == null ? null : current.claim().proof().timeline().label(),

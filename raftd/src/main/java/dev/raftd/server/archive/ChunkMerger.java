@@ -49,7 +49,15 @@ final class ChunkMerger {
             return entries != null;
         }
         long revision = parts.stream().mapToLong(ArchivedChunk::revision).max().orElseThrow();
-        return read(List.of(ChunkFormat.write(files, clusterId, entries, revision, parts.getLast().hash()))) != null;
+        ArchivedChunk merged = ChunkFormat.write(files, clusterId, entries, revision, parts.getLast().hash());
+        try {
+            ChunkFormat.read(files, clusterId, merged);
+            return true;
+        } catch (ArchiveException e) {
+            // a restore would read it instead of its intact parts
+            files.delete(merged.name());
+            throw e;
+        }
     }
 
     /// Returns null if a chunk is damaged.

@@ -83,7 +83,7 @@ public final class Descent {
         Agreement agreement = agreement(files, tail);
         StorePoint agreed = switch (agreement) {
             case SAME -> end;
-            case DIFFERENT -> lastEqualHash(files);
+            case DIFFERENT -> lastEqualHash(files, tail);
             case UNKNOWN -> StorePoint.ORIGIN;
         };
         return rules.judge(home, new TimelineRules.Findings(end, marks, agreement, agreed));
@@ -128,10 +128,16 @@ public final class Descent {
     }
 
     /// A hash covers all earlier states, so the histories are equal up to this point.
-    private StorePoint lastEqualHash(ArchiveTarget files) throws IOException {
+    private StorePoint lastEqualHash(ArchiveTarget files, ArchiveTail tail) throws IOException {
         StorePoint[] agreed = {StorePoint.ORIGIN};
+        for (ArchivedSnapshot snapshot : tail.snapshots()) {
+            if (snapshot.hash() != 0 && snapshot.hash() == source.hashAt(snapshot.index())) {
+                agreed[0] = new StorePoint(snapshot.index(), snapshot.revision());
+            }
+        }
+        long from = Math.max(agreed[0].index(), source.log().firstIndex() - 1);
         long applied = source.applied().index();
-        ArchiveNames.visit(files, ArchiveNames.CHANGES, source.log().firstIndex() - 1, ArchivedChunk::parse, chunk -> {
+        ArchiveNames.visit(files, ArchiveNames.CHANGES, from, ArchivedChunk::parse, chunk -> {
             if (chunk.hash() != 0 && chunk.hash() == source.hashAt(chunk.lastIndex())) {
                 agreed[0] = new StorePoint(chunk.lastIndex(), chunk.revision());
             }

@@ -1,9 +1,7 @@
 package dev.raftd.server.archive;
 
 import dev.raftd.server.archive.ArchivedTimeline.BranchCause;
-import dev.raftd.server.archive.TimelineTree.Ancestor;
 import dev.raftd.server.kv.Ancestry.LostChanges;
-import dev.raftd.server.kv.Ancestry.StorePoint;
 import dev.raftd.server.kv.TimelineCommand;
 import java.io.IOException;
 import java.util.List;
@@ -20,15 +18,16 @@ final class TimelineChoice {
     private final ArchiveTarget target;
     private final ArchiveSource source;
     private final Archiver.Environment environment;
-    /// The id for a new archive or timeline. Retries use the same one, so that they leave no unused timelines behind.
-    private long nextId;
+    // Retries use the same ids, so that they leave no unused files behind.
+    private long nextArchiveId;
+    private @Nullable ArchivedTimeline uncommittedChild;
     private volatile List<LostChanges> uncommittedLosses = List.of();
 
     TimelineChoice(ArchiveTarget target, ArchiveSource source, Archiver.Environment environment) {
         this.target = target;
         this.source = source;
         this.environment = environment;
-        nextId = environment.newId();
+        nextArchiveId = environment.newId();
     }
 
     /// The losses of a rollback that the store does not know yet, because no branch could be made.
@@ -47,39 +46,42 @@ final class TimelineChoice {
         }
         Descent descent = new Descent(target, source, tree);
         ArchivedTimeline timeline = descent.home();
-        if (timeline.id() == nextId) {
-            nextId = environment.newId();
+        if (timeline.id() == nextArchiveId) {
+            nextArchiveId = environment.newId();
         }
         ArchiveTail tail = ArchiveTail.read(timeline.filesIn(target));
         TimelineRules.Verdict verdict = descent.judge(tail);
-        BranchCause cause = verdict.branch();
-        if (cause == null) {
-            uncommittedLosses = List.of();
-        } else {
-            timeline = branch(tree, descent, cause, verdict.shared());
+        boolean isLeaf = tree.timelines().getLast().equals(timeline);
+        Map<ArchivedTimeline, ArchiveTail> tails = isLeaf && verdict.branch() == null ? Map.of(timeline, tail) : tree.tails(target);
+        if (source.leadingTerm() != term) {
+            throw new IOException("the leader has changed");
+        }
+        TimelineRules.Branching branching = descent.rules().branching(tree, tails, timeline, verdict);
+        uncommittedLosses = branching == null ? List.of() : branching.losses();
+        if (branching != null) {
+            timeline = branch(timeline, branching, tails);
             tail = ArchiveTail.read(timeline.filesIn(target));
         }
         TimelineCommand.BeginTenure begin = new TimelineCommand.BeginTenure(timeline.id(), environment.newId(), term,
                 tail.restorableMillis() == 0 ? archivedMillis : tail.restorableMillis(), uncommittedLosses);
-        if (cause != null) {
+        if (branching != null) {
             source.commit(begin);
             uncommittedLosses = List.of();
-            nextId = environment.newId();
         }
         return new ArchiveClaim(target, source, new ArchiveClaim.Proof(tree, timeline, tail, verdict.shared()), begin);
     }
 
     /// @param remains what the other files show; null for an empty target
     private void writeOwner(@Nullable TimelineTree remains) throws IOException {
-        ArchiveOwner owner = new ArchiveOwner(source.clusterId(), nextId);
+        ArchiveOwner owner = new ArchiveOwner(source.clusterId(), nextArchiveId);
         if (remains != null) {
             var _ = new Descent(target, source, remains);
             ArchivedTimeline first = remains.timelines().getFirst();
-            owner = new ArchiveOwner(first.clusterId(), first.id() == 0 ? nextId : first.id());
+            owner = new ArchiveOwner(first.clusterId(), first.id() == 0 ? nextArchiveId : first.id());
         }
         target.createRoot();
         // the members come first, so that a crash cannot leave an archive that no cluster may use
-        if (owner.archiveId() == nextId) {
+        if (owner.archiveId() == nextArchiveId) {
             for (long directory : source.directoryIds()) {
                 target.create(ArchivedTimeline.first(owner).memberName(directory), new byte[0]);
             }
@@ -87,32 +89,39 @@ final class TimelineChoice {
         owner.create(target);
     }
 
-    private ArchivedTimeline branch(TimelineTree tree, Descent descent, BranchCause cause, StorePoint shared) throws IOException {
-        ArchivedTimeline parent = descent.home();
-        Map<ArchivedTimeline, ArchiveTail> tails = tree.tails(target);
-        uncommittedLosses = cause == BranchCause.ROLLBACK ? descent.rules().losses(tree, tails, new Ancestor(parent, shared)) : List.of();
-        String reason = switch (cause) {
+    private ArchivedTimeline branch(ArchivedTimeline parent, TimelineRules.Branching branching, Map<ArchivedTimeline, ArchiveTail> tails)
+            throws IOException {
+        String reason = switch (branching.cause()) {
             case FIRST, RESTORE -> "this cluster was restored or recovered";
             case ROLLBACK -> "this cluster was rolled back";
             case UNPROVEN -> "the leader cannot prove that it has the entries of the archive";
         };
         String obstacle = source.timelinesObstacle();
         if (obstacle != null) {
-            throw new IOException(target.location() + " is left unchanged, because " + reason + "; " + obstacle
+            // The store cannot hold the verdict yet, so an empty timeline does. Release 0.3.0 ignores its file.
+            if (branching.cause() == BranchCause.ROLLBACK && !branching.isRecorded()) {
+                createChild(parent, branching, tails);
+            }
+            throw new IOException(target.location() + " is not continued, because " + reason + "; " + obstacle
                     + "; run this release on all members without --max-format-level, or use another --backup-to");
         }
-        long startedMillis = environment.clock().millis();
-        for (Map.Entry<ArchivedTimeline, ArchiveTail> each : tails.entrySet()) {
-            if (each.getKey().id() == nextId && each.getKey().parent() == parent.id()) {
-                return each.getKey();
-            }
-            nextId = each.getKey().id() == nextId ? environment.newId() : nextId;
-            startedMillis = Math.max(startedMillis, Math.max(each.getKey().startedMillis(), each.getValue().lastMillis()) + 1);
-        }
-        ArchivedTimeline child = new ArchivedTimeline(nextId, source.clusterId(), cause, parent.id(), shared, startedMillis);
-        target.create(child.name(), new byte[0]);
+        ArchivedTimeline child = createChild(parent, branching, tails);
         LOG.warn("the backup continues in timeline {} of {}, because {}; it branches from timeline {} at revision {}", child.label(),
-                target.location(), reason, parent.label(), shared.revision());
+                target.location(), reason, parent.label(), child.branch().revision());
+        return child;
+    }
+
+    private ArchivedTimeline createChild(ArchivedTimeline parent, TimelineRules.Branching branching,
+            Map<ArchivedTimeline, ArchiveTail> tails) throws IOException {
+        ArchivedTimeline child = uncommittedChild;
+        if (child == null || child.parent() != parent.id() || !source.ancestry().tenuresIn(child.id()).isEmpty()) {
+            long lastMillis = tails.entrySet().stream()
+                    .mapToLong(each -> Math.max(each.getKey().startedMillis(), each.getValue().lastMillis())).max().orElseThrow();
+            child = new ArchivedTimeline(environment.newId(), source.clusterId(), branching.cause(), parent.id(), branching.point(),
+                    Math.max(environment.clock().millis(), lastMillis + 1));
+            uncommittedChild = child;
+        }
+        target.create(child.name(), new byte[0]);
         return child;
     }
 }

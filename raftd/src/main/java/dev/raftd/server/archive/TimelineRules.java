@@ -9,6 +9,7 @@ import dev.raftd.server.kv.Ancestry.Tenure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,10 @@ record TimelineRules(long clusterId, Ancestry ancestry) {
     /// @param branch why the cluster needs a new timeline; null if it may append
     /// @param shared no entry of the timeline up to this point is another history's
     record Verdict(@Nullable BranchCause branch, StorePoint shared) {}
+
+    /// @param losses     the rest of the home timeline, and the timelines in which the cluster had continued, oldest first
+    /// @param isRecorded whether the archive already shows a rollback from the home timeline
+    record Branching(BranchCause cause, StorePoint point, List<LostChanges> losses, boolean isRecorded) {}
 
     /// Returns null if the cluster descends from no timeline. Its id proves nothing, because founding it again gives the same id.
     ///
@@ -92,17 +97,38 @@ record TimelineRules(long clusterId, Ancestry ancestry) {
         return differs ? new Verdict(BranchCause.UNPROVEN, found.agreed) : new Verdict(null, last.end());
     }
 
-    /// What a cluster that was rolled back has lost: the rest of its timeline, and the timelines that it had started from there.
-    List<LostChanges> losses(TimelineTree tree, Map<ArchivedTimeline, ArchiveTail> tails, Ancestor home) {
+    /// Decides on a branch, given the other timelines, too. Returns null if the leader may append.
+    @Nullable
+    Branching branching(TimelineTree tree, Map<ArchivedTimeline, ArchiveTail> tails, ArchivedTimeline home, Verdict verdict) {
+        ArchiveTail own = Objects.requireNonNull(tails.get(home));
+        boolean isRestored = verdict.branch == BranchCause.RESTORE;
+        // The cluster has been in these children before. Others are copies that ran beside it, or histories that a restore gives up.
+        List<ArchivedTimeline> successors = tree.timelines().stream().filter(child -> !child.isFirst() && child.parent() == home.id())
+                .filter(child -> isRestored ? child.clusterId() == clusterId : child.startedMillis() > own.lastMillis()).toList();
+        StorePoint end = new StorePoint(own.reachedIndex(), own.last().revision());
+        StorePoint shared = verdict.branch == null ? verdict.shared.min(end) : verdict.shared;
+        // an earlier leader has found the rollback while its log still showed it
+        StorePoint recorded = successors.stream().filter(child -> child.cause() == BranchCause.ROLLBACK).map(ArchivedTimeline::branch)
+                .findFirst().orElse(null);
         List<LostChanges> losses = new ArrayList<>();
+        if (verdict.branch == BranchCause.ROLLBACK) {
+            addLoss(losses, home, own, shared);
+        } else if (verdict.branch == BranchCause.UNPROVEN && recorded != null) {
+            addLoss(losses, home, own, recorded);
+        }
         tails.forEach((timeline, tail) -> {
-            boolean descends = tree.lineage(timeline, StorePoint.UNBOUNDED).stream().anyMatch(a -> a.timeline().equals(home.timeline()));
-            StorePoint kept = timeline.equals(home.timeline()) ? home.limit() : timeline.branch().min(home.limit());
-            if (descends && timeline.clusterId() == clusterId && tail.reachedIndex() > kept.index()) {
-                losses.add(new LostChanges(timeline.id(), kept.revision(), tail.restorable().revision(),
-                        tail.reachedIndex() > tail.restorable().index()));
+            if (tree.lineage(timeline, StorePoint.UNBOUNDED).stream().map(Ancestor::timeline).anyMatch(successors::contains)) {
+                addLoss(losses, timeline, tail, new StorePoint(0, timeline.branch().revision()));
             }
         });
-        return losses;
+        BranchCause cause = losses.isEmpty() || isRestored ? verdict.branch : BranchCause.ROLLBACK;
+        return cause == null ? null : new Branching(cause, shared, List.copyOf(losses), recorded != null);
+    }
+
+    private static void addLoss(List<LostChanges> losses, ArchivedTimeline timeline, ArchiveTail tail, StorePoint kept) {
+        if (tail.reachedIndex() > kept.index()) {
+            losses.add(new LostChanges(timeline.id(), kept.revision(), tail.restorable().revision(),
+                    tail.reachedIndex() > tail.restorable().index()));
+        }
     }
 }

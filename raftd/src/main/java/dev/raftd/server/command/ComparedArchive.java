@@ -27,6 +27,7 @@ final class ComparedArchive {
     private String location = "";
 
     @Option(names = "--config-file", paramLabel = "FILE", description = MemberDefaults.HELP)
+    @SuppressWarnings("UnusedVariable") // MemberDefaults reads it before the parser does
     private @Nullable String configFile;
 
     @Mixin

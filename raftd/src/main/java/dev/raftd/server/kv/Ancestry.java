@@ -88,7 +88,7 @@ public record Ancestry(List<Tenure> tenures, List<LostChanges> losses, long arch
 
     /// The ancestry of a new cluster that starts with the store at this point.
     public Ancestry inheritedAt(StorePoint last) {
-        return new Ancestry(ended(last, true), losses, 0);
+        return new Ancestry(ended(last, true), losses, archivedMillis);
     }
 
     private List<Tenure> ended(StorePoint last, boolean isInherited) {

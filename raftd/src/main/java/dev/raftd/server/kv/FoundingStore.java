@@ -42,7 +42,8 @@ public final class FoundingStore {
     /// Records that a store was replayed from a timeline of an archive. It must apply no further entries.
     public static void markReplayed(KvStore former, long timeline) {
         Tenure origin = new Tenure(timeline, 0, 0, new StorePoint(former.appliedIndex(), former.revision()), true);
-        former.setAncestry(new Ancestry(List.of(origin), former.publish().ancestry().losses(), 0));
+        Ancestry known = former.publish().ancestry();
+        former.setAncestry(new Ancestry(List.of(origin), known.losses(), known.archivedMillis()));
     }
 
     private static void copy(View view, SnapshotLoader loader) {

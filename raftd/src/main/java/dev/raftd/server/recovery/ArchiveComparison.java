@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param log null if no member has usable data
 public record ArchiveComparison(@Nullable LogEnd log, String location, ArchiveFinding archive) {
+    private static final String LATER_UNUSABLE = "; later entries are missing or damaged, as 'raftd backup verify' shows";
+
     public enum Newer {
         ARCHIVE,
         /// The log has every entry of the archive.
@@ -21,6 +23,13 @@ public record ArchiveComparison(@Nullable LogEnd log, String location, ArchiveFi
         UNKNOWN,
         /// The target holds nothing of this cluster. Its real archive may be elsewhere, or not mounted.
         UNRELATED
+    }
+
+    /// Compares with the timeline of the log's cluster, even if a copy of that cluster has written later.
+    public ArchiveComparison {
+        if (log != null && archive instanceof ArchiveFinding.Present newest && newest.clusterId() != log.clusterId()) {
+            archive = newest.rivals().stream().filter(rival -> rival.clusterId() == log.clusterId()).findFirst().orElse(newest);
+        }
     }
 
     public Newer newer() {
@@ -70,7 +79,8 @@ public record ArchiveComparison(@Nullable LogEnd log, String location, ArchiveFi
             case ArchiveFinding.Present _ -> end == null
                     ? " holds nothing that can be restored"
                     : " ends at " + entry(end.index(), end.term()) + " (revision " + end.revision() + ", "
-                            + Instant.ofEpochMilli(end.millis()) + ")";
+                            + Instant.ofEpochMilli(end.millis()) + ")"
+                            + (end.restoreOptions().contains("--to-revision") ? LATER_UNUSABLE : "");
         };
     }
 

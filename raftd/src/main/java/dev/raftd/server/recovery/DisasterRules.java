@@ -5,6 +5,7 @@ import dev.raftd.api.RecoveryAdvice;
 import dev.raftd.quorum.MajorityConfig;
 import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.repair.MemberSite.LogEnd;
+import dev.raftd.server.storage.Identity;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -84,6 +85,10 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
 
     private RecoveryAdvice withoutSurvivor() {
         ArchiveComparison comparison = comparison();
+        if (archive instanceof ArchiveFinding.Present newest && !newest.rivals().isEmpty()) {
+            return undecided("several clusters have written to the archive at the same time; restore the timeline of this one",
+                    Stream.concat(Stream.of(newest), newest.rivals().stream()).flatMap(this::restoreIfOwn).toList());
+        }
         boolean isRestorable = comparison != null && comparison.newer() == ArchiveComparison.Newer.ARCHIVE;
         List<String> restore = comparison != null && isRestorable
                 ? script.fromArchive(comparison.location(), comparison.restoreOptions())
@@ -114,6 +119,12 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
         }
         return undecided("the newest data may be on " + silent() + "; start all members, on empty volumes if theirs are lost, " + AGAIN,
                 lines);
+    }
+
+    private Stream<String> restoreIfOwn(ArchiveFinding.Present timeline) {
+        ArchiveComparison found = new ArchiveComparison(null, timeline.location(), timeline);
+        List<String> lines = timeline.end() == null ? List.of() : script.fromArchive(timeline.location(), found.restoreOptions());
+        return notAdvised("For cluster " + Identity.hex(timeline.clusterId()) + ", " + found.archiveText(), lines).stream();
     }
 
     private List<String> inspections(String heading, Predicate<Seat> condition) {

@@ -58,7 +58,7 @@ final class Handover {
                 active.add(id);
             }
         });
-        List<Long> correct = active.stream().filter(correctMembers::contains).toList();
+        List<Long> correct = active.stream().filter(id -> correctMembers.contains(id)).toList();
         List<Long> candidates = correct.isEmpty() ? active : correct;
         return candidates.isEmpty() ? 0 : candidates.get(Math.floorMod(transferCount, candidates.size()));
     }

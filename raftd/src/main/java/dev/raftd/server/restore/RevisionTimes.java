@@ -23,10 +23,15 @@ public final class RevisionTimes implements CommitListener {
     /// The times of the entries that are committed but not applied.
     private long earliestMillis = Long.MAX_VALUE;
     private long latestMillis;
+    /// The last time from which the clock was set back. The size of the step is unknown, so every earlier time may have occurred twice.
+    private long setBackFromMillis;
 
     @Override
     public synchronized void committed(long index, long earliest, long latest) {
         commitIndex = index;
+        if (latestMillis - latest > UNCERTAIN_MILLIS_MAX) {
+            setBackFromMillis = latestMillis;
+        }
         earliestMillis = Math.min(earliestMillis, earliest);
         latestMillis = Math.max(latestMillis, latest);
     }
@@ -68,7 +73,7 @@ public final class RevisionTimes implements CommitListener {
         while (next > 0 && rows.get(next - 1).latestMillis > millis) {
             next--;
         }
-        if (next == 0) {
+        if (next == 0 || millis < setBackFromMillis) {
             return null;
         }
         long revision = rows.get(next - 1).revision;

@@ -134,9 +134,10 @@ abstract class ArchiverFixture {
         return report.faults().stream().map(ArchiveProblem::code).toList();
     }
 
+    /// The files that release 0.3.0 reads.
     List<Path> files() throws IOException {
         try (Stream<Path> files = Files.walk(root)) {
-            return files.sorted().toList();
+            return files.filter(file -> !file.startsWith(root.resolve("timelines"))).sorted().toList();
         }
     }
 
@@ -152,8 +153,8 @@ abstract class ArchiverFixture {
         Archiver other = archiverOf(member);
         assertThat(run(other).problem()).contains(root.toString(), reason, "use another --backup-to");
         member.put("later", "and later", "still later").truncate();
-        assertThat(runAfter(RETENTION.multipliedBy(2), other).problem()).contains("use another --backup-to");
-        assertThat(runAfter(RETENTION, archiverOf(member)).problem()).as("after a restart").contains("use another --backup-to");
+        assertThat(runAfter(RETENTION.multipliedBy(2), other).problem()).contains(reason);
+        assertThat(runAfter(RETENTION, archiverOf(member)).problem()).as("after a restart").contains(reason);
         assertThat(files()).isEqualTo(before);
     }
 

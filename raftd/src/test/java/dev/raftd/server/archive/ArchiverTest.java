@@ -3,6 +3,7 @@ package dev.raftd.server.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.BackupStatus;
+import dev.raftd.api.BackupStatus.LostRevisions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,6 +68,7 @@ final class ArchiverTest extends ArchiverFixture {
         leader.put("a");
         run(archiver);
         now = now.plusSeconds(20);
+        clockError = Duration.ofHours(-1);
         assertThat(archiver.status().lagMillis()).isEqualTo(20_000);
     }
 
@@ -313,5 +315,14 @@ final class ArchiverTest extends ArchiverFixture {
         leader.put("a");
         assertThat(run(archiver).notice()).contains("ignores If-None-Match");
         assertThat(archiver.status().needsAttention()).isFalse();
+    }
+
+    @Test
+    void rollbackIsRememberedUntilTheClusterCanBranch() throws Exception {
+        putEachHour(2);
+        FakeLeader copy = new FakeLeader(clock).put("k0");
+        assertRefused(copy, "this cluster was rolled back");
+        copy.hasTimelines = true;
+        assertThat(run(archiverOf(copy.elect())).lost()).map(LostRevisions::firstRevision).containsExactly(3L);
     }
 }

@@ -1,6 +1,7 @@
 package dev.raftd.server.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.raftd.server.restore.ArchiveReplay;
 import dev.raftd.server.restore.RestoreTarget;
@@ -90,5 +91,19 @@ final class ChunkMergerTest extends ArchiverFixture {
         try (ArchiveReplay replay = reader(null).replayTo(new RestoreTarget.AtEnd())) {
             assertThat(replay.store().hash()).isEqualTo(leader.applied().hash());
         }
+    }
+
+    @Test
+    void mergedChunkThatFailsItsReadBackIsRemovedAndReported() throws Exception {
+        putEachMinute(11);
+        target.fails = call -> {
+            if (call.startsWith("acknowledge changes/")) {
+                assertDoesNotThrow(() -> Files.write(root.resolve(call.substring("acknowledge ".length())), new byte[99]));
+            }
+            return false;
+        };
+        archiver.keepUp();
+        assertThat(archiver.status().problem()).contains("is damaged");
+        assertThat(faults(leader)).isEmpty();
     }
 }

@@ -11,8 +11,10 @@ import dev.raftd.server.archive.ArchiveSource.AppliedState;
 import dev.raftd.server.kv.Ancestry.StorePoint;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.TimelineCommand;
+import dev.raftd.server.recovery.ArchiveComparison;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.TargetDirectory;
+import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.restore.ArchiveReplay;
 import dev.raftd.server.restore.ArchiveRestore;
 import dev.raftd.server.restore.ClusterPosition;
@@ -205,5 +207,53 @@ final class TimelinesTest extends ArchiverFixture {
         Files.move(away, root);
         assertThat(run(archiver)).returns(first, BackupStatus::timeline).returns(List.of(), BackupStatus::lost);
         assertThat(faults(leader)).isEmpty();
+    }
+
+    /// Starts a timeline of another cluster at the end of the first one, as a restore does.
+    private String restoreAndPut(String key) {
+        FakeLeader restored = leader.copy().elect().put(key);
+        restored.clusterId = 43;
+        return run(archiverOf(restored)).timeline();
+    }
+
+    @Test
+    void rollbackToBeforeARestoreNamesTheRestoredClustersTimeline() {
+        String restored = restoreAndPut("later");
+        assertThat(run(archiverOf(leader.elect())).lost()).map(LostRevisions::timeline).containsExactly(restored);
+    }
+
+    @Test
+    void rollbackToTheMomentOfARestoreIsFound() {
+        String restored = restoreAndPut("later");
+        FakeLeader again = leader.copy().elect();
+        again.clusterId = 43;
+        assertThat(run(archiverOf(again)).lost()).map(LostRevisions::timeline).containsExactly(restored);
+    }
+
+    @Test
+    void restoreBesideARunningClusterRaisesNoAlarmThere() {
+        restoreAndPut("rehearsal");
+        run(archiver);
+        assertThat(run(archiverOf(leader.elect()))).returns(first, BackupStatus::timeline).returns(List.of(), BackupStatus::lost);
+    }
+
+    @Test
+    void survivorIsComparedWithItsOwnTimelineEvenIfARehearsalWroteLater() {
+        FakeLeader rehearsal = leader.copy().elect();
+        rehearsal.clusterId = 43;
+        run(archiverOf(rehearsal));
+        run(archiver);
+        run(archiverOf(rehearsal));
+        ArchiveComparison comparison = new ArchiveComparison(new MemberSite.LogEnd(42, 2, 2, Set.of()), "", ArchiveProbe.probe(target));
+        assertThat(comparison.newer()).isEqualTo(ArchiveComparison.Newer.ARCHIVE);
+        assertThat(comparison.restoreOptions()).containsExactly("--timeline", first);
+    }
+
+    @Test
+    void damagedLastChunkLeavesTheEarlierRevisionsToRestore() throws Exception {
+        Files.write(root.resolve(chunks().getLast().name()), new byte[9]);
+        ArchiveComparison comparison = new ArchiveComparison(null, "", ArchiveProbe.probe(target));
+        assertThat(comparison.restoreOptions()).containsExactly("--timeline", first, "--to-revision", "2");
+        assertThat(comparison.archiveText()).contains("later entries are missing or damaged");
     }
 }

@@ -54,7 +54,8 @@ class DisasterRulesTest {
         RecoveryAdvice advice = advice(index, term, ARCHIVE);
         assertThat(advice.source()).isEqualTo(source);
         assertThat(advice.evidence()).contains("member 1: its log ends at entry " + index + " of term " + term,
-                "the archive /backup ends at entry 100 of term 3 (revision 90, 1970-01-01T00:00:00Z)");
+                "the archive /backup ends at entry 100 of term 3 (revision 90, 1970-01-01T00:00:00Z); later entries are missing or "
+                        + "damaged, as 'raftd backup verify' shows");
     }
 
     @Test
@@ -81,5 +82,16 @@ class DisasterRulesTest {
                 + "--peers 1=http://a,2=http://b,4=http://d --cluster-token=t";
         assertThat(commands(advice(1, 1, ARCHIVE))).containsExactly("raftd recover set-aside /disk1/raftd-1", restore.replace("N", "1"),
                 restore.replace("N", "2"), restore.replace("N", "4"));
+    }
+
+    @Test
+    void theOperatorChoosesBetweenClustersThatHaveWrittenAtTheSameTime() {
+        MemberSite own = new MemberSite("1", "/data", null, "/kept", MemberSite.EMPTY, null);
+        ArchiveFinding.Present original = (ArchiveFinding.Present) ARCHIVE;
+        ArchiveFinding both = new ArchiveFinding.Present("/backup", 43, Set.of(), original.end(), List.of(original));
+        RecoveryAdvice advice = new DisasterRules(new RestoreScript(LAUNCH, List.of(new Seat("http://a", own, false))), true, "/backup", both)
+                .advice();
+        assertThat(commands(advice)).isEmpty();
+        assertThat(advice.script()).filteredOn(line -> line.startsWith("# For cluster ")).hasSize(2);
     }
 }

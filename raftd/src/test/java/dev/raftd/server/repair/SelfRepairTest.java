@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// The decisions of member 2 of three, in situations that the simulation does not create.
@@ -96,7 +97,7 @@ class SelfRepairTest {
     /// Whether the member founds in the two rounds that this takes.
     private boolean foundsWith(ArchiveFinding finding) {
         archive = finding;
-        return round(FOUNDERS) instanceof RunMember || round(FOUNDERS) instanceof RunMember;
+        return IntStream.range(0, 2).anyMatch(_ -> round(FOUNDERS) instanceof RunMember);
     }
 
     @Test

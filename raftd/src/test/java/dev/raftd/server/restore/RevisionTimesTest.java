@@ -50,4 +50,14 @@ final class RevisionTimesTest {
         assertThat(times.revisionAt(8_800, 6, 0)).isNull();
         assertThat(times.revisionAt(8_800, 6, 2_000)).isEqualTo(5);
     }
+
+    @Test
+    void doesNotAnswerForTimesThatTheClockHasShownTwice() {
+        commit(5, 10_000, 10_000);
+        commit(6, 60_000, 60_000);
+        commit(7, 20_000, 20_000);
+        commit(8, 70_000, 70_000);
+        assertThat(times.revisionAt(15_000, 8)).isNull();
+        assertThat(times.revisionAt(65_000, 8)).isEqualTo(7);
+    }
 }
