@@ -86,6 +86,7 @@ class ContinuousBackupIT {
             assertThat(member.metric("raftd_backup_lag_seconds")).isPositive();
             assertThat(member.metric("raftd_backup_failing")).isEqualTo(1);
             awaitOutput(cluster, "status", "backup: " + archive, "check that its volume is mounted");
+            awaitOutput(cluster, "why --check", "WARNING");
             awaitOutput(cluster, "why", "backup_behind", "check that its volume is mounted");
 
             Files.move(away, archive);
@@ -110,7 +111,7 @@ class ContinuousBackupIT {
     /// On a busy machine, the member may answer later than the command waits.
     private static void awaitOutput(RealCluster cluster, String command, String... texts) {
         cluster.await("raftctl " + command + " to show " + List.of(texts), () -> {
-            String output = Dist.run("raftctl", "-e", cluster.members().getFirst().clientUrl, command).out().replaceAll("\\s+", " ");
+            String output = Dist.run("raftctl", ("-e " + cluster.members().getFirst().clientUrl + " " + command).split(" ")).out().replaceAll("\\s+", " ");
             return Stream.of(texts).allMatch(output::contains);
         });
     }

@@ -168,6 +168,28 @@ final class ReleaseArchivesIT extends ArchivedMembers {
         assertLimits(members.getLast(), archive.resolve("expected.json"));
     }
 
+    @Test
+    void timelinesAreKeptByTheDirectoryTheArchiveAndBothBackups() throws Exception {
+        Path data = unpack("level-5");
+        String archive = data.resolve("archive").toString();
+        assertThat(run("raftd", "backup", "verify", archive)).contains("rollback at revision 2");
+        assertKeysAndAlarm(createCluster("restore", archive, "--timeline", "b39a7bb34498b759"), "lost", "no alarm");
+        for (String backup : List.of("backup.snap", "backup-etcd.db")) {
+            assertKeysAndAlarm(createCluster("restore", data.resolve(backup).toString()), "new", "timeline b39a7bb34498b759");
+        }
+        start(1, data.resolve("m1"), 23_710, 23_711, "--backup-to", archive);
+        Member member = members.getLast();
+        RealCluster.await("the backup", () -> member.status().backup().revision() == 3, member::output);
+        assertThat(data.resolve("archive/timelines").toFile().list()).hasSize(1);
+        assertKeysAndAlarm(member, "new", "no alarm");
+    }
+
+    private static void assertKeysAndAlarm(Member member, String key, String alarm) throws IOException, InterruptedException {
+        assertThat(keys(read(member))).extracting(kv -> kv.key().asUtf8()).containsExactly(key, "shared");
+        assertThat(run("raftctl", "-e", member.clientUrl, "--timeout", "2m", "backup", "clear-alarm")).contains(alarm);
+        member.kill();
+    }
+
     private static void assertLimits(Member member, Path expected) throws IOException, InterruptedException {
         assertThat(keys(read(member))).extracting(kv -> kv.key().asUtf8()).containsExactly("jobs/a");
         assertThat(member.awaitRead("/v1/limits", JsonNode.class)).isEqualTo(Member.JSON.readTree(expected.toFile()));

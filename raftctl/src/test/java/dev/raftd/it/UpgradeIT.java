@@ -308,4 +308,33 @@ final class UpgradeIT {
         }
         assertThat(member(1).status().store().revision()).as("no write was applied twice").isLessThanOrEqualTo(acknowledged.size() + 1);
     }
+
+    @Test
+    void bothReleasesContinueOneArchiveUntilTheLastMemberIsUpgraded() throws Exception {
+        Path archive = dir.resolve("archive");
+        List<String> backup = List.of("--backup-to", archive.toString());
+        for (int id = 1; id <= SIZE; id++) {
+            start(id, release("c64250f6"), backup);
+        }
+        for (int id = 1; id <= SIZE; id++) {
+            archiveAWriteAsLeader(id);
+            assertThat(archive.resolve("tenures")).doesNotExist();
+            assertThat(member(id).stop()).isZero();
+            start(id, Dist.HOME, backup);
+            archiveAWriteAsLeader(id);
+        }
+        await("format level 5", () -> level(SIZE) == 5);
+        archiveAWriteAsLeader(1);
+        assertThat(archive.resolve("timelines")).doesNotExist();
+        assertThat(raftctl(1, "backup", "verify")).contains("restorable: revisions 1 to 8,", "the hash equals the cluster's");
+    }
+
+    private void archiveAWriteAsLeader(int id) throws IOException, InterruptedException {
+        awaitRead(id);
+        lead(id);
+        String key = "k" + acknowledged.size();
+        long revision = Member.JSON.readTree(member(id).put(key, VALUE, key).body()).required("revision").asLong();
+        acknowledged.put(key, revision);
+        await("revision " + revision + " in the archive", () -> member(id).status().backup().revision() == revision);
+    }
 }
