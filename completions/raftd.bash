@@ -170,6 +170,8 @@ function _complete_raftd() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log verify" ];    then _picocli_raftd_log; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover apply" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover inspect" ];    then _picocli_raftd_recover; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover set-aside" ];    then _picocli_raftd_recover; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover start-empty" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup list" ];    then _picocli_raftd_backup; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup verify" ];    then _picocli_raftd_backup; return $?; fi
 
@@ -190,11 +192,15 @@ function _complete_raftd() {
   local cmds13=(log verify)
   local cmds14=(recover apply)
   local cmds15=(recover inspect)
-  local cmds16=(backup list)
-  local cmds17=(backup verify)
+  local cmds16=(recover set-aside)
+  local cmds17=(recover start-empty)
+  local cmds18=(backup list)
+  local cmds19=(backup verify)
 
-  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftd_backup_verify; return $?; fi
-  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftd_backup_list; return $?; fi
+  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftd_backup_verify; return $?; fi
+  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftd_backup_list; return $?; fi
+  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftd_recover_startempty; return $?; fi
+  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftd_recover_setaside; return $?; fi
   if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftd_recover_inspect; return $?; fi
   if CompWordsContainsArray "${cmds14[@]}"; then _picocli_raftd_recover_apply; return $?; fi
   if CompWordsContainsArray "${cmds13[@]}"; then _picocli_raftd_log_verify; return $?; fi
@@ -797,7 +803,7 @@ function _picocli_raftd_recover() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="apply inspect"
+  local commands="apply inspect set-aside start-empty"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -818,11 +824,17 @@ function _picocli_raftd_restore() {
 
   local commands=""
   local flag_opts="'--mark-compacted' '--skip-hash-check' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--data-dir' '--id' '--name' '--initial-cluster' '--peers' '--initial-advertise-peer-urls' '--peer-url' '--initial-cluster-token' '--cluster-token' '--bump-revision' '--to-revision' '--to-time' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--temp-dir' '--wal-dir'"
+  local arg_opts="'--config-file' '--backup-to' '--data-dir' '--id' '--name' '--initial-cluster' '--peers' '--initial-advertise-peer-urls' '--peer-url' '--initial-cluster-token' '--cluster-token' '--bump-revision' '--to-revision' '--to-time' '--timeline' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--temp-dir' '--wal-dir'"
 
   type compopt &>/dev/null && compopt +o default
 
   case ${prev_word} in
+    '--config-file')
+      return
+      ;;
+    '--backup-to')
+      return
+      ;;
     '--data-dir')
       return
       ;;
@@ -848,6 +860,9 @@ function _picocli_raftd_restore() {
       return
       ;;
     '--to-time')
+      return
+      ;;
+    '--timeline')
       return
       ;;
     '--backup-s3-endpoint')
@@ -952,7 +967,7 @@ function _picocli_raftd_simulate() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--trace' '--shrink' '--coverage' '--self-repair' '-h' '--help' '-V' '--version'"
+  local flag_opts="'--trace' '--shrink' '--coverage' '--self-repair' '--backup' '-h' '--help' '-V' '--version'"
   local arg_opts="'--seed' '--seeds' '--time' '--threads' '--members' '--clients' '--without' '--faults'"
 
   type compopt &>/dev/null && compopt +o default
@@ -1378,8 +1393,8 @@ function _picocli_raftd_recover_apply() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help' '-V' '--version' '--as-new-cluster' '--mark-compacted' '--committed-only' '--i-accept-losing-writes' '--i-accept-two-clusters'"
-  local arg_opts="'--from' '--data-dir' '--id' '--peer-url' '--bump-revision' '--report'"
+  local flag_opts="'-h' '--help' '-V' '--version' '--as-new-cluster' '--self-repair' '--mark-compacted' '--committed-only' '--i-accept-losing-writes' '--i-accept-two-clusters'"
+  local arg_opts="'--from' '--data-dir' '--id' '--name' '--initial-cluster' '--peers' '--initial-advertise-peer-urls' '--peer-url' '--initial-cluster-token' '--cluster-token' '--backup-to' '--config-file' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--bump-revision' '--report'"
 
   type compopt &>/dev/null && compopt +o default
 
@@ -1393,7 +1408,40 @@ function _picocli_raftd_recover_apply() {
     '--id')
       return
       ;;
-    '--peer-url')
+    '--name')
+      return
+      ;;
+    '--initial-cluster'|'--peers')
+      return
+      ;;
+    '--initial-advertise-peer-urls'|'--peer-url')
+      return
+      ;;
+    '--initial-cluster-token'|'--cluster-token')
+      return
+      ;;
+    '--backup-to')
+      return
+      ;;
+    '--config-file')
+      return
+      ;;
+    '--backup-s3-endpoint')
+      return
+      ;;
+    '--backup-s3-region')
+      return
+      ;;
+    '--backup-s3-access-key')
+      return
+      ;;
+    '--backup-s3-secret-key')
+      return
+      ;;
+    '--backup-s3-credentials-file')
+      return
+      ;;
+    '--backup-s3-ca-file')
       return
       ;;
     '--bump-revision')
@@ -1421,7 +1469,7 @@ function _picocli_raftd_recover_inspect() {
 
   local commands=""
   local flag_opts="'-h' '--help' '-V' '--version'"
-  local arg_opts="'--entries' '-o' '--output'"
+  local arg_opts="'--entries' '-o' '--output' '--backup-to' '--config-file' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file'"
   local textjson_option_args=("TEXT" "JSON") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1435,7 +1483,67 @@ function _picocli_raftd_recover_inspect() {
       COMPREPLY=( $( compReplyArray "${textjson_option_args[@]}" ) )
       return $?
       ;;
+    '--backup-to')
+      return
+      ;;
+    '--config-file')
+      return
+      ;;
+    '--backup-s3-endpoint')
+      return
+      ;;
+    '--backup-s3-region')
+      return
+      ;;
+    '--backup-s3-access-key')
+      return
+      ;;
+    '--backup-s3-secret-key')
+      return
+      ;;
+    '--backup-s3-credentials-file')
+      return
+      ;;
+    '--backup-s3-ca-file')
+      return
+      ;;
   esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `set-aside` subcommand.
+function _picocli_raftd_recover_setaside() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+
+  local commands=""
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts=""
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `start-empty` subcommand.
+function _picocli_raftd_recover_startempty() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+
+  local commands=""
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts=""
 
   if [[ "${curr_word}" == -* ]]; then
     COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )

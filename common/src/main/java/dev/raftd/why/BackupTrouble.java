@@ -54,8 +54,11 @@ record BackupTrouble(ClusterState state) {
         String extent = backup.index() == 0
                 ? " has no revision of this cluster that is known to be restorable"
                 : " is " + Phrases.time(backup.lagMillis()) + " behind, at revision " + backup.revision();
-        return Cause.of(CauseCode.BACKUP_BEHIND, leader.id(),
+        String next = backup.foreign()
+                ? "restore the archive if it has the data that you want, and otherwise give this cluster another --backup-to"
+                : CauseCode.BACKUP_BEHIND.next();
+        return new Cause(CauseCode.BACKUP_BEHIND, leader.id(),
                 "the backup to " + backup.location() + extent + (backup.problem() == null ? "" : ": " + backup.problem()),
-                MemberIds.member(leader.id()) + ": entries that are not archived: " + backup.lagEntries());
+                next, List.of(MemberIds.member(leader.id()) + ": entries that are not archived: " + backup.lagEntries()), 0);
     }
 }

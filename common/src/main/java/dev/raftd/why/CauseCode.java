@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 public enum CauseCode {
     // the cluster as a whole
     MAJORITY_LOST(
-            "attach the lost volumes again if they still exist; otherwise let 'raftctl why' or 'raftd recover inspect' "
-                    + "compare the remaining data with the archive, and run the 'raftd restore' or 'raftd recover' that it prints"),
+            "attach the lost volumes again if they still exist; otherwise run the commands that 'raftctl why' prints after it has compared "
+                    + "the remaining data with the archive"),
     JOINT_CONFIGURATION("restore the missing voters, or cancel the change: 'raftctl members' shows it"),
     QUORUM_LOST("restore a majority of the voters; the causes below give the next step for each voter"),
     ISOLATED("from another machine, run 'raftctl why -e URL' against the silent members; change nothing until then"),

@@ -111,7 +111,8 @@ class ContinuousBackupIT {
     /// On a busy machine, the member may answer later than the command waits.
     private static void awaitOutput(RealCluster cluster, String command, String... texts) {
         cluster.await("raftctl " + command + " to show " + List.of(texts), () -> {
-            String output = Dist.run("raftctl", ("-e " + cluster.members().getFirst().clientUrl + " " + command).split(" ")).out().replaceAll("\\s+", " ");
+            String output = Dist.run("raftctl", ("-e " + cluster.members().getFirst().clientUrl + " " + command).split(" ")).out()
+                    .replaceAll("\\s+", " ");
             return Stream.of(texts).allMatch(output::contains);
         });
     }

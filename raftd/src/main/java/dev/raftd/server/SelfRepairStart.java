@@ -175,7 +175,8 @@ final class SelfRepairStart {
                 && peers.values().stream().noneMatch(peer -> peer.phase() == PeerState.Phase.RUNNING);
         boolean waitsForArchive = repair.condition().equals(MemberSite.EMPTY) && areAllWaiting && !repair.mayFound();
         if (waitsForArchive) {
-            detail += "; to give up any earlier data and start an empty cluster, run this on each waiting member, with its directory: "
+            detail += "; once an archive can be read, 'raftctl why' prints the commands that restore it; only "
+                    + "to give up any earlier data and start an empty cluster, run this on each waiting member, with its directory: "
                     + PrintedCommand.join("raftd", "recover", "start-empty", config.storage().dataDir().toString());
         }
         Problem problem = Problem.of(503, code.toString(), detail, Outcome.NOT_APPLIED, code.next());

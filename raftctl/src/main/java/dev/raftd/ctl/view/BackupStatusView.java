@@ -38,6 +38,7 @@ final class BackupStatusView {
         }
         String lag = backup.lagMillis() == 0 ? "0s" : ViewText.duration(backup.lagMillis());
         return (backup.index() == 0 ? ", nothing is known to be restorable" : ", revision " + backup.revision()) + ", lag " + lag
+                + (backup.index() == 0 ? " (assuming the worst)" : "")
                 + (backup.lagEntries() == 0 ? "" : ", waiting entries " + backup.lagEntries());
     }
 }

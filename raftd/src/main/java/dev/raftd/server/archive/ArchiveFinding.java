@@ -12,10 +12,13 @@ public sealed interface ArchiveFinding {
     /// @param directoryIds the data directories of its cluster; they distinguish clusters that were founded with the same options
     /// @param end          null if nothing can be restored
     /// @param rivals       the ancestors of this timeline that another cluster has continued beside it
-    record Present(String location, long clusterId, Set<Long> directoryIds, @Nullable RestorableEnd end, List<Present> rivals)
-            implements ArchiveFinding {
+    /// @param formerDirectoryIds the data directories of the other clusters that have written to the archive
+    record Present(String location, long clusterId, Set<Long> directoryIds, @Nullable RestorableEnd end, List<Present> rivals,
+            Set<Long> formerDirectoryIds)
+            implements
+                ArchiveFinding {
         public Present(String location, long clusterId, Set<Long> directoryIds, @Nullable RestorableEnd end) {
-            this(location, clusterId, directoryIds, end, List.of());
+            this(location, clusterId, directoryIds, end, List.of(), Set.of());
         }
 
         public Present {

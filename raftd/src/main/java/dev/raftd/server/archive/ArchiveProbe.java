@@ -33,24 +33,34 @@ public final class ArchiveProbe {
                 return withoutOwner(target);
             }
             hasFiles = true;
-            List<Ancestor> lineage = tree.lineage(tree.newest(target), StorePoint.UNBOUNDED);
-            List<ArchiveFinding.Present> rivals = new ArrayList<>();
-            for (int i = 1; i < lineage.size(); i++) {
-                ArchivedTimeline ancestor = lineage.get(i).timeline();
-                if (ArchiveTail.read(ancestor.filesIn(target)).lastMillis() >= lineage.get(i - 1).timeline().startedMillis()) {
-                    rivals.add(present(target, ancestor, List.of()));
-                }
-            }
-            return present(target, lineage.getFirst().timeline(), rivals);
+            return newest(target, tree);
         } catch (IOException e) {
             return new ArchiveFinding.Unknown(String.valueOf(e.getMessage()), hasFiles || e instanceof ArchiveException);
         }
     }
 
-    private static ArchiveFinding.Present present(ArchiveTarget target, ArchivedTimeline timeline, List<ArchiveFinding.Present> rivals)
-            throws IOException {
+    private static ArchiveFinding.Present newest(ArchiveTarget target, TimelineTree tree) throws IOException {
+        List<Ancestor> lineage = tree.lineage(tree.newest(target), StorePoint.UNBOUNDED);
+        List<ArchiveFinding.Present> rivals = new ArrayList<>();
+        for (int i = 1; i < lineage.size(); i++) {
+            ArchivedTimeline ancestor = lineage.get(i).timeline();
+            if (ArchiveTail.read(ancestor.filesIn(target)).lastMillis() >= lineage.get(i - 1).timeline().startedMillis()) {
+                rivals.add(present(target, ancestor));
+            }
+        }
+        ArchiveFinding.Present newest = present(target, lineage.getFirst().timeline());
+        Set<Long> former = new HashSet<>();
+        for (ArchivedTimeline other : tree.timelines()) {
+            if (other.clusterId() != newest.clusterId()) {
+                former.addAll(directoryIds(other.memberNames(target)));
+            }
+        }
+        return new ArchiveFinding.Present(newest.location(), newest.clusterId(), newest.directoryIds(), newest.end(), rivals, former);
+    }
+
+    private static ArchiveFinding.Present present(ArchiveTarget target, ArchivedTimeline timeline) throws IOException {
         return new ArchiveFinding.Present(target.location(), timeline.clusterId(), directoryIds(timeline.memberNames(target)),
-                end(timeline, timeline.filesIn(target), new HashSet<>()), rivals);
+                end(timeline, timeline.filesIn(target), new HashSet<>()));
     }
 
     private static ArchiveFinding withoutOwner(ArchiveTarget target) throws IOException {

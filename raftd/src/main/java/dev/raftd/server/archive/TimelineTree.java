@@ -1,6 +1,7 @@
 package dev.raftd.server.archive;
 
 import dev.raftd.server.archive.ArchiveException.ArchiveFault;
+import dev.raftd.server.archive.ArchiveSource.AppliedState;
 import dev.raftd.server.kv.Ancestry.StorePoint;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -85,7 +86,9 @@ public record TimelineTree(List<ArchivedTimeline> timelines, @Nullable String ow
         long newestMillis = 0;
         for (Map.Entry<ArchivedTimeline, ArchiveTail> each : tails(target).entrySet()) {
             long millis = Math.max(each.getKey().startedMillis(), each.getValue().lastMillis());
-            if (each.getValue().restorable().index() > 0 && millis >= newestMillis) {
+            AppliedState end = each.getValue().restorable();
+            // a new timeline first repeats a part of its parent
+            if (end.index() > 0 && end.revision() >= each.getKey().branch().revision() && millis >= newestMillis) {
                 newest = each.getKey();
                 newestMillis = millis;
             }

@@ -34,24 +34,38 @@ final class ArchiveCommand {
 
     /// The arguments of both subcommands.
     static final class ArchiveArguments {
-        @Parameters(index = "0", paramLabel = "ARCHIVE", description = "Directory, or s3://BUCKET/PREFIX.")
+        @Parameters(index = "0", arity = "0..1", paramLabel = "ARCHIVE", description = "Directory, or s3://BUCKET/PREFIX.")
         private String location = "";
 
         @Option(names = {"-o", "--output"}, paramLabel = "FORMAT", description = "Output format: text or json (default: text).")
         private ReportFormat format = ReportFormat.TEXT;
 
+        @Option(names = "--config-file", paramLabel = "FILE", description = "Configuration file of a member, for the archive and its settings.")
+        @SuppressWarnings("UnusedVariable") // MemberDefaults reads it before the parser does
+        private @Nullable String configFile;
+
+        @Option(names = "--backup-to", hidden = true)
+        private String backupTo = "";
+
         @Mixin
         private ArchiveOptions options = new ArchiveOptions();
+
+        ArchiveTarget open() throws UsageException {
+            if (location.isEmpty() && backupTo.isBlank()) {
+                throw new UsageException("Missing required parameter: 'ARCHIVE'; name it, or a --config-file that has backup-to");
+            }
+            return options.open("ARCHIVE", location.isEmpty() ? backupTo : location);
+        }
     }
 
     @Spec
     private CommandSpec spec;
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = {
+    @Command(name = "list", mixinStandardHelpOptions = true, preprocessor = MemberDefaults.class, description = {
             "Shows the revisions and times that can be restored, the snapshots, the gaps and the timelines."})
     int list(@Mixin ArchiveArguments arguments) throws UsageException, RecoveryException, JsonProcessingException {
         ArchiveReport report;
-        try (ArchiveTarget target = arguments.options.open("ARCHIVE", arguments.location);
+        try (ArchiveTarget target = arguments.open();
                 TerminalProgress progress = new TerminalProgress(spec.commandLine().getErr())) {
             report = ArchiveReader.open(target, scratch(null, systemTemp()), progress).list();
         }
@@ -59,14 +73,14 @@ final class ArchiveCommand {
         return ExitStatus.OK;
     }
 
-    @Command(name = "verify", mixinStandardHelpOptions = true, description = {
+    @Command(name = "verify", mixinStandardHelpOptions = true, preprocessor = MemberDefaults.class, description = {
             "Checks every file, replays the archive, and compares the store with the hashes that the cluster recorded.",
             "Names each gap and each damaged file, and then exits with status 1."})
     int verify(@Mixin ArchiveArguments arguments,
             @Option(names = "--temp-dir", paramLabel = "DIR", description = TEMP_DIR) @Nullable String tempDir)
             throws UsageException, RecoveryException, JsonProcessingException {
         ArchiveReport report;
-        try (ArchiveTarget target = arguments.options.open("ARCHIVE", arguments.location);
+        try (ArchiveTarget target = arguments.open();
                 TerminalProgress progress = new TerminalProgress(spec.commandLine().getErr())) {
             report = ArchiveVerifier.verify(ArchiveReader.open(target, scratch(tempDir, systemTemp()), progress), null);
         }

@@ -37,6 +37,9 @@ public record ArchiveComparison(@Nullable LogEnd log, String location, ArchiveFi
         if (archive instanceof ArchiveFinding.Unknown) {
             return Newer.UNKNOWN;
         }
+        if (end != null && isSuperseded()) {
+            return Newer.ARCHIVE;
+        }
         if (end == null || isOfOtherCluster()) {
             return Newer.UNRELATED;
         }
@@ -46,6 +49,12 @@ public record ArchiveComparison(@Nullable LogEnd log, String location, ArchiveFi
 
     private @Nullable RestorableEnd end() {
         return archive instanceof ArchiveFinding.Present present ? present.end() : null;
+    }
+
+    /// Whether the log is that of a cluster which a restore or a recovery has replaced.
+    private boolean isSuperseded() {
+        return log != null && archive instanceof ArchiveFinding.Present present && present.clusterId() != log.clusterId()
+                && !Collections.disjoint(log.directoryIds(), present.formerDirectoryIds());
     }
 
     private boolean isOfOtherCluster() {
@@ -74,6 +83,9 @@ public record ArchiveComparison(@Nullable LogEnd log, String location, ArchiveFi
         return "the archive " + location + switch (archive) {
             case ArchiveFinding.Absent _ -> " does not exist";
             case ArchiveFinding.Unknown unknown -> " cannot be read: " + unknown.reason();
+            case ArchiveFinding.Present present when end != null && isSuperseded() -> " was continued by the later cluster "
+                    + Identity.hex(present.clusterId()) + ", up to revision " + end.revision() + " (" + Instant.ofEpochMilli(end.millis())
+                    + ")";
             case ArchiveFinding.Present present when isOfOtherCluster() ->
                 " belongs to another cluster (" + Identity.hex(present.clusterId()) + ")";
             case ArchiveFinding.Present _ -> end == null

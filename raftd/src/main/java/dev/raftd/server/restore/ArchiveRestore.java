@@ -110,7 +110,8 @@ public final class ArchiveRestore {
         List<ArchivedTimeline> others = archive.othersWith(moment, new StorePoint(replay.index(), replay.revision()));
         String difference = moment instanceof RestoreTarget.AtEnd ? "changes that this one lacks" : "another store at this moment";
         return List.of("timeline: " + replay.timeline().label()
-                + (others.isEmpty() ? "" : "; --timeline " + ArchiveReader.labels(others) + " has " + difference));
+                + (others.isEmpty() ? "" : "; --timeline " + ArchiveReader.labels(others) + " has " + difference)
+                + (others.size() > 1 ? "; 'raftd backup list' shows their revisions and times" : ""));
     }
 
     private static List<String> describe(ArchiveReplay replay) {

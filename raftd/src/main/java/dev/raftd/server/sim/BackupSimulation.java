@@ -150,8 +150,10 @@ public final class BackupSimulation {
                 if (i == 0) {
                     world.beginHistory(Objects.requireNonNull(DataDir.identityOf(machine.disk())).clusterId());
                 }
-                // the first members may write their timeline before the last one is restored
-                machine.start();
+                // the first members may write their timeline before the last one is restored, but not for a whole retention period
+                if (backup.retention.toMinutes() > 0) {
+                    machine.start();
+                }
                 pass(random.between(0, 5 * SECOND));
             }
             // as the fault's message advises

@@ -8,6 +8,7 @@ import dev.raftd.api.BackupStatus;
 import dev.raftd.api.BackupStatus.LostRevisions;
 import dev.raftd.api.Bytes;
 import dev.raftd.server.archive.ArchiveSource.AppliedState;
+import dev.raftd.server.command.Main;
 import dev.raftd.server.kv.Ancestry.StorePoint;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.TimelineCommand;
@@ -23,6 +24,9 @@ import dev.raftd.server.restore.RestoreTarget;
 import dev.raftd.server.sim.SimDisk;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.RealDisk;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -255,5 +259,31 @@ final class TimelinesTest extends ArchiverFixture {
         ArchiveComparison comparison = new ArchiveComparison(null, "", ArchiveProbe.probe(target));
         assertThat(comparison.restoreOptions()).containsExactly("--timeline", first, "--to-revision", "2");
         assertThat(comparison.archiveText()).contains("later entries are missing or damaged");
+    }
+
+    @Test
+    void timelineThatHasNotReachedItsBranchPointIsNotTheNewest() throws Exception {
+        FakeLeader later = leader.copy().elect();
+        leader.put("b");
+        run(archiver);
+        target.fails = call -> call.matches("create timeline-.*/changes/(?!0+1-).*");
+        assertThat(run(archiverOf(later)).revision()).isEqualTo(2);
+        assertThat(reader(null).list().timeline()).isEqualTo(first);
+    }
+
+    @Test
+    void survivorFromBeforeARestoreIsOlderThanTheArchive() {
+        String restored = restoreAndPut("later");
+        ArchiveComparison comparison = new ArchiveComparison(new MemberSite.LogEnd(42, 99, 9, Set.of(1L)), "", ArchiveProbe.probe(target));
+        assertThat(comparison.newer()).isEqualTo(ArchiveComparison.Newer.ARCHIVE);
+        assertThat(comparison.restoreOptions()).containsExactly("--timeline", restored);
+    }
+
+    @Test
+    void listingTakesTheArchiveFromAMembersConfiguration() throws IOException {
+        Path file = Files.writeString(dir.resolve("m.yml"), "id: 1\nbackup-to: " + root);
+        StringWriter out = new StringWriter();
+        assertThat(Main.commandLine().setOut(new PrintWriter(out)).execute("backup", "list", "--config-file", file.toString())).isZero();
+        assertThat(out.toString()).contains("restorable: revisions 1 to 4");
     }
 }

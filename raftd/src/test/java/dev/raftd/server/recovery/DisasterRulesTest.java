@@ -88,8 +88,9 @@ class DisasterRulesTest {
     void theOperatorChoosesBetweenClustersThatHaveWrittenAtTheSameTime() {
         MemberSite own = new MemberSite("1", "/data", null, "/kept", MemberSite.EMPTY, null);
         ArchiveFinding.Present original = (ArchiveFinding.Present) ARCHIVE;
-        ArchiveFinding both = new ArchiveFinding.Present("/backup", 43, Set.of(), original.end(), List.of(original));
-        RecoveryAdvice advice = new DisasterRules(new RestoreScript(LAUNCH, List.of(new Seat("http://a", own, false))), true, "/backup", both)
+        ArchiveFinding both = new ArchiveFinding.Present("/backup", 43, Set.of(), original.end(), List.of(original), Set.of());
+        RecoveryAdvice advice = new DisasterRules(new RestoreScript(LAUNCH, List.of(new Seat("http://a", own, false))), true, "/backup",
+                both)
                 .advice();
         assertThat(commands(advice)).isEmpty();
         assertThat(advice.script()).filteredOn(line -> line.startsWith("# For cluster ")).hasSize(2);
