@@ -1562,7 +1562,7 @@ function _picocli_raftd_backup_list() {
 
   local commands=""
   local flag_opts="'-h' '--help' '-V' '--version'"
-  local arg_opts="'-o' '--output' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file'"
+  local arg_opts="'-o' '--output' '--config-file' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file'"
   local FORMAT_option_args=("TEXT" "JSON") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1572,6 +1572,9 @@ function _picocli_raftd_backup_list() {
       local IFS=$'\n'
       COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
       return $?
+      ;;
+    '--config-file')
+      return
       ;;
     '--backup-s3-endpoint')
       return
@@ -1610,7 +1613,7 @@ function _picocli_raftd_backup_verify() {
 
   local commands=""
   local flag_opts="'-h' '--help' '-V' '--version'"
-  local arg_opts="'-o' '--output' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--temp-dir'"
+  local arg_opts="'-o' '--output' '--config-file' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--temp-dir'"
   local FORMAT_option_args=("TEXT" "JSON") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1620,6 +1623,9 @@ function _picocli_raftd_backup_verify() {
       local IFS=$'\n'
       COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
       return $?
+      ;;
+    '--config-file')
+      return
       ;;
     '--backup-s3-endpoint')
       return

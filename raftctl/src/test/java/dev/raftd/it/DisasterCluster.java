@@ -117,7 +117,7 @@ final class DisasterCluster implements AutoCloseable {
     void write(int n, int count) {
         for (int i = 0; i < count; i++) {
             String key = "key-" + ++writes;
-            await("the put of " + key, () -> member(n).put(key, "value of " + key, key).statusCode() / 100 == 2);
+            await("the put of " + key, () -> member(n).hasStarted() && member(n).put(key, "value of " + key, key).statusCode() / 100 == 2);
             acknowledged.put(key, "value of " + key);
         }
     }
@@ -125,6 +125,7 @@ final class DisasterCluster implements AutoCloseable {
     /// Waits until the archive has all acknowledged writes.
     void awaitArchived() throws IOException {
         List<Member> running = members.stream().filter(Member::isRunning).toList();
+        running.forEach(Member::awaitStartOrExit);
         long revision = running.getFirst().awaitRead(Paths.KV, RangeResponse.class).revision();
         await("revision " + revision + " in the archive", () -> {
             for (Member member : running) {

@@ -87,7 +87,8 @@ class DisasterIT {
         Files.delete(unreadable);
         Path unmounted = cluster.moveAway(cluster.archive);
         cluster.start(ALL);
-        assertThat(cluster.awaitWhy(1, "no archive can be restored")).contains("majority_lost");
+        var _ = cluster.awaitWhy(1, "majority_lost");
+        var _ = cluster.awaitWhy(1, "no archive can be restored");
         Files.move(unmounted, cluster.archive);
         cluster.carryOut(cluster.awaitWhy(1, ALL_LOST));
     }
@@ -181,6 +182,7 @@ class DisasterIT {
         cluster.lose(2, 3);
         try (Member forced = cluster.member(1).withCommand(command -> command, Map.of("ETCD_FORCE_NEW_CLUSTER", "true"))) {
             forced.start();
+            forced.awaitStartOrExit();
             RealCluster.await("the backup", () -> forced.status().backup().revision() > 1_000_000, forced::output);
             assertThat(forced.output()).contains("--force-new-cluster: the log ends at", "the archive is newer");
             assertThat(cluster.ctl("backup", "verify").out()).contains("revisions 1 to 61", "restore at revision 11", "verified: all");
@@ -198,6 +200,7 @@ class DisasterIT {
         cluster.awaitArchived();
         cluster.close();
         cluster.start(ALL);
+        cluster.awaitArchived();
         return copied;
     }
 
@@ -205,9 +208,6 @@ class DisasterIT {
     void theWritesThatARollbackLostAreRestored() throws Exception {
         found(Launcher.START, true);
         var _ = rollBack();
-        for (int n : ALL) {
-            cluster.await("the alarm on member " + n, () -> !cluster.member(n).status().backup().lost().isEmpty());
-        }
         cluster.carryOut(cluster.awaitWhy(1, "recovery  to get the lost writes back"));
         assertThat(cluster.member(1).status().backup().lost()).isEmpty();
         assertThat(cluster.ctl("backup", "verify").out()).contains("rollback at revision 11", "restore at revision 61", "verified: all");

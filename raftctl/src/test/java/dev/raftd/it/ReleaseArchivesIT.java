@@ -179,6 +179,7 @@ final class ReleaseArchivesIT extends ArchivedMembers {
         }
         start(1, data.resolve("m1"), 23_710, 23_711, "--backup-to", archive);
         Member member = members.getLast();
+        awaitHealthy(member);
         RealCluster.await("the backup", () -> member.status().backup().revision() == 3, member::output);
         assertThat(data.resolve("archive/timelines").toFile().list()).hasSize(1);
         assertKeysAndAlarm(member, "new", "no alarm");

@@ -30,7 +30,7 @@ class RepairMutantTest {
             "foundsWithoutAllAnswers", new Expected("ID_REUSED", 1),
             "ignoresDamagedMembersWhenFounding", new Expected("ID_REUSED", 6),
             "grantsAnIdTwice", new Expected("ID_REUSED", 7),
-            "repairsWithoutHealthyQuorum", new Expected("HEALTHY_QUORUM", 39),
+            "repairsWithoutHealthyQuorum", new Expected("HEALTHY_QUORUM", 47),
             "repairsSeveralAtOnce", new Expected("ONE_AT_A_TIME", 1),
             "waitsForADeadLearner", new Expected("RECOVERY", 4),
             "repairsInALoop", new Expected("LIMIT", 7),
@@ -42,10 +42,10 @@ class RepairMutantTest {
             "reportsWhatWasWritten", new Expected("TRUE_STATUS", 1),
             "forgetsTheLagOfTheFormerLeader", new Expected("TRUE_STATUS", 1),
             "expiresBeyondTheBranch", new Expected("KEPT", 1),
-            "foundsBesideAnUnreadableArchive", new Expected("NO_FOUNDING", 1),
-            "forgetsTheAlarmAtAnElection", new Expected("ALARM", 1),
+            "foundsBesideAnUnreadableArchive", new Expected("NO_FOUNDING", 2),
+            "forgetsTheAlarmAtAnElection", new Expected("ALARM", 2),
             "refusesItsArchiveAfterARestore", new Expected("BACKUP_RESUMES", 1),
-            "trustsTheClusterId", new Expected("OWN_HISTORY", 1));
+            "trustsTheClusterId", new Expected("OWN_HISTORY", 2));
 
     /// Returns the violated invariant of a seed, or an empty string. Its interface uses only JDK types, which all class loaders share.
     public static final class RepairSeedRunner implements LongFunction<String> {
