@@ -175,7 +175,9 @@ final class BackupRules {
         long hash = leader.source().hashAt(end.index() + 1);
         // the log has no times, so entries from before a timeline count from its start
         long ageMillis = nowMillis() - Math.max(backup.firstMillis(hash), startMillis.computeIfAbsent(timeline, _ -> nowMillis()));
-        check(end.index() == 0 || status.lagMillis() >= ageMillis, "TRUE_STATUS",
+        // a store from below format level 5 has no time until its first leader has read the archive
+        boolean hasBound = end.index() > 0 && (status.index() > 0 || leader.source().ancestry().archivedMillis() > 0);
+        check(!hasBound || status.lagMillis() >= ageMillis, "TRUE_STATUS",
                 "the entry after " + end + " is " + ageMillis + " ms old, but " + status);
     }
 
