@@ -226,7 +226,7 @@ final class UpgradeIT {
         restart(1, Dist.HOME);
         restart(2, Dist.HOME);
         lead(1);
-        assertThat(member(1).status().format()).isEqualTo(new StatusResponse.FormatStatus(2, 4));
+        assertThat(member(1).status().format()).isEqualTo(new StatusResponse.FormatStatus(2, 5));
         catchUpWithASnapshot(3, old);
         restart(2, old);
 
