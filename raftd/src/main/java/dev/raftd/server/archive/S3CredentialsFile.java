@@ -16,7 +16,8 @@ final class S3CredentialsFile {
     private static final String TOKEN = "aws_session_token";
     private static final String LEGACY_TOKEN = "aws_security_token";
     private static final Set<String> KEYS = Set.of(ACCESS_KEY, SECRET_KEY, TOKEN, LEGACY_TOKEN);
-    private static final Pattern PROFILE = Pattern.compile("\\[([^]]*)].*", Pattern.DOTALL);
+    private static final int NO_GROUP = Integer.MAX_VALUE;
+    private static final Pattern PROFILE = Pattern.compile("\\[([^]]*).*", Pattern.DOTALL);
     private static final Pattern SETTING = Pattern.compile("([^=:\\[]+)[=:](.*)", Pattern.DOTALL);
     private static final Pattern TRAILING_COMMENT = Pattern.compile(" [#;].*", Pattern.DOTALL);
     private static final Pattern QUOTED = Pattern.compile("^([\"'])(.*)\\1$");
@@ -27,9 +28,10 @@ final class S3CredentialsFile {
     private final Map<String, String> values = new HashMap<>();
     private int lineNumber;
     private boolean isInDefault = true;
-    /// The last setting of this profile, or empty. A line that is indented further belongs to it.
-    private String parent = "";
-    private int parentIndent;
+    /// The indentation of the last setting if that opens a group, as `s3 =` does. The lines that are indented further belong to it.
+    private int groupIndent = NO_GROUP;
+    /// The number of this profile's last unreadable line, or 0. It may be the mistyped name of another profile.
+    private int unreadableLine;
 
     private S3CredentialsFile(String file) {
         this.file = file;
@@ -48,41 +50,33 @@ final class S3CredentialsFile {
         if (line.isEmpty() || line.startsWith("#") || line.startsWith(";")) {
             return;
         }
-        if (line.startsWith("[")) {
-            Matcher profile = PROFILE.matcher(line);
-            if (!profile.matches()) {
-                throw invalid("the name of the profile lacks its ']'; add it");
-            }
+        Matcher profile = PROFILE.matcher(line);
+        if (profile.matches()) {
             isInDefault = profile.group(1).strip().equals("default");
-            parent = "";
-        } else if (isInDefault) {
+            groupIndent = NO_GROUP;
+            unreadableLine = 0;
+        } else if (isInDefault && indent <= groupIndent) {
             readSetting(line, indent);
         }
     }
 
     private void readSetting(String line, int indent) throws IOException {
-        boolean isNested = !parent.isEmpty() && indent > parentIndent;
-        if (isNested && !KEYS.contains(parent)) {
+        Matcher setting = SETTING.matcher(line);
+        if (!setting.matches()) {
+            unreadableLine = lineNumber;
             return;
         }
-        Matcher setting = SETTING.matcher(line);
-        String name = setting.matches() ? setting.group(1).strip().toLowerCase(Locale.ROOT) : "";
-        if (isNested && !KEYS.contains(name)) {
-            throw invalid("the indented line continues " + parent + "; write each setting on one line, without indentation");
-        }
-        if (name.isEmpty()) {
-            throw invalid("expected [PROFILE] or NAME = VALUE; correct the line, or start it with #");
-        }
-        parent = name;
-        parentIndent = indent;
+        String name = setting.group(1).strip().toLowerCase(Locale.ROOT);
         String written = TRAILING_COMMENT.matcher(setting.group(2).strip()).replaceFirst("").strip();
         String value = QUOTED.matcher(written).replaceFirst("$2");
         // a secret may start with '#', but contains no space
-        boolean isComment = value.startsWith("# ") || value.startsWith("; ");
-        if (KEYS.contains(name) && !value.isEmpty() && !isComment) {
+        boolean isEmpty = value.isEmpty() || value.startsWith("# ") || value.startsWith("; ");
+        groupIndent = isEmpty && !KEYS.contains(name) ? indent : NO_GROUP;
+        if (KEYS.contains(name) && !isEmpty) {
             String earlier = values.put(name, value);
-            if (earlier != null && !earlier.equals(value)) {
-                throw invalid("the default profile already has another " + name + "; remove one of them");
+            if (unreadableLine > 0 && earlier != null && !earlier.equals(value)) {
+                throw new IOException(file + ", line " + unreadableLine + ": expected [PROFILE] or NAME = VALUE before the second " + name
+                        + "; correct the line, or start it with #");
             }
         }
     }
@@ -99,9 +93,5 @@ final class S3CredentialsFile {
             throw new IOException("a key in " + file + " contains a space or a character that is not ASCII; copy it again");
         }
         return credentials;
-    }
-
-    private IOException invalid(String fault) {
-        return new IOException(file + ", line " + lineNumber + ": " + fault);
     }
 }

@@ -17,7 +17,7 @@ final class S3CredentialsFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"[other] # comment", "[other]; a = b", "[other]#[default]", "  [other] text", "[profile default]", "[Default]",
-            "\u00a0[other]", "\ufeff[other]", "s3 =", "[other]|not a setting"})
+            "\u00a0[other]", "\ufeff[other]", "[other", "s3 =", "[other]|not a setting"})
     void otherKeysDoNotReplaceTheDefaultOnes(String header) throws IOException {
         assertThat(parse("[default]|ID = a|SECRET = b|" + header + "| ID = x| SECRET = y| aws_session_token = z"))
                 .isEqualTo(new S3Credentials("a", "b", null));
@@ -37,9 +37,16 @@ final class S3CredentialsFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"[hunter2", "hunter2]", "hunter2", "  hunter2==", "SECRET=hunter2"})
+    @ValueSource(strings = {"[default]|ID=x|SECRET=y|[default]|ID=a|SECRET=b", "ID=x|ID=a|SECRET=b", "Keys of the backup|ID=a|SECRET=b|EOF",
+            "region=r|  ID=a|  SECRET=b", "ID=a|SECRET=b|  region=r", "[default|ID=a|SECRET=b"})
+    void filesThatRelease030AcceptedGiveTheSameKeys(String text) throws IOException {
+        assertThat(parse(text)).isEqualTo(new S3Credentials("a", "b", null));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"hunter2]", "hunter2"})
     void doubtfulLineIsNamedButNotQuoted(String line) {
-        assertThatThrownBy(() -> parse("ID=a|SECRET=b|" + line)).hasMessageStartingWith("keys, line 3: ")
+        assertThatThrownBy(() -> parse("ID=a|SECRET=b|" + line + "|SECRET=hunter2")).hasMessageStartingWith("keys, line 3: ")
                 .hasMessageNotContaining("hunter2");
     }
 }
