@@ -135,16 +135,16 @@ class DisasterIT {
             cluster.start(2, 3);
             String whileDown = cluster.awaitWhy(2, "the newest data may be on member m1;");
             assertThat(DisasterCluster.sh(DisasterCluster.alternatives(whileDown).subList(0, 1))).contains("the archive is newer");
-            assertRecoveryIsRefused();
+            assertRecoveryIsRefused("the archive is newer");
         }
         cluster.carryOut(whyWithSurvivor(hasSelfRepair, "the archive is newer"));
         assertThat(cluster.data(1).resolve("set-aside-3/identity")).exists();
     }
 
-    private void assertRecoveryIsRefused() throws Exception {
+    private void assertRecoveryIsRefused(String reason) throws Exception {
         Dist.Result applied = Dist.run("raftd", "recover", "apply", "--as-new-cluster", "--from", cluster.data(1).toString(), "--id", "1",
                 "--data-dir", dir.resolve("new").toString(), "--backup-to", cluster.archive.toString());
-        assertThat(applied.err()).contains("the archive is newer", "--i-accept-losing-writes");
+        assertThat(applied.err()).contains(reason, "--i-accept-losing-writes");
         assertThat(dir.resolve("new")).doesNotExist();
     }
 
@@ -211,6 +211,31 @@ class DisasterIT {
         cluster.carryOut(cluster.awaitWhy(1, "recovery  to get the lost writes back"));
         assertThat(cluster.member(1).status().backup().lost()).isEmpty();
         assertThat(cluster.ctl("backup", "verify").out()).contains("rollback at revision 11", "restore at revision 61", "verified: all");
+    }
+
+    @Test
+    void aSurvivorThatHasPassedTheArchiveAfterARollbackIsNotCalledComplete() throws Exception {
+        found(Launcher.START, true);
+        Path copies = cluster.copyVolumes();
+        cluster.write(1, 5);
+        cluster.awaitArchived();
+        Map<String, String> archived = Map.copyOf(cluster.acknowledged);
+        cluster.close();
+        Path unmounted = cluster.moveAway(cluster.archive);
+        Files.createFile(Files.createDirectory(cluster.archive).resolve("timelines"));
+        cluster.rollBackTo(copies);
+        cluster.write(1, 50);
+        cluster.lose(2, 3);
+        cluster.member(1).stop();
+        var _ = cluster.moveAway(cluster.archive);
+        Files.move(unmounted, cluster.archive);
+
+        assertRecoveryIsRefused("different histories");
+        cluster.start(ALL);
+        String why = cluster.awaitWhy(2, "different histories");
+        assertThat(DisasterCluster.script(why)).allMatch(line -> line.startsWith("#"));
+        cluster.acknowledged.keySet().retainAll(archived.keySet());
+        cluster.carryOut(why.substring(0, why.indexOf("# To continue with that log")).replace("    #   ", "    "));
     }
 
     @Test

@@ -61,7 +61,7 @@ final class PageIT {
     @Test
     @Timeout(900)
     void pageWorksInARealBrowser() throws Exception {
-        try (RealCluster cluster = new RealCluster(dir, 3)) {
+        try (RealCluster cluster = new RealCluster(dir, 3, "--backup-to", dir.resolve("archive").toString())) {
             String urls = cluster.members.stream().map(m -> m.id + "=" + m.clientUrl).collect(Collectors.joining(","));
             Process script = new ProcessBuilder(node.toString(), WORK.resolve("page.mjs").toString(), browser.toString(), urls,
                     WORK.toString()).redirectErrorStream(true).start();

@@ -24,6 +24,24 @@ final class RecoverIT {
     private static final int WRITES = 30;
 
     @Test
+    void aLearnerCountsNeitherForNorAgainstTheMajority(@TempDir Path dir) throws Exception {
+        try (RealCluster cluster = RealCluster.steady(dir, 3)) {
+            Member leader = cluster.awaitLeader();
+            List<Member> followers = cluster.members.stream().filter(member -> !member.equals(leader)).toList();
+            Member learner = cluster.joining(4);
+            String body = "{\"id\":4,\"peerUrl\":\"" + cluster.peerUrl(learner) + "\",\"learner\":true}";
+            assertThat(leader.post(Paths.MEMBERS, body).statusCode()).isEqualTo(200);
+            learner.start();
+            cluster.awaitApplied(leader.status().log().committed());
+
+            followers.getFirst().kill();
+            assertThat(leader.get(Paths.RECOVERY).body()).contains("a majority of the members has its data", "that of a learner");
+            followers.getLast().kill();
+            assertThat(leader.get(Paths.RECOVERY).body()).contains("continue with the log of member " + leader.id);
+        }
+    }
+
+    @Test
     @Timeout(900)
     void newClustersCanBeCreatedFromASurvivorAndFromABackup(@TempDir Path dir) throws Exception {
         try (RealCluster cluster = new RealCluster(dir, 3)) {

@@ -56,11 +56,12 @@ final class RecoveryAdvisor {
             return site("damaged");
         }
         if (member.replica().requests().isLearner()) {
-            return site("that of a learner");
+            return site(MemberSite.OF_LEARNER);
         }
         Storage log = member.log();
         long index = log.lastIndex();
-        return site.with(site.condition(), new MemberSite.LogEnd(member.clusterId(), index, log.term(index), member.directoryIds()));
+        MemberSite.LogEnd end = new MemberSite.LogEnd(member.clusterId(), index, log.term(index), member.directoryIds());
+        return site.with(site.condition(), end.withPastOf(member.replica().view().store()));
     }
 
     ArchiveFinding archive(Duration timeout) throws InterruptedException {

@@ -94,8 +94,10 @@ public final class ArchiveProbe {
         ChunkCursor last = new ChunkCursor(files, timeline.clusterId(), end.index() - 1, end.index());
         try {
             long term = snapshot != null && snapshot.index() == end.index() ? snapshot.term() : termAt(end.index(), last.read());
+            long tenure = TenureMark.since(files, term).stream().filter(mark -> mark.term() == term).mapToLong(TenureMark::id).findFirst()
+                    .orElse(0);
             return new RestorableEnd(end.index(), term, end.revision(), tail.restorableMillis(),
-                    restoreOptions(timeline.id(), end.revision(), tail.reachedIndex() > end.index() || !damaged.isEmpty()));
+                    restoreOptions(timeline.id(), end.revision(), tail.reachedIndex() > end.index() || !damaged.isEmpty()), tenure);
         } catch (ArchiveException e) {
             if (!damaged.add(last.peek().name()) || damaged.size() > DAMAGED_MAX) {
                 throw e;

@@ -1,5 +1,6 @@
 package dev.raftd.server.command;
 
+import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.archive.ArchiveProbe;
 import dev.raftd.server.archive.ArchiveTarget;
 import dev.raftd.server.incarnation.KnownPeers;
@@ -35,7 +36,7 @@ final class ComparedArchive {
 
     /// Returns null if no archive was given.
     @Nullable
-    ArchiveComparison compare(@Nullable Survivor survivor, boolean committedOnly) throws UsageException {
+    ArchiveComparison compare(@Nullable Survivor survivor, boolean committedOnly) throws UsageException, RecoveryException {
         if (location.isBlank()) {
             return null;
         }
@@ -44,9 +45,13 @@ final class ComparedArchive {
         }
     }
 
-    static ArchiveComparison compare(@Nullable Survivor survivor, boolean committedOnly, ArchiveTarget target) {
-        MemberSite.LogEnd log = survivor == null || !survivor.isUsable() ? null : survivor.logEnd(committedOnly, directoryIds(survivor));
-        return new ArchiveComparison(log, target.location(), ArchiveProbe.probe(target));
+    static ArchiveComparison compare(@Nullable Survivor survivor, boolean committedOnly, ArchiveTarget target) throws RecoveryException {
+        ArchiveFinding found = ArchiveProbe.probe(target);
+        if (survivor == null || !survivor.isUsable()) {
+            return new ArchiveComparison(null, target.location(), found);
+        }
+        MemberSite.LogEnd log = survivor.logEnd(committedOnly, directoryIds(survivor));
+        return new ArchiveComparison(log.withPastOf(survivor.committedStore()), target.location(), found);
     }
 
     private static Set<Long> directoryIds(Survivor survivor) {
@@ -77,10 +82,14 @@ final class ComparedArchive {
             case LOG -> "the log has all that the archive has; " + fromLog;
             case UNKNOWN -> "the archive may be newer, so make it readable and compare again";
             case UNRELATED -> "check --backup-to and its volume, because this cluster's archive may be newer; if it has none, " + fromLog;
-            case ARCHIVE -> "the archive is newer, so keep the remaining data with 'raftd recover set-aside DIR', and run this for each "
-                    + "member, adding its --config-file or its id, list of members and data directory: "
-                    + PrintedCommand.join("raftd", "restore", comparison.location()) + " "
-                    + PrintedCommand.join(comparison.restoreOptions());
+            case ARCHIVE -> "the archive is newer, so " + restore(comparison);
+            case DIVERGED -> "they have different histories, as after a rollback; to continue with the archive's, " + restore(comparison);
         };
+    }
+
+    private static String restore(ArchiveComparison comparison) {
+        return "keep the remaining data with 'raftd recover set-aside DIR', and run this for each member, adding its --config-file or its "
+                + "id, list of members and data directory: " + PrintedCommand.join("raftd", "restore", comparison.location()) + " "
+                + PrintedCommand.join(comparison.restoreOptions());
     }
 }

@@ -2,6 +2,7 @@ package dev.raftd.server.recovery;
 
 import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.archive.ArchiveFinding.RestorableEnd;
+import dev.raftd.server.repair.MemberSite.AppliedPast;
 import dev.raftd.server.repair.MemberSite.LogEnd;
 import dev.raftd.server.storage.Identity;
 import java.time.Instant;
@@ -22,7 +23,9 @@ public record ArchiveComparison(@Nullable LogEnd log, String location, ArchiveFi
         /// The target cannot be read.
         UNKNOWN,
         /// The target holds nothing of this cluster. Its real archive may be elsewhere, or not mounted.
-        UNRELATED
+        UNRELATED,
+        /// Each has entries that the other lacks, as after a rollback.
+        DIVERGED
     }
 
     /// Compares with the timeline of the log's cluster, even if a copy of that cluster has written later.
@@ -42,6 +45,10 @@ public record ArchiveComparison(@Nullable LogEnd log, String location, ArchiveFi
         }
         if (end == null || isOfOtherCluster()) {
             return Newer.UNRELATED;
+        }
+        AppliedPast past = log == null ? null : log.past();
+        if (past != null && end.tenure() != 0 && past.contradicts(end.tenure(), end.index())) {
+            return Newer.DIVERGED;
         }
         // Archived entries are committed. A longer log of an older term ends with entries that a later leader has replaced.
         return log != null && log.index() >= end.index() && log.term() >= end.term() ? Newer.LOG : Newer.ARCHIVE;
@@ -68,7 +75,7 @@ public record ArchiveComparison(@Nullable LogEnd log, String location, ArchiveFi
 
     /// Whether a recovery from the log loses, or may lose, writes that the archive has.
     public boolean mayLoseWrites() {
-        return newer() == Newer.ARCHIVE || newer() == Newer.UNKNOWN;
+        return newer() == Newer.ARCHIVE || newer() == Newer.UNKNOWN || newer() == Newer.DIVERGED;
     }
 
     /// The options with which `raftd restore` selects the compared end of the archive.

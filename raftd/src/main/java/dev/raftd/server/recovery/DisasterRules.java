@@ -32,7 +32,7 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
         if (running.stream().map(seat -> log(seat).clusterId()).distinct().count() > 1) {
             return undecided("the running members belong to different clusters; stop those of the wrong one, " + AGAIN, List.of());
         }
-        if (running.size() >= MajorityConfig.quorum(script.seats().size())) {
+        if (running.size() >= MajorityConfig.quorum(seats(seat -> !seat.isLearner()).size())) {
             return withQuorum(lost);
         }
         Seat survivor = survivor();
@@ -70,16 +70,20 @@ public record DisasterRules(RestoreScript script, boolean hasSelfRepair, @Nullab
             return decided("survivor", "there is no --backup-to, so continue with the log of " + survivor.label()
                     + ", unless you have a newer snapshot file", recover);
         }
+        List<String> restore = script.fromArchive(comparison.location(), comparison.restoreOptions());
+        List<String> recoverAnyway = notAdvised("To continue with that log, and lose the writes that only the archive has:",
+                script.fromSurvivor(survivor, hasSelfRepair, List.of("--i-accept-losing-writes")));
         return switch (comparison.newer()) {
             case LOG -> decided("survivor", "the log of " + survivor.label() + " has all that the archive has, so continue with that log",
                     recover);
             case ARCHIVE -> decided("archive", "the archive is newer than the log of " + survivor.label() + ", so restore the archive",
-                    script.fromArchive(comparison.location(), comparison.restoreOptions()));
-            case UNKNOWN, UNRELATED -> undecided(
-                    "the log of " + survivor.label() + " cannot be compared with the archive; make this cluster's archive readable, "
-                            + AGAIN,
-                    notAdvised("To continue with that log, and lose the writes that only the archive has:",
-                            script.fromSurvivor(survivor, hasSelfRepair, List.of("--i-accept-losing-writes"))));
+                    restore);
+            case DIVERGED -> undecided("the log of " + survivor.label() + " and the archive have different histories, as after a rollback; "
+                    + "choose one of them",
+                    Stream.concat(notAdvised("To restore the archive, and lose the writes that only that log has:", restore).stream(),
+                            recoverAnyway.stream()).toList());
+            case UNKNOWN, UNRELATED -> undecided("the log of " + survivor.label()
+                    + " cannot be compared with the archive; make this cluster's archive readable, " + AGAIN, recoverAnyway);
         };
     }
 

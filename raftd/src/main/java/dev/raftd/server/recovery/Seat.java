@@ -71,6 +71,10 @@ public record Seat(String peerUrl, MemberSite site, boolean isAssumed) {
         return "member " + site.key();
     }
 
+    boolean isLearner() {
+        return site.condition().equals(MemberSite.OF_LEARNER);
+    }
+
     boolean hasData() {
         return !isAssumed && !site.condition().equals(MemberSite.EMPTY);
     }

@@ -5,6 +5,7 @@ import dev.raftd.raftpb.Codec;
 import dev.raftd.raftpb.CodecException;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
+import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Disk;
@@ -136,6 +137,11 @@ public final class Survivor implements AutoCloseable {
     public MemberSite.LogEnd logEnd(boolean committedOnly, Set<Long> directoryIds) {
         long index = committedOnly ? Math.max(commit(), member().snapshot().index()) : lastIndex();
         return new MemberSite.LogEnd(identity.clusterId(), index, member().term(index), directoryIds);
+    }
+
+    /// Replays the entries that the member knows to be committed.
+    public StoreState committedStore() throws RecoveryException {
+        return RecoveredStore.of(this, commit()).publish();
     }
 
     /// Whether Raft considers this log more up to date than the other's.

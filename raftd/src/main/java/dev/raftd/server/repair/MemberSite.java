@@ -1,7 +1,11 @@
 package dev.raftd.server.repair;
 
+import dev.raftd.server.kv.Ancestry.Tenure;
+import dev.raftd.server.kv.StoreState;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Where a member keeps its data, and what is left of it. Other members need this to print the commands of a recovery.
@@ -13,13 +17,39 @@ import org.jspecify.annotations.Nullable;
 /// @param log        null unless the member runs
 public record MemberSite(String key, String dataDir, @Nullable String keysFile, String nextCopy, String condition, @Nullable LogEnd log) {
     public static final String EMPTY = "empty";
+    public static final String OF_LEARNER = "that of a learner";
 
     /// The last entry of a log, whether or not it is known to be committed.
     ///
     /// @param directoryIds the data directories of its cluster that the member knows; empty if they are unknown
-    public record LogEnd(long clusterId, long index, long term, Set<Long> directoryIds) {
+    /// @param past         null if it is unknown
+    public record LogEnd(long clusterId, long index, long term, Set<Long> directoryIds, @Nullable AppliedPast past) {
         public LogEnd {
             directoryIds = Set.copyOf(directoryIds);
+        }
+
+        public LogEnd(long clusterId, long index, long term, Set<Long> directoryIds) {
+            this(clusterId, index, term, directoryIds, null);
+        }
+
+        public LogEnd withPastOf(StoreState store) {
+            Map<Long, Long> ends = store.ancestry().tenures().stream()
+                    .collect(Collectors.toMap(Tenure::id, tenure -> tenure.end().index(), Math::max));
+            return new LogEnd(clusterId, index, term, directoryIds, new AppliedPast(store.appliedIndex(), ends));
+        }
+    }
+
+    /// Identifies the history of a store. Indexes and terms do not, because a rolled-back cluster uses them again.
+    ///
+    /// @param tenureEnds the last index of each [Tenure], by its id
+    public record AppliedPast(long index, Map<Long, Long> tenureEnds) {
+        public AppliedPast {
+            tenureEnds = Map.copyOf(tenureEnds);
+        }
+
+        /// Whether the store has applied another entry in place of the one that the leader with this tenure appended.
+        public boolean contradicts(long tenure, long entryIndex) {
+            return index >= entryIndex && tenureEnds.getOrDefault(tenure, 0L) < entryIndex;
         }
     }
 

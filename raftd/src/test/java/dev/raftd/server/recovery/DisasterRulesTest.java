@@ -58,6 +58,16 @@ class DisasterRulesTest {
                         + "damaged, as 'raftd backup verify' shows");
     }
 
+    /// The archive ends at entry 100, in tenure 7.
+    @ParameterizedTest
+    @CsvSource({"120, 7, 100, LOG", "120, 7, 99, DIVERGED", "100, 8, 120, DIVERGED", "50, 6, 120, LOG"})
+    void aLongerLogCoversTheArchiveUnlessItsHistoryDiffers(long applied, long tenure, long tenureEnd, ArchiveComparison.Newer newer) {
+        LogEnd log = new LogEnd(CLUSTER, 120, 4, Set.of(), new MemberSite.AppliedPast(applied, Map.of(tenure, tenureEnd)));
+        ArchiveFinding archive = new ArchiveFinding.Present("/backup", CLUSTER, Set.of(),
+                new ArchiveFinding.RestorableEnd(100, 3, 90, 0, List.of(), 7));
+        assertThat(new ArchiveComparison(log, "/backup", archive).newer()).isEqualTo(newer);
+    }
+
     @Test
     void nothingIsAdvisedWithoutAComparison() {
         states.put("http://b", new PeerState(Phase.LOST, 0, List.of(), null, 0)
