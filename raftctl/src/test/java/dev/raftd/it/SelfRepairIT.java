@@ -125,7 +125,8 @@ class SelfRepairIT {
         loseVolume(three);
         two.start();
         three.start();
-        await("why to report the lost majority", () -> ctl("why").out().matches("(?s).*cause +majority_lost: .*next .*raftd restore.*"));
+        await("why to report the lost majority",
+                () -> ctl("why").out().matches("(?s).*cause +majority_lost: .*continue with the log of member m1.*raftd recover apply.*"));
         assertThat(data(two).resolve("identity")).doesNotExist();
         assertThat(data(three).resolve("identity")).doesNotExist();
 
