@@ -10,6 +10,7 @@ import dev.raftd.api.BackupStatus;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
 import dev.raftd.server.archive.ArchiveCatalog;
+import dev.raftd.server.archive.ArchiveProbe;
 import dev.raftd.server.archive.ArchiveSource.AppliedState;
 import dev.raftd.server.archive.ArchivedTimeline;
 import dev.raftd.server.archive.RestorableRange;
@@ -18,8 +19,11 @@ import dev.raftd.server.kv.Ancestry.StorePoint;
 import dev.raftd.server.kv.Ancestry.Tenure;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.recovery.ArchiveComparison;
+import dev.raftd.server.recovery.ArchiveComparison.Newer;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
+import dev.raftd.server.recovery.Survivor;
 import dev.raftd.server.replica.ArchivedReplica;
 import dev.raftd.server.restore.ArchiveReader;
 import dev.raftd.server.restore.ArchiveReplay;
@@ -158,6 +162,14 @@ final class BackupRules {
     /// Whether the archive has listed writes of a timeline that a store lacks.
     boolean hasOtherWrites(long timeline, Set<Bytes> keys) {
         return listed.stream().anyMatch(moment -> moment.timeline.equals(Identity.hex(timeline)) && !keys.containsAll(moment.keys));
+    }
+
+    /// Compares a stopped member with the archive, as `raftd recover inspect` does.
+    Newer compare(SimDisk volume) throws RecoveryException {
+        try (Survivor survivor = Survivor.open("", volume)) {
+            return new ArchiveComparison(survivor.logEnd(false, Set.of()).withPastOf(survivor.committedStore()), "",
+                    ArchiveProbe.probe(files)).newer();
+        }
     }
 
     /// Compares what a leader reports with what can be restored.

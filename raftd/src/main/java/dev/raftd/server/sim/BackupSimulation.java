@@ -12,6 +12,7 @@ import dev.raftd.server.kv.Ancestry;
 import dev.raftd.server.kv.Ancestry.Tenure;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.KeyWrite;
+import dev.raftd.server.recovery.ArchiveComparison.Newer;
 import dev.raftd.server.recovery.Founders;
 import dev.raftd.server.recovery.Founders.Founder;
 import dev.raftd.server.recovery.RecoveryException;
@@ -40,6 +41,7 @@ import java.util.stream.Stream;
 /// | `NO_FOUNDING` | no member founds a cluster beside an archive, unless an operator asks for it |
 /// | `ALARM` | a rollback, and nothing else, raises the alarm, which survives restarts and elections |
 /// | `BACKUP_RESUMES` | once the faults end, the backup works again without a command |
+/// | `ADVICE` | a survivor is preferred to the archive only if it has all archived writes |
 /// | `OWN_HISTORY` | a cluster neither changes nor reverts to another cluster's history |
 public final class BackupSimulation {
     private static final int EPISODES = 3;
@@ -109,15 +111,21 @@ public final class BackupSimulation {
         survivor.stop();
         pass(random.between(0, 5 * SECOND));
         long clusterId = random.nextLong();
+        Set<Bytes> archived = promised;
         endHistory(clusterId);
         world.machines.stream().filter(machine -> !machine.equals(survivor)).forEach(machine -> machine.replaceVolume(new SimDisk()));
+        Newer newer;
         try {
+            newer = rules.compare(survivor.disk().copy());
             SingleMemberCluster.make(survivor.disk(), clusterId, "");
         } catch (RecoveryException e) {
             throw new AssertionError(e);
         }
         disturb();
         recover();
+        check(newer == Newer.ARCHIVE || (newer == Newer.LOG && promised.containsAll(archived)), "ADVICE",
+                "the comparison of the survivor with the archive was wrong: " + newer);
+        world.coverage.hit("newer: " + newer);
     }
 
     private void loseAllVolumes() {

@@ -45,6 +45,7 @@ class RepairMutantTest {
             "foundsBesideAnUnreadableArchive", new Expected("NO_FOUNDING", 2),
             "forgetsTheAlarmAtAnElection", new Expected("ALARM", 2),
             "refusesItsArchiveAfterARestore", new Expected("BACKUP_RESUMES", 1),
+            "prefersTheSurvivor", new Expected("ADVICE", 1),
             "trustsTheClusterId", new Expected("OWN_HISTORY", 2));
 
     /// Returns the violated invariant of a seed, or an empty string. Its interface uses only JDK types, which all class loaders share.
