@@ -184,9 +184,9 @@ final class BackupRules {
         StorePoint end = endOf(timeline);
         check(status.index() <= end.index() && status.revision() <= end.revision(), "TRUE_STATUS", status + ", but the end is " + end);
         check(status.index() > 0 || status.checking() || status.needsAttention(), "TRUE_STATUS", "there is no warning in " + status);
-        long hash = leader.source().hashAt(end.index() + 1);
+        long nextMillis = backup.reachedMillis.getOrDefault(leader.source().hashAt(end.index() + 1), Long.MAX_VALUE);
         // the log has no times, so entries from before a timeline count from its start
-        long ageMillis = nowMillis() - Math.max(backup.firstMillis(hash), startMillis.computeIfAbsent(timeline, _ -> nowMillis()));
+        long ageMillis = nowMillis() - Math.max(nextMillis, startMillis.computeIfAbsent(timeline, _ -> nowMillis()));
         // a store from below format level 5 has no time until its first leader has read the archive
         boolean hasBound = end.index() > 0 && (status.index() > 0 || leader.source().ancestry().archivedMillis() > 0);
         check(!hasBound || status.lagMillis() >= ageMillis, "TRUE_STATUS",

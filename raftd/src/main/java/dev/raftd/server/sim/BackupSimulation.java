@@ -26,8 +26,10 @@ import dev.raftd.server.storage.DataDir;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -48,7 +50,7 @@ public final class BackupSimulation {
     private static final long RECOVERY_NANOS = 150 * SECOND;
 
     /// The volumes of all machines at one moment.
-    private record VolumeCopies(long clusterId, List<SimDisk> disks, Ancestry ancestry) {}
+    private record VolumeCopies(long clusterId, List<SimDisk> disks, Ancestry ancestry, Map<Long, Long> reachedMillis) {}
 
     private final RepairWorld world;
     private final SimBackup backup;
@@ -179,6 +181,7 @@ public final class BackupSimulation {
         VolumeCopies copy = random.pick(copies);
         endHistory(copy.clusterId);
         mayHaveAlarm = true;
+        backup.reachedMillis = new TreeMap<>(copy.reachedMillis);
         for (int i = 0; i < copy.disks.size(); i++) {
             world.machines.get(i).replaceVolume(copy.disks.get(i).copy());
         }
@@ -226,7 +229,7 @@ public final class BackupSimulation {
         if (world.isWhole()) {
             RepairMember member = random.pick(world.running());
             copies.add(new VolumeCopies(member.backup().source().clusterId(), world.machines.stream().map(m -> m.disk().copy()).toList(),
-                    member.backup().source().ancestry()));
+                    member.backup().source().ancestry(), new TreeMap<>(backup.reachedMillis)));
         }
     }
 

@@ -26,6 +26,8 @@ final class SimBackup {
     /// The target as the members see it.
     final SimTarget target;
     SimTarget.TargetFault fault = SimTarget.TargetFault.NONE;
+    /// Like [#firstMillis], but rolled back with the volumes, because the cluster can then reach the same store again.
+    Map<Long, Long> reachedMillis = new TreeMap<>();
     private final RepairWorld world;
     /// When any member first had a store, by its hash.
     private final Map<Long, Long> firstMillis = new TreeMap<>();
@@ -62,7 +64,9 @@ final class SimBackup {
     /// Records the stores that a member has gone through.
     void observe(ArchiveSource member) {
         long index = member.applied().index();
-        while (member.hashAt(index) != 0 && firstMillis.putIfAbsent(member.hashAt(index), world.wallClock().toEpochMilli()) == null) {
+        long nowMillis = world.wallClock().toEpochMilli();
+        while (member.hashAt(index) != 0 && reachedMillis.putIfAbsent(member.hashAt(index), nowMillis) == null) {
+            firstMillis.putIfAbsent(member.hashAt(index), nowMillis);
             index--;
         }
     }

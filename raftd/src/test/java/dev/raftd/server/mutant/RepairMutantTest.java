@@ -37,9 +37,9 @@ class RepairMutantTest {
             "deletesDamagedData", new Expected("SET_ASIDE", 2));
 
     private static final Map<String, Expected> EXPECTED_OF_BACKUP = Map.of(
-            "followsAnAncestorBeyondTheBranch", new Expected("EXACT_RESTORE", 1),
+            "followsAnAncestorBeyondTheBranch", new Expected("EXACT_RESTORE", 2),
             "mergesWithTheFirstTime", new Expected("EXACT_RESTORE", 1),
-            "reportsWhatWasWritten", new Expected("TRUE_STATUS", 1),
+            "reportsWhatWasWritten", new Expected("TRUE_STATUS", 2),
             "forgetsTheLagOfTheFormerLeader", new Expected("TRUE_STATUS", 1),
             "expiresBeyondTheBranch", new Expected("KEPT", 1),
             "foundsBesideAnUnreadableArchive", new Expected("NO_FOUNDING", 2),

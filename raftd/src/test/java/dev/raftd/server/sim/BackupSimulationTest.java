@@ -22,4 +22,9 @@ class BackupSimulationTest {
     void aSeedDeterminesItsRun() {
         assertThat(BackupSimulation.run(1)).isEqualTo(BackupSimulation.run(1));
     }
+
+    @Test
+    void aStoreThatRecursAfterARollbackHasANewAge() {
+        assertThat(BackupSimulation.run(86).violation()).isNull();
+    }
 }
