@@ -114,7 +114,7 @@ final class UpgradeIT {
 
     /// Restarts a member with another build, and waits until its store is equal to the others'.
     private void restart(int id, Path dist, String... options) throws IOException, InterruptedException {
-        assertThat(member(id).stop()).isZero();
+        assertThat(member(id).stop()).as("%s", member(id).output()).isZero();
         awaitWrites(30);
         List<String> all = new ArrayList<>(FREQUENT_SNAPSHOTS);
         all.addAll(List.of(options));
@@ -251,7 +251,7 @@ final class UpgradeIT {
 
     /// Makes the leader send a snapshot to a member.
     private void catchUpWithASnapshot(int id, Path dist) throws IOException, InterruptedException {
-        assertThat(member(id).stop()).isZero();
+        assertThat(member(id).stop()).as("%s", member(id).output()).isZero();
         long last = member(1).status().log().lastIndex();
         await("the leader to drop its log", () -> member(1).status().log().firstIndex() > last + 1);
         start(id, dist, FREQUENT_SNAPSHOTS);
@@ -261,7 +261,7 @@ final class UpgradeIT {
 
     private void anOlderReleaseStopsAndLosesNothing(Path old) throws IOException, InterruptedException {
         await("the directory's mark", () -> Files.readString(dir.resolve("m1/identity")).contains("format 2"));
-        assertThat(member(1).stop()).isZero();
+        assertThat(member(1).stop()).as("%s", member(1).output()).isZero();
         assertThat(start(1, old, List.of()).awaitExit()).isEqualTo(ExitStatus.OTHER_IDENTITY);
         assertThat(member(1).output()).contains("newer_format", "has format version 2, but this raftd supports version 1");
         start(1, Dist.HOME, FREQUENT_SNAPSHOTS);
@@ -283,14 +283,14 @@ final class UpgradeIT {
         Future<Void> writes = writer.submit(this::write);
         awaitWrites(100);
 
-        assertThat(member(1).stop()).isZero();
+        assertThat(member(1).stop()).as("%s", member(1).output()).isZero();
         start(1, Dist.HOME, List.of());
         await("the explanation", () -> member(1).output().contains("runs release 77fb2349, which cannot work with later releases"));
         await("the evidence of the other side",
                 () -> member(2).get("/v1/why").body().contains("wrong_version; run members of one version"));
         await("why to name the release", () -> raftctl(1, "why").contains("77fb2349"));
 
-        assertThat(member(1).stop()).isZero();
+        assertThat(member(1).stop()).as("%s", member(1).output()).isZero();
         start(1, first, List.of());
         awaitRead(1);
         awaitWrites(50);
@@ -319,7 +319,7 @@ final class UpgradeIT {
         for (int id = 1; id <= SIZE; id++) {
             archiveAWriteAsLeader(id);
             assertThat(archive.resolve("tenures")).doesNotExist();
-            assertThat(member(id).stop()).isZero();
+            assertThat(member(id).stop()).as("%s", member(id).output()).isZero();
             start(id, Dist.HOME, backup);
             archiveAWriteAsLeader(id);
         }
