@@ -37,6 +37,7 @@ final class UpgradeIT {
     private final List<Integer> clientPorts = Dist.freePorts(SIZE + 1);
     private final List<Integer> peerPorts = Dist.freePorts(SIZE + 1);
     private final Map<Integer, Member> members = new ConcurrentHashMap<>();
+    private final Map<Integer, Path> builds = new HashMap<>();
     /// The revision of each acknowledged write, by key.
     private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
     private final ExecutorService writer = Executors.newSingleThreadExecutor();
@@ -77,8 +78,21 @@ final class UpgradeIT {
         command.addAll(options);
         Member member = new Member(id, clientUrl, dir.resolve("m" + id + ".log"), command, Map.of());
         members.put(id, member);
+        builds.put(id, dist);
         member.start();
         return member;
+    }
+
+    /// Expects a clean stop. An earlier release may instead fail in the one way that docs/upgrading.md describes.
+    private void terminate(int id) throws IOException, InterruptedException {
+        int earlierOutput = member(id).output().length();
+        int status = member(id).stop();
+        String output = member(id).output();
+        if (status == ExitStatus.BUG && !builds.get(id).equals(Dist.HOME)) {
+            assertThat(output.substring(earlierOutput)).as("%s", output).contains("fixed size", "ClientServer.drain");
+        } else {
+            assertThat(status).as("%s", output).isZero();
+        }
     }
 
     private void await(String what, RealCluster.Condition condition) {
@@ -114,7 +128,7 @@ final class UpgradeIT {
 
     /// Restarts a member with another build, and waits until its store is equal to the others'.
     private void restart(int id, Path dist, String... options) throws IOException, InterruptedException {
-        assertThat(member(id).stop()).as("%s", member(id).output()).isZero();
+        terminate(id);
         awaitWrites(30);
         List<String> all = new ArrayList<>(FREQUENT_SNAPSHOTS);
         all.addAll(List.of(options));
@@ -251,7 +265,7 @@ final class UpgradeIT {
 
     /// Makes the leader send a snapshot to a member.
     private void catchUpWithASnapshot(int id, Path dist) throws IOException, InterruptedException {
-        assertThat(member(id).stop()).as("%s", member(id).output()).isZero();
+        terminate(id);
         long last = member(1).status().log().lastIndex();
         await("the leader to drop its log", () -> member(1).status().log().firstIndex() > last + 1);
         start(id, dist, FREQUENT_SNAPSHOTS);
@@ -261,7 +275,7 @@ final class UpgradeIT {
 
     private void anOlderReleaseStopsAndLosesNothing(Path old) throws IOException, InterruptedException {
         await("the directory's mark", () -> Files.readString(dir.resolve("m1/identity")).contains("format 2"));
-        assertThat(member(1).stop()).as("%s", member(1).output()).isZero();
+        terminate(1);
         assertThat(start(1, old, List.of()).awaitExit()).isEqualTo(ExitStatus.OTHER_IDENTITY);
         assertThat(member(1).output()).contains("newer_format", "has format version 2, but this raftd supports version 1");
         start(1, Dist.HOME, FREQUENT_SNAPSHOTS);
@@ -283,14 +297,14 @@ final class UpgradeIT {
         Future<Void> writes = writer.submit(this::write);
         awaitWrites(100);
 
-        assertThat(member(1).stop()).as("%s", member(1).output()).isZero();
+        terminate(1);
         start(1, Dist.HOME, List.of());
         await("the explanation", () -> member(1).output().contains("runs release 77fb2349, which cannot work with later releases"));
         await("the evidence of the other side",
                 () -> member(2).get("/v1/why").body().contains("wrong_version; run members of one version"));
         await("why to name the release", () -> raftctl(1, "why").contains("77fb2349"));
 
-        assertThat(member(1).stop()).as("%s", member(1).output()).isZero();
+        terminate(1);
         start(1, first, List.of());
         awaitRead(1);
         awaitWrites(50);
@@ -319,7 +333,7 @@ final class UpgradeIT {
         for (int id = 1; id <= SIZE; id++) {
             archiveAWriteAsLeader(id);
             assertThat(archive.resolve("tenures")).doesNotExist();
-            assertThat(member(id).stop()).as("%s", member(id).output()).isZero();
+            terminate(id);
             start(id, Dist.HOME, backup);
             archiveAWriteAsLeader(id);
         }

@@ -175,7 +175,8 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
     public synchronized void drain() {
         hasClients |= !channels.isEmpty();
         context.draining().set(true);
-        channels.stream().map(channel -> channel.eventLoop().submit(() -> http2.announceShutdown(channel))).toList()
+        // a stream over the group itself throws if a connection opens or closes meanwhile
+        List.copyOf(channels).stream().map(channel -> channel.eventLoop().submit(() -> http2.announceShutdown(channel))).toList()
                 .forEach(announced -> announced.awaitUninterruptibly(context.config().limits().times().drainMillis()));
     }
 

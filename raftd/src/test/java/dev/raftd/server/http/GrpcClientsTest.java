@@ -24,6 +24,9 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.netty.channel.DefaultChannelId;
+import io.netty.channel.EventLoop;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -169,6 +172,29 @@ final class GrpcClientsTest extends ServerTest {
             assertThat(client.await(RawHttp2Client.GOAWAY).errorCode()).isZero();
             client.send(frame(HEADERS, END_HEADERS, 1, RawHttp2Client.call("/etcdserverpb.KV/Put")));
             assertThat(client.await(RawHttp2Client.RST_STREAM).errorCode()).isEqualTo(REFUSED_STREAM);
+        }
+    }
+
+    @Test
+    void connectionsThatCloseDuringTheAnnouncementDoNotEndIt() throws IOException {
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            client.await(RawHttp2Client.SETTINGS);
+            EventLoop loop = server.channels.iterator().next().eventLoop();
+            for (int i = 0; i < 20; i++) {
+                server.channels.add(new EmbeddedChannel(DefaultChannelId.newInstance()) {
+                    @Override
+                    public EventLoop eventLoop() {
+                        if (!server.context.draining().get()) {
+                            return super.eventLoop();
+                        }
+                        // all of them leave when the announcement reaches the first one
+                        server.channels.removeIf(EmbeddedChannel.class::isInstance);
+                        return loop;
+                    }
+                });
+            }
+            server.drain();
+            assertThat(client.await(RawHttp2Client.GOAWAY).errorCode()).isZero();
         }
     }
 
