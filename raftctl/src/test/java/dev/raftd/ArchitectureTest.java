@@ -19,6 +19,8 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.elements.ClassesShouldConjunction;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.Requests;
+import dev.raftd.server.settings.Dialect;
+import dev.raftd.server.settings.Sources;
 import dev.raftd.server.watch.Watches;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -154,12 +156,22 @@ final class ArchitectureTest {
             .because("every connection to a peer must be secured in the same way");
 
     @ArchTest
-    static final ArchRule onlyTheGateUsesTheReplicaAndTheWatches = noClasses()
+    static final ArchRule onlyTheGateUsesTheRequestsAndTheWatches = noClasses()
             .that(resideInAPackage(SERVER + ".(*)")
                     .and(DescribedPredicate.not(resideInAnyPackage(GATE, SERVER + ".replica", SERVER + ".watch", SERVER + ".sim"))))
             .should().dependOnClassesThat().belongToAnyOf(Requests.class, Watches.class)
-            .orShould().dependOnClassesThat().areAssignableTo(Replica.class)
             .because("the caller and the limits of every request must be checked in one place");
+
+    @ArchTest
+    static final ArchRule onlyTheGateAndTheUpkeepUseTheReplica = noClasses().that(resideInAPackage(SERVER + ".(*)")).and()
+            .resideOutsideOfPackages(GATE, SERVER + ".replica", SERVER + ".watch", SERVER + ".sim", SERVER + ".upkeep")
+            .should().dependOnClassesThat().areAssignableTo(Replica.class)
+            .because("code that serves a client must pass the gate");
+
+    @ArchTest
+    static final ArchRule onlyTheCommandsKnowTheDialect = noClasses().that().resideOutsideOfPackages(SERVER + ".settings", SERVER + ".command")
+            .should().dependOnClassesThat().belongToAnyOf(Dialect.class, Sources.class)
+            .because("the same configuration must give the same member, whichever command read it");
 
     @ArchTest
     static final ArchRule theGateDoesNotKnowTheProtocols = noClasses()

@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Parses the durations and the points in time that users type.
 public final class TimeText {
-    private static final Pattern PART = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,9})?)(ms|s|m|h|d)");
-    private static final Pattern DURATION = Pattern.compile("(?:" + PART + "){1,5}");
+    private static final Pattern PART = Pattern.compile("(\\d++\\.?\\d*+|\\.\\d++)(ns|[uµμ]s|ms|s|m|h|d)");
+    private static final Pattern DURATION = Pattern.compile("[+-]?(?:(?:" + PART + ")++|0)");
+    /// Leaves room to add a duration to a time in milliseconds.
+    private static final BigDecimal NANOS_MAX = new BigDecimal("4e24");
     /// A capital M is no unit, because it often stands for months.
     private static final Pattern SPOKEN_PART = Pattern.compile("(?i)(\\d{1,9}(?:\\.\\d{1,9})?|an? |one |half an? ) ?"
             + "((?:second|sec|minute|min|hour|hr|day|week)s?|[shdw]|(?-i:m))(?![a-z])");
@@ -29,23 +31,37 @@ public final class TimeText {
 
     private TimeText() {}
 
-    /// Parses `500ms`, `5s`, `2m`, `1h`, `7d`, and like Go `1.5s` and `1m30s`. Null if the text is not a duration.
+    /// Like [#exactDuration], but rounds to milliseconds. Null if the text is not a duration, or is negative.
     public static @Nullable Duration duration(String text) {
+        Duration exact = exactDuration(text);
+        return exact == null || exact.isNegative() ? null : exact.plusNanos(500_000).truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    /// Parses Go's durations, such as `0`, `500ms`, `1.5s`, `1m30s` and `-1h`, and also days: `7d`. Null if the text is not a duration.
+    public static @Nullable Duration exactDuration(String text) {
         if (!DURATION.matcher(text).matches()) {
             return null;
         }
-        return Duration.ofMillis(PART.matcher(text).results()
-                .mapToLong(part -> Math.round(Double.parseDouble(part.group(1)) * unitMillis(part.group(2)))).sum());
+        BigDecimal nanos = PART.matcher(text).results()
+                .map(part -> new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unit(part.group(2)).toNanos())))
+                .reduce(BigDecimal.ZERO, BigDecimal::add);
+        if (nanos.compareTo(NANOS_MAX) > 0) {
+            return null;
+        }
+        BigDecimal[] seconds = (text.startsWith("-") ? nanos.negate() : nanos).divideAndRemainder(BigDecimal.valueOf(1_000_000_000));
+        return Duration.ofSeconds(seconds[0].longValue(), seconds[1].longValue());
     }
 
-    private static long unitMillis(String unit) {
-        return switch (unit) {
-            case "ms" -> 1;
-            case "s" -> 1_000;
-            case "m" -> 60_000;
-            case "h" -> 3_600_000;
-            case "w" -> 604_800_000;
-            default -> 86_400_000;
+    private static Duration unit(String name) {
+        return switch (name) {
+            case "ns" -> Duration.ofNanos(1);
+            case "us", "µs", "μs" -> Duration.ofNanos(1_000);
+            case "ms" -> Duration.ofMillis(1);
+            case "s" -> Duration.ofSeconds(1);
+            case "m" -> Duration.ofMinutes(1);
+            case "h" -> Duration.ofHours(1);
+            case "w" -> Duration.ofDays(7);
+            default -> Duration.ofDays(1);
         };
     }
 
@@ -87,14 +103,15 @@ public final class TimeText {
 
     private static @Nullable Duration ago(String text) {
         if (!SPOKEN.matcher(text).matches()) {
-            return duration(text.replaceFirst(" ago$", ""));
+            // "+5m" suggests the future, and "0" a revision
+            return text.matches("[+-].*|0") ? null : duration(text.replaceFirst(" ago$", ""));
         }
         Duration sum = Duration.ZERO;
         Matcher part = SPOKEN_PART.matcher(text.toLowerCase(Locale.ROOT));
         while (part.find()) {
             String amount = part.group(1);
             double count = Character.isDigit(amount.charAt(0)) ? Double.parseDouble(amount) : amount.startsWith("half") ? 0.5 : 1;
-            sum = sum.plusMillis(Math.round(count * unitMillis(part.group(2).substring(0, 1))));
+            sum = sum.plusMillis(Math.round(count * unit(part.group(2).substring(0, 1)).toMillis()));
         }
         return sum;
     }

@@ -4,8 +4,13 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.server.memory.MemoryPlan;
 import dev.raftd.server.net.HttpConfig;
+import dev.raftd.server.process.BuildVersion;
 import dev.raftd.server.process.CoreLogger;
 import dev.raftd.server.replica.ReplicaConfig;
+import dev.raftd.server.settings.Address;
+import dev.raftd.server.settings.MemberConfig;
+import dev.raftd.server.settings.StorageConfig;
+import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.LogConfig;
 import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.transport.TransportConfig;
@@ -17,12 +22,11 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Derives the configuration of each component from the options and the memory plan.
-record ComponentConfigs(RaftdConfig config, MemoryPlan plan, String clusterId) {
+record ComponentConfigs(MemberConfig config, MemoryPlan plan, long clusterId) {
     private static final Logger LOG = LoggerFactory.getLogger(ComponentConfigs.class);
     private static final SecureRandom RANDOM = new SecureRandom();
     /// The reserve takes at most 1/RESERVE_DIVISOR of the file system.
@@ -31,7 +35,7 @@ record ComponentConfigs(RaftdConfig config, MemoryPlan plan, String clusterId) {
     private static final Duration PACING_PAUSE = Duration.ofMillis(15);
 
     LogConfig log() {
-        RaftdConfig.Tuning tuning = config.storage().tuning();
+        StorageConfig.Tuning tuning = config.storage().tuning();
         return new LogConfig((int) tuning.log().segment(), plan.bytes(MemoryPlan.Share.ENTRY_CACHE), LogConfig.DEFAULT.sparesMax(),
                 Math.min(tuning.log().reserve(), RealDisk.totalBytes(config.storage().dataDir()) / RESERVE_DIVISOR),
                 tuning.scrubBytesPerSecond());
@@ -39,17 +43,17 @@ record ComponentConfigs(RaftdConfig config, MemoryPlan plan, String clusterId) {
 
     ReplicaConfig replica() {
         ReplicaConfig.ReplicaLimits d = ReplicaConfig.ReplicaLimits.DEFAULT;
-        RaftdConfig.Tuning tuning = config.storage().tuning();
+        StorageConfig.Tuning tuning = config.storage().tuning();
         int timeoutTicks = Math.max(1,
                 Math.toIntExact(config.timing().requestTimeout().toMillis() / config.timing().heartbeat().toMillis()));
         ReplicaConfig.ReplicaLimits limits = new ReplicaConfig.ReplicaLimits(timeoutTicks, d.waitingMax(),
                 new ReplicaConfig.Compaction(tuning.snapshotLogBytes(), tuning.retainEntries(),
-                        config.clients().etcd().snapshotEntries(), tuning.snapshotEvery(),
+                        config.storage().snapshotEntries(), tuning.snapshotEvery(),
                         () -> LockSupport.parkNanos(PACING_PAUSE.toNanos())),
                 d.promoteLagMax(), new ReplicaConfig.KeptReadys(d.readys().count(), plan.bytes(MemoryPlan.Share.READYS)),
                 d.flow().within(plan), d.stalledMillis());
-        StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(config.id(), config.name(), clusterId(), BuildVersion.NUMBER,
-                new StatusResponse.Urls(config.addresses().listenPeer().url(), config.addresses().advertiseClient().url()),
+        StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(config.id(), config.name(), Identity.hex(clusterId), BuildVersion.NUMBER,
+                new StatusResponse.Urls(config.listeners().peers().getFirst().url(), config.listeners().advertised().getFirst().url()),
                 config.storage().dataDir().toString());
         ReplicaConfig.ReplicaTiming timing = new ReplicaConfig.ReplicaTiming(config.timing().heartbeat().toMillis(),
                 config.timing().electionTicks(),
@@ -57,35 +61,32 @@ record ComponentConfigs(RaftdConfig config, MemoryPlan plan, String clusterId) {
         return new ReplicaConfig(self, timing, limits, RANDOM.nextLong(), new CoreLogger(),
                 new ReplicaConfig.JourneyConfig(tuning.journeyEntries()),
                 storeLimits(),
-                Stream.concat(Stream.of(config.addresses().advertiseClient().url()),
-                        config.clients().etcd().extra().advertised().stream())
-                        .collect(Collectors.joining(",")),
+                config.listeners().advertised().stream().map(Address::url).collect(Collectors.joining(",")),
                 config.storage().features());
     }
 
     private ReplicaConfig.StoreLimits storeLimits() {
-        RaftdConfig.RetentionConfig history = config.storage().history();
-        long quota = config.clients().etcd().quotaBytes();
+        StorageConfig.RetentionConfig history = config.storage().history();
         return new ReplicaConfig.StoreLimits(history.time().toMillis(), history.revisions(), history.oldBytesMax(),
-                quota > 0 ? quota : history.quotaBytes(),
-                quota > 0 ? ReplicaConfig.FullStore.ALARM : ReplicaConfig.FullStore.COMPACT,
+                history.quotaBytes(),
+                history.raisesAlarm() ? ReplicaConfig.FullStore.ALARM : ReplicaConfig.FullStore.COMPACT,
                 ReplicaConfig.ValueSettings.of(history.indexBytesMax(), plan.bytes(MemoryPlan.Share.VALUE_CACHE)));
     }
 
     HttpConfig http() {
         HttpConfig.HttpLimits d = HttpConfig.HttpLimits.DEFAULT;
-        Set<String> hosts = new HashSet<>(config.clients().hosts());
-        hosts.add(config.addresses().advertiseClient().host());
-        return new HttpConfig(config.id(), config.addresses().listenClient().host(),
-                Math.max(0, config.addresses().listenClient().port()),
-                hosts, config.clients().etcd().origins(), config.clients().etcd().streamsMax(),
-                new HttpConfig.HttpLimits(connections(), d.sizes().withBodyBytes(config.clients().etcd().requests().requestBytesMax()),
-                        d.times().withSlowRequest(config.clients().etcd().process().slowRequest()),
+        Set<String> hosts = new HashSet<>(config.listeners().hosts());
+        hosts.add(config.listeners().advertised().getFirst().host());
+        return new HttpConfig(config.id(), config.listeners().clients().getFirst().host(),
+                Math.max(0, config.listeners().clients().getFirst().port()),
+                hosts, config.listeners().origins(), config.limits().streamsMax(),
+                new HttpConfig.HttpLimits(connections(), d.sizes().withBodyBytes(config.limits().requests().requestBytesMax()),
+                        d.times().withSlowRequest(config.process().slowRequest()),
                         d.counts()));
     }
 
     private HttpConfig.Connections connections() {
-        HttpConfig.Connections wanted = config.clients().connections();
+        HttpConfig.Connections wanted = config.limits().connections();
         if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os)) {
             return wanted;
         }
@@ -99,8 +100,8 @@ record ComponentConfigs(RaftdConfig config, MemoryPlan plan, String clusterId) {
     }
 
     TransportConfig transport() {
-        return new TransportConfig(config.id(), clusterId, config.addresses().listenPeer().host(),
-                Math.max(0, config.addresses().listenPeer().port()),
+        return new TransportConfig(config.id(), Identity.hex(clusterId), config.listeners().peers().getFirst().host(),
+                Math.max(0, config.listeners().peers().getFirst().port()),
                 TransportConfig.TransportLimits.DEFAULT.withSnapshotRate(config.storage().tuning().snapshotBytesPerSecond())
                         .withRoomFor(storeLimits().quotaBytes()));
     }

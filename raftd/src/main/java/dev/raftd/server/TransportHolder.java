@@ -9,6 +9,8 @@ import dev.raftd.server.repair.RepairRequest;
 import dev.raftd.server.repair.RepairRules;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.Transport;
+import dev.raftd.server.settings.ClusterConfig;
+import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.statecheck.HashRequest;
 import dev.raftd.server.statecheck.HashResponse;
 import dev.raftd.server.transport.ClusterView;
@@ -23,14 +25,14 @@ import org.jspecify.annotations.Nullable;
 /// Connects the transport and the replica, which need each other. The replica's constructor creates the transport, which uses the
 /// replica only afterwards.
 final class TransportHolder implements ClusterView {
-    private final RaftdConfig config;
+    private final MemberConfig config;
     private final ProcessExit exit;
     private final BiFunction<Transport.MessageReceiver, ClusterView, HttpTransport> factory;
     private @Nullable HttpTransport created;
     private volatile @Nullable Replica replica;
     private volatile @Nullable Supplier<MemberSite> site;
 
-    TransportHolder(RaftdConfig config, ProcessExit exit, BiFunction<Transport.MessageReceiver, ClusterView, HttpTransport> factory) {
+    TransportHolder(MemberConfig config, ProcessExit exit, BiFunction<Transport.MessageReceiver, ClusterView, HttpTransport> factory) {
         this.config = config;
         this.exit = exit;
         this.factory = factory;
@@ -115,7 +117,7 @@ final class TransportHolder implements ClusterView {
     @Override
     public void repair(RepairRequest request, Consumer<RepairAnswer> reply) {
         Replica r = replica;
-        RaftdConfig.RepairSettings settings = config.cluster().repair();
+        ClusterConfig.RepairSettings settings = config.cluster().repair();
         if (r == null || settings == null) {
             reply.accept(RepairAnswer.waiting("the leader runs without --self-repair; set that option on all members"));
         } else {

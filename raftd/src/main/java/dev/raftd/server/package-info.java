@@ -1,13 +1,12 @@
-/// The daemon: its configuration, and the order in which its components start and stop.
+/// The daemon's wiring: connects the components, and starts and stops them in one order.
 ///
-///     RaftdConfig ──> Raftd ── opens ──> storage, replica, transport, http
+///     start ──> files ── components ── ports ── threads ── checks ── clients
+///               files ── components ── ports ── threads ── checks ── clients <── stop
 ///
-/// 1. The disk is opened first at startup. The client port is closed first at shutdown.
-/// 2. Each reason for termination has its own [ExitStatus].
+/// 1. A signal, a removal and a failed start undo the same steps, in reverse order.
+/// 2. This package decides nothing. `startup` decides how a member starts, and `upkeep` has its periodic work.
 ///
-/// This package only connects the components and contains no other logic.
-///
-/// Threads: `main` starts the member and waits; a shutdown hook stops it.
+/// Threads: `main` starts the member and waits; a shutdown hook or `removed` stops it.
 @NullMarked
 package dev.raftd.server;
 

@@ -10,6 +10,7 @@ import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.restore.ArchiveReader;
 import dev.raftd.server.restore.ArchiveVerifier;
 import dev.raftd.server.restore.ScratchSpace;
+import dev.raftd.server.settings.MemberDefaults;
 import dev.raftd.server.storage.RealDisk;
 import java.io.PrintWriter;
 import java.nio.file.Path;

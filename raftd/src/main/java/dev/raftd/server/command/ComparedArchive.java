@@ -10,6 +10,7 @@ import dev.raftd.server.recovery.PrintedCommand;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.Survivor;
 import dev.raftd.server.repair.MemberSite;
+import dev.raftd.server.settings.MemberDefaults;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.RealDisk;

@@ -1,6 +1,6 @@
 package dev.raftd.server.command;
 
-import dev.raftd.server.BuildVersion;
+import dev.raftd.server.process.BuildVersion;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;

@@ -35,7 +35,13 @@ final class EtcdLog extends LayoutBase<ILoggingEvent> {
     ///
     /// @param outputs `default`, `stderr`, `stdout`, `systemd/journal` or files
     static void configure(String format, String level, List<String> outputs) throws UsageException {
-        configure((LoggerContext) LoggerFactory.getILoggerFactory(), format, level, outputs);
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        if (format.equals("text") && outputs.equals(List.of("stderr"))) {
+            // as in logback.xml
+            context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).setLevel(level(level));
+        } else {
+            configure(context, format, level, outputs);
+        }
     }
 
     static void configure(LoggerContext context, String format, String level, List<String> outputs) throws UsageException {
@@ -73,11 +79,6 @@ final class EtcdLog extends LayoutBase<ILoggingEvent> {
             }
             default -> throw new UsageException("--log-format: '" + format + "' is not json or console");
         };
-    }
-
-    /// Sets the level, and keeps the format and the outputs.
-    static void setLevel(String name) throws UsageException {
-        ((LoggerContext) LoggerFactory.getILoggerFactory()).getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).setLevel(level(name));
     }
 
     static Level level(String name) throws UsageException {

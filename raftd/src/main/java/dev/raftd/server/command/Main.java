@@ -1,7 +1,7 @@
 package dev.raftd.server.command;
 
-import dev.raftd.server.BuildVersion;
 import dev.raftd.server.net.NameCache;
+import dev.raftd.server.process.BuildVersion;
 import dev.raftd.server.process.ErrorLine;
 import dev.raftd.server.process.ExitReason;
 import dev.raftd.server.process.ExitStatus;
@@ -11,11 +11,11 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
-import picocli.CommandLine;
 
 /// The command line of `raftd`.
 @Command(name = "raftd", description = "Runs a member of a replicated key-value store.", versionProvider = Main.VersionText.class, mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", exitCodeListHeading = "%nExit status:%n", exitCodeList = {
@@ -85,9 +85,7 @@ public final class Main {
 
     /// Names the variable or the line of the file behind each option in the message.
     private static String withSources(String message, CommandLine command) {
-        return oneLine(StartSettings.table(command.getCommandSpec()).userObject() instanceof StartCommand start
-                ? start.sources().explain(message)
-                : message);
+        return oneLine(command.getCommandSpec().userObject() instanceof SettingsCommand given ? given.sources().explain(message) : message);
     }
 
     private static int reportFailure(Exception e, CommandLine command) {

@@ -2,8 +2,8 @@ package dev.raftd.server.command;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.raftd.api.ApiJson;
-import dev.raftd.server.ResourceStack;
 import dev.raftd.server.process.ExitStatus;
+import dev.raftd.server.process.ResourceStack;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.ArchiveComparison;
 import dev.raftd.server.recovery.ClusterRecovery;
@@ -17,6 +17,7 @@ import dev.raftd.server.recovery.SurvivorInspection;
 import dev.raftd.server.recovery.TargetDirectory;
 import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.repair.SelfRepair;
+import dev.raftd.server.settings.MemberDefaults;
 import dev.raftd.server.storage.DataDirRewrite;
 import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.storage.StorageException;

@@ -12,6 +12,8 @@ import dev.raftd.server.recovery.TargetDirectory;
 import dev.raftd.server.restore.ArchiveReader;
 import dev.raftd.server.restore.ArchiveRestore;
 import dev.raftd.server.restore.RestoreTarget;
+import dev.raftd.server.settings.ArchiveAccess;
+import dev.raftd.server.settings.MemberDefaults;
 import dev.raftd.server.storage.RealDisk;
 import java.nio.file.Path;
 import java.util.List;
@@ -100,7 +102,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private boolean isArchive() throws UsageException {
-        if (ArchiveOptions.isUrl(file)) {
+        if (ArchiveAccess.isUrl(file)) {
             return true;
         }
         Path path = NewClusterOptions.path("FILE", file);
@@ -116,7 +118,7 @@ final class RestoreCommand implements Callable<Integer> {
         RestoreTarget to = moment.target();
         Path directory = directory();
         // a URL is no part of the data directory
-        Path source = ArchiveOptions.isUrl(file) ? directory.getRoot() : RealDisk.resolve(NewClusterOptions.path("FILE", file));
+        Path source = ArchiveAccess.isUrl(file) ? directory.getRoot() : RealDisk.resolve(NewClusterOptions.path("FILE", file));
         TargetDirectory target = newCluster.target(directory, members.founders(), List.of(source), members.options());
         Path existing = directory;
         while (!RealDisk.isDirectory(existing) && existing.getParent() != null) {

@@ -1,10 +1,12 @@
 package dev.raftd.server.command;
 
-import dev.raftd.server.Address;
-import dev.raftd.server.DerivedIds;
 import dev.raftd.server.process.UsageException;
-import dev.raftd.server.recovery.Founders.Founder;
 import dev.raftd.server.recovery.Founders;
+import dev.raftd.server.recovery.Founders.Founder;
+import dev.raftd.server.settings.Address;
+import dev.raftd.server.settings.DerivedIds;
+import dev.raftd.server.settings.InitialCluster;
+import dev.raftd.server.settings.OptionValues;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -56,7 +58,7 @@ final class RestoredMembers {
         if (id != null && name != null) {
             throw new UsageException("--id and --name are mutually exclusive; use --id for 'raftd start' and --name for 'raftd etcd'");
         }
-        return id != null ? Long.toString(StartCommand.parseId("--id", id)) : name == null || name.isEmpty() ? "default" : name;
+        return id != null ? Long.toString(OptionValues.id("--id", id)) : name == null || name.isEmpty() ? "default" : name;
     }
 
     /// These options again, for a printed command.
@@ -83,7 +85,7 @@ final class RestoredMembers {
         List<Founder> all = new ArrayList<>();
         SortedMap<Long, Address> peers = new TreeMap<>();
         for (Map.Entry<String, Address> member : initial.urls().entrySet()) {
-            long memberId = byId ? StartCommand.parseId("--peers", member.getKey()) : initial.id(member.getKey());
+            long memberId = byId ? OptionValues.id("--peers", member.getKey()) : initial.id(member.getKey());
             if (peers.put(memberId, member.getValue()) != null) {
                 throw new UsageException("--peers: id " + memberId + " occurs twice; each member needs its own id");
             }

@@ -2,6 +2,7 @@ package dev.raftd.server.command;
 
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.settings.OptionValues;
 import dev.raftd.server.sim.BackupSimulation;
 import dev.raftd.server.sim.RepairSimulation;
 import dev.raftd.server.sim.SeedRun;
@@ -41,8 +42,9 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--seeds", paramLabel = "COUNT", description = "Number of seeds (default: 1 with --seed, otherwise 100; unlimited with --time).")
     private @Nullable Long seeds;
 
-    @Option(names = "--time", paramLabel = "TIME", converter = Units.TimeSpanConverter.class, //
-            description = "Stop starting new seeds after this time.")
+    @Option(names = "--time", paramLabel = "TIME", description = "Stop starting new seeds after this time.")
+    private @Nullable String timeText;
+
     private @Nullable Duration time;
 
     @Option(names = "--threads", paramLabel = "COUNT", description = "Number of seeds to run in parallel (default: number of CPU cores).")
@@ -80,6 +82,10 @@ final class SimulateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws UsageException, InterruptedException {
+        time = timeText == null ? null : OptionValues.duration("--time", timeText);
+        if (time != null && time.isNegative()) {
+            throw new UsageException("--time: '" + timeText + "' is negative; use a duration such as 10m");
+        }
         return new Run().call();
     }
 

@@ -1,21 +1,26 @@
 package dev.raftd.server.command;
 
 import dev.raftd.MemberIds;
-import dev.raftd.server.Address;
-import dev.raftd.server.RaftdConfig;
 import dev.raftd.server.archive.ArchiveSettings;
 import dev.raftd.server.archive.ArchiveTarget;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.ArchiveComparison;
-import dev.raftd.server.recovery.Founders.Founder;
 import dev.raftd.server.recovery.Founders;
+import dev.raftd.server.recovery.Founders.Founder;
 import dev.raftd.server.recovery.FoundersOrigin;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.SingleMemberCluster;
 import dev.raftd.server.recovery.Survivor;
+import dev.raftd.server.repair.RepairIds;
+import dev.raftd.server.settings.Address;
+import dev.raftd.server.settings.ClusterConfig;
+import dev.raftd.server.settings.InitialCluster;
+import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.storage.DataDirRewrite;
+import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.RealDisk;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -28,13 +33,30 @@ final class StartChecks {
     private StartChecks() {}
 
     /// Refuses etcd's data, and completes an interrupted `--force-new-cluster`.
-    static void prepare(Path dir, @Nullable Path walDir, EtcdDataDir.RestoreOptions cluster) throws RecoveryException {
+    static void prepare(MemberConfig config, @Nullable Path walDir) throws RecoveryException {
+        Path dir = config.storage().dataDir();
         finishBeside(dir);
         if (RealDisk.isDirectory(dir) && DataDirRewrite.pendingReplacement(RealDisk.openReadOnly(dir)) != null) {
             logNewCluster(SingleMemberCluster.finish(RealDisk.open(dir), NewClusterOptions.newClusterId(), NewClusterOptions.now()));
         }
-        EtcdDataDir.refuse(dir, walDir, cluster);
+        EtcdDataDir.refuse(dir, walDir, restoreOptions(config));
         EtcdDataDir.refuseIfNewer(dir);
+    }
+
+    /// The options with which `raftd restore` creates this member.
+    private static EtcdDataDir.RestoreOptions restoreOptions(MemberConfig config) {
+        ClusterConfig.NamedMember named = config.cluster().named();
+        Map<?, Address> members = named == null ? config.cluster().peers() : named.initial().urls();
+        String list = members.entrySet().stream().map(e -> e.getKey() + "=" + e.getValue().url()).collect(Collectors.joining(","));
+        List<String> words = new ArrayList<>(List.of(named == null ? "--id" : "--name", config.cluster().launch().key()));
+        if (named == null) {
+            words.addAll(members.isEmpty() ? List.of() : List.of("--peers", list));
+        } else if (named.initial().isListed()) {
+            words.addAll(List.of("--initial-cluster", list, "--initial-cluster-token=" + config.cluster().token()));
+        } else if (named.advertised() != null) {
+            words.addAll(List.of(InitialCluster.ADVERTISE, named.advertised().url()));
+        }
+        return new EtcdDataDir.RestoreOptions(words, Math.max(1, members.size()), config.listeners().advertised().getFirst().url());
     }
 
     private static void finishBeside(Path dir) {
@@ -46,8 +68,16 @@ final class StartChecks {
     }
 
     /// Implements `--force-new-cluster`.
-    static void forceNewCluster(Path dir, @Nullable ArchiveSettings archive) throws RecoveryException {
+    static void forceNewCluster(MemberConfig config) throws RecoveryException, UsageException {
+        Path dir = config.storage().dataDir();
+        ArchiveSettings archive = config.backup();
         if (RealDisk.exists(dir.resolve("identity"))) {
+            ClusterConfig.RepairSettings repair = config.cluster().repair();
+            if (OwnId.identity(config) instanceof Identity stored && stored.memberId() != config.id()
+                    && (repair == null || !RepairIds.isFor(repair.peerUrl().url(), stored.memberId()))) {
+                throw new UsageException("--force-new-cluster: " + dir + " belongs to member " + stored.memberId() + ", not " + config.id()
+                        + "; correct --id or --data-dir");
+            }
             if (archive != null) {
                 compareWithArchive(dir, archive.target());
             }
@@ -87,8 +117,12 @@ final class StartChecks {
         }
     }
 
-    /// Checks the options of `raftd start` against a directory that was restored and not started yet.
-    static void requireFounders(RaftdConfig config) throws RecoveryException, UsageException {
+    /// Checks the settings against a directory that was restored and not started yet.
+    static void requireFounders(MemberConfig config) throws RecoveryException, UsageException {
+        if (config.cluster().named() instanceof ClusterConfig.NamedMember named) {
+            requireFounders(config, named.initial(), named.advertised());
+            return;
+        }
         Path dir = config.storage().dataDir();
         List<Founder> founders = founders(dir);
         Map<Long, Address> peers = config.cluster().peers();
@@ -113,10 +147,10 @@ final class StartChecks {
         }
     }
 
-    /// Checks the flags of `raftd etcd` against a directory that was restored and not started yet. As in etcd, they may be omitted.
+    /// The same for a member without `--id`. As in etcd, the list of members may be omitted.
     ///
     /// @param advertised this member's peer URL, if it was given
-    static void requireFounders(RaftdConfig config, InitialCluster initial, @Nullable Address advertised)
+    private static void requireFounders(MemberConfig config, InitialCluster initial, @Nullable Address advertised)
             throws RecoveryException, UsageException {
         Path dir = config.storage().dataDir();
         List<Founder> founders = founders(dir);
@@ -143,7 +177,7 @@ final class StartChecks {
         }
     }
 
-    private static boolean mayListOthers(RaftdConfig config) {
+    private static boolean mayListOthers(MemberConfig config) {
         return switch (FoundersOrigin.read(config.storage().dataDir())) {
             case CHOSEN -> false;
             case FORMER_MEMBERS -> true;

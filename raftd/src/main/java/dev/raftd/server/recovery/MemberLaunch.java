@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The options with which the operator starts a member, as far as printed commands repeat them. Contains no secrets.
 ///
-/// @param isEtcd whether the command is `raftd etcd`
-/// @param key    the value of `--id`, or of `--name` for `raftd etcd`
+/// @param byName whether the member has no `--id`
+/// @param key    the value of `--id`, or else of `--name`
 /// @param listed the ids or names in `--peers` or `--initial-cluster`, by peer URL
-public record MemberLaunch(boolean isEtcd, String key, Map<String, String> listed, String token, S3Access s3) {
+public record MemberLaunch(boolean byName, String key, Map<String, String> listed, String token, S3Access s3) {
     /// @param options      the `--backup-s3-…` options, except the keys
     /// @param keysFile     the configuration file if it contains the keys, otherwise null
     /// @param needsKeys    whether the keys come from flags or variables, which a printed command cannot repeat

@@ -77,12 +77,12 @@ public record RestoreScript(MemberLaunch launch, List<Seat> seats) {
     }
 
     private List<String> identity(Seat seat) {
-        return List.of(launch.isEtcd() ? "--name" : "--id", seat.site().key(), "--data-dir", seat.site().dataDir());
+        return List.of(launch.byName() ? "--name" : "--id", seat.site().key(), "--data-dir", seat.site().dataDir());
     }
 
     private List<String> members() {
         String list = seats.stream().map(seat -> seat.site().key() + "=" + seat.peerUrl()).collect(Collectors.joining(","));
-        return launch.isEtcd()
+        return launch.byName()
                 ? List.of("--initial-cluster", list, "--initial-cluster-token=" + launch.token())
                 : List.of("--peers", list, "--cluster-token=" + launch.token());
     }

@@ -45,7 +45,7 @@ public record Seat(String peerUrl, MemberSite site, boolean isAssumed) {
     private static String key(MemberLaunch launch, Member member) {
         String id = Long.toUnsignedString(member.id());
         String listed = launch.listed().getOrDefault(member.peerUrl(), id);
-        if (!launch.isEtcd()) {
+        if (!launch.byName()) {
             return RepairIds.isFor(member.peerUrl(), member.id()) ? listed : id;
         }
         String name = member.name();

@@ -5,8 +5,8 @@ import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.archive.ArchiveSettings;
 import dev.raftd.server.archive.ArchiveSource;
 import dev.raftd.server.archive.Archiver;
-import dev.raftd.server.archive.CommitTime;
 import dev.raftd.server.archive.CommitHistory;
+import dev.raftd.server.archive.CommitTime;
 import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.kv.Ancestry;
 import dev.raftd.server.kv.FormatLevel;
@@ -14,6 +14,7 @@ import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.TimelineCommand;
 import dev.raftd.server.membership.MemberView;
+import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.replica.Transport.Snapshots.SnapshotBytes;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
@@ -50,6 +51,20 @@ public record ArchivedReplica(long clusterId, Replica replica, Recovery.Recovere
             }
         });
         return new Archiver(settings, this, times, environment);
+    }
+
+    /// The site of this member while it runs. A learner cannot help to form a quorum, and a wrong store must not become a new cluster's.
+    public MemberSite describe(MemberSite site) {
+        if (replica.comparison().isWrong()) {
+            return site.with("damaged", null);
+        }
+        if (replica.requests().isLearner()) {
+            return site.with(MemberSite.OF_LEARNER, null);
+        }
+        Storage log = log();
+        long index = log.lastIndex();
+        MemberSite.LogEnd end = new MemberSite.LogEnd(clusterId(), index, log.term(index), directoryIds());
+        return site.with(site.condition(), end.withPastOf(replica.view().store()));
     }
 
     private <T> T await(CompletableFuture<T> answer) {

@@ -3,11 +3,12 @@ package dev.raftd.server.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.raftd.server.RaftdConfig;
 import dev.raftd.server.audit.AuditConfig;
 import dev.raftd.server.auth.AuthConfig;
 import dev.raftd.server.auth.Jwt;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.settings.MemberConfig;
+import dev.raftd.server.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,10 +65,10 @@ final class AuthOptionsTest {
         Files.createFile(dir.resolve("empty"));
     }
 
-    private static RaftdConfig.UserOptions options(Map<String, String> environment, String... args) throws Exception {
+    private static MemberConfig.SecurityOptions options(Map<String, String> environment, String... args) throws Exception {
         EtcdCommand command = new EtcdCommand(environment);
         new CommandLine(command).parseArgs(args);
-        return command.config().clients().users();
+        return command.config().security();
     }
 
     private static AuthConfig.TokenKind tokens(String text) throws Exception {
@@ -77,7 +78,7 @@ final class AuthOptionsTest {
     @Test
     void flagsVariablesAndTheFileSetTheSameOptions() throws Exception {
         Path log = dir.resolve("audit");
-        RaftdConfig.UserOptions expected = new RaftdConfig.UserOptions(new AuthConfig(new AuthConfig.Simple(Duration.ofSeconds(7)), 5),
+        MemberConfig.SecurityOptions expected = new MemberConfig.SecurityOptions(TlsSettings.BothPorts.NONE, new AuthConfig(new AuthConfig.Simple(Duration.ofSeconds(7)), 5),
                 new AuditConfig(log, 2 << 20, true));
         List<String> flags = List.of("--auth-token-ttl=7", "--bcrypt-cost=5", "--audit-log=" + log, "--audit-log-size=2MiB",
                 "--audit-writes");
@@ -87,7 +88,7 @@ final class AuthOptionsTest {
         new CommandLine(start).parseArgs(Stream.concat(Stream.of("--id=1"), flags.stream()).toArray(String[]::new));
 
         assertThat(List.of(options(Map.of(), flags.toArray(String[]::new)), options(Map.of(), "--config-file=" + file),
-                start.config().clients().users(),
+                start.config().security(),
                 options(Map.of("ETCD_AUTH_TOKEN_TTL", "7", "ETCD_BCRYPT_COST", "5", "ETCD_AUDIT_LOG", log.toString(), "ETCD_AUDIT_LOG_SIZE",
                         "2MiB",
                         "ETCD_AUDIT_WRITES", "1"))))
@@ -96,7 +97,7 @@ final class AuthOptionsTest {
 
     @Test
     void theDefaultsAreThoseOfEtcd() throws Exception {
-        assertThat(options(Map.of())).isEqualTo(new RaftdConfig.UserOptions(AuthConfig.DEFAULT, AuditConfig.NONE));
+        assertThat(options(Map.of())).isEqualTo(new MemberConfig.SecurityOptions(TlsSettings.BothPorts.NONE, AuthConfig.DEFAULT, AuditConfig.NONE));
         assertThat(options(Map.of(), "--bcrypt-cost=32", "--auth-token-ttl=0").auth()).isEqualTo(AuthConfig.DEFAULT);
         assertThat(tokens("")).isEqualTo(new AuthConfig.NoTokens());
     }

@@ -3,11 +3,11 @@ package dev.raftd.server.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.raftd.server.Address;
-import dev.raftd.server.RaftdConfig;
 import dev.raftd.server.memory.MemoryPlan;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.replica.ReplicaConfig;
+import dev.raftd.server.settings.Address;
+import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.LogConfig;
@@ -21,34 +21,40 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
 
 /// etcd's flags and environment variables as they occur in existing scripts.
 class EtcdCommandTest {
     private static final String THREE = "a=http://10.0.0.1:2380,b=http://10.0.0.2:2380,c=http://10.0.0.3:2380";
 
-    private static RaftdConfig config(Map<String, String> environment, String... args) throws Exception {
+    private static MemberConfig config(Map<String, String> environment, String... args) throws Exception {
         EtcdCommand command = new EtcdCommand(environment);
         new CommandLine(command).parseArgs(args);
         return command.config();
     }
 
-    private static RaftdConfig config(String... args) throws Exception {
+    private static MemberConfig config(String... args) throws Exception {
         return config(Map.of(), args);
+    }
+
+    static List<String> warnings(Map<String, String> environment, String... args) {
+        EtcdCommand command = new EtcdCommand(environment);
+        new CommandLine(command).parseArgs(args);
+        return command.sources().warnings();
     }
 
     @Test
     void theDefaultsAreThoseOfEtcd() throws Exception {
-        RaftdConfig config = config();
+        MemberConfig config = config();
         assertThat(config.name()).isEqualTo("default");
         assertThat(config.storage().dataDir()).isEqualTo(Path.of("default.etcd").toAbsolutePath());
-        assertThat(config.addresses().listenClient()).isEqualTo(new Address("localhost", 2379));
-        assertThat(config.addresses().listenPeer()).isEqualTo(new Address("localhost", 2380));
+        assertThat(config.listeners().clients().getFirst()).isEqualTo(new Address("localhost", 2379));
+        assertThat(config.listeners().peers().getFirst()).isEqualTo(new Address("localhost", 2380));
         assertThat(config.cluster().peers()).containsExactly(Map.entry(config.id(), new Address("localhost", 2380)));
         assertThat(config.storage().history().time()).isZero();
         assertThat(config.storage().history().indexBytesMax()).isEqualTo(MemoryPlan.defaultIndexBytes(Runtime.getRuntime().maxMemory()));
-        assertThat(config.clients().connections().max()).isEqualTo(MemoryPlan.defaultConnectionsMax(Runtime.getRuntime().maxMemory()));
+        assertThat(config.limits().connections().max()).isEqualTo(MemoryPlan.defaultConnectionsMax(Runtime.getRuntime().maxMemory()));
     }
 
     /// A member must be able to hold two stores while it loads a snapshot.
@@ -63,17 +69,17 @@ class EtcdCommandTest {
 
     @Test
     void flagsCanBeWrittenAsInGo() throws Exception {
-        RaftdConfig config = config("-name=one", "--data-dir", "d", "-unsafe-no-fsync", "-listen-peer-urls", "http://127.0.0.1:0",
+        MemberConfig config = config("-name=one", "--data-dir", "d", "-unsafe-no-fsync", "-listen-peer-urls", "http://127.0.0.1:0",
                 "--name", "two", "--experimental-watch-progress-notify-interval=1m30s", "--max-txn-ops=1000", "--snapshot-count=100");
-        assertThat(config.clients().etcd().snapshotEntries()).isEqualTo(100);
+        assertThat(config.storage().snapshotEntries()).isEqualTo(100);
         assertThat(config.name()).as("the last flag takes precedence").isEqualTo("two");
         assertThat(config.storage().dataDir()).isEqualTo(Path.of("d").toAbsolutePath());
-        assertThat(config.addresses().listenPeer().port()).isZero();
-        assertThat(config.clients().etcd().fsync()).isFalse();
-        assertThat(config.clients().etcd().limits().progressInterval()).isEqualTo(Duration.ofSeconds(90));
-        assertThat(config.clients().etcd().requests().operationsMax()).isEqualTo(1_000);
-        assertThat(config("--unsafe-no-fsync=true").clients().etcd().fsync()).isFalse();
-        assertThat(config("--unsafe-no-fsync=false").clients().etcd().fsync()).isTrue();
+        assertThat(config.listeners().peers().getFirst().port()).isZero();
+        assertThat(config.storage().fsync()).isFalse();
+        assertThat(config.limits().services().progressInterval()).isEqualTo(Duration.ofSeconds(90));
+        assertThat(config.limits().requests().operationsMax()).isEqualTo(1_000);
+        assertThat(config("--unsafe-no-fsync=true").storage().fsync()).isFalse();
+        assertThat(config("--unsafe-no-fsync=false").storage().fsync()).isTrue();
     }
 
     @Test
@@ -86,30 +92,30 @@ class EtcdCommandTest {
 
     @Test
     void aProgressIntervalOfZeroMeansTheDefault() throws Exception {
-        assertThat(config("--watch-progress-notify-interval=0").clients().etcd().limits().progressInterval())
+        assertThat(config("--watch-progress-notify-interval=0").limits().services().progressInterval())
                 .isEqualTo(Duration.ofMinutes(10));
     }
 
     @Test
     void limitsAndTimesAreApplied() throws Exception {
-        RaftdConfig config = config("--max-request-bytes=2000", "--heartbeat-interval=50", "--election-timeout=500");
-        assertThat(config.clients().etcd().requests().requestBytesMax()).isEqualTo(2_000);
+        MemberConfig config = config("--max-request-bytes=2000", "--heartbeat-interval=50", "--election-timeout=500");
+        assertThat(config.limits().requests().requestBytesMax()).isEqualTo(2_000);
         assertThat(config.timing().heartbeat()).isEqualTo(Duration.ofMillis(50));
         assertThat(config.timing().election()).isEqualTo(Duration.ofMillis(500));
     }
 
     @Test
     void limitsBeyondThoseOfRaftdAreAdjusted() throws Exception {
-        RaftdConfig config = config("--max-request-bytes=" + Long.MAX_VALUE, "--watch-progress-notify-interval=50ms");
-        assertThat(config.clients().etcd().requests().requestBytesMax()).isEqualTo(15 << 20);
-        assertThat(config.clients().etcd().limits().progressInterval()).isEqualTo(Duration.ofMillis(100));
+        MemberConfig config = config("--max-request-bytes=" + Long.MAX_VALUE, "--watch-progress-notify-interval=50ms");
+        assertThat(config.limits().requests().requestBytesMax()).isEqualTo(15 << 20);
+        assertThat(config.limits().services().progressInterval()).isEqualTo(Duration.ofMillis(100));
     }
 
     @Test
     void theStrictReconfigurationCheckIsOnByDefault() throws Exception {
-        assertThat(config().clients().etcd().limits().strictReconfig()).isTrue();
-        assertThat(config("--strict-reconfig-check").clients().etcd().limits().strictReconfig()).isTrue();
-        assertThat(config("--strict-reconfig-check=false").clients().etcd().limits().strictReconfig()).isFalse();
+        assertThat(config().limits().services().strictReconfig()).isTrue();
+        assertThat(config("--strict-reconfig-check").limits().services().strictReconfig()).isTrue();
+        assertThat(config("--strict-reconfig-check=false").limits().services().strictReconfig()).isFalse();
     }
 
     @Test
@@ -121,11 +127,11 @@ class EtcdCommandTest {
 
     @Test
     void aQuotaThatTheDiskCannotHoldGivesAWarning() throws Exception {
-        RaftdConfig config = config("--quota-backend-bytes=" + (2L << 30));
-        assertThat(config.quotaWarning(6L << 30)).startsWith("--quota-backend-bytes is 2048 MiB, but the disk has only 6144 MiB")
+        MemberConfig config = config("--quota-backend-bytes=" + (2L << 30));
+        assertThat(config.storage().quotaWarning(6L << 30)).startsWith("--quota-backend-bytes is 2048 MiB, but the disk has only 6144 MiB")
                 .contains("lower the quota to 1024 MiB");
-        assertThat(config.quotaWarning(12L << 30)).isNull();
-        assertThat(config.quotaWarning(0)).as("a disk of unknown size").isNull();
+        assertThat(config.storage().quotaWarning(12L << 30)).isNull();
+        assertThat(config.storage().quotaWarning(0)).as("a disk of unknown size").isNull();
     }
 
     @Test
@@ -135,7 +141,7 @@ class EtcdCommandTest {
                 .isEqualTo(ReplicaConfig.Features.DEFAULT);
         assertThat(config("--experimental-enable-lease-checkpoint=false", "--max-format-level=2").storage().features())
                 .isEqualTo(new ReplicaConfig.Features(2, 0));
-        assertThatThrownBy(() -> config("--max-format-level=1")).hasMessageContaining("--max-format-level: 1 is not supported");
+        assertThatThrownBy(() -> config("--max-format-level=1")).hasMessageContaining("--max-format-level: must be between 2 and");
     }
 
     @Test
@@ -144,14 +150,14 @@ class EtcdCommandTest {
                 "true");
         assertThat(config(environment).name()).isEqualTo("variable");
         assertThat(config(environment).cluster().token()).isEqualTo("t");
-        assertThat(config(environment).clients().etcd().fsync()).isFalse();
+        assertThat(config(environment).storage().fsync()).isFalse();
         assertThat(config(environment, "--name=flag").name()).isEqualTo("flag");
     }
 
     @Test
     void allMembersDeriveTheSameIds() throws Exception {
-        RaftdConfig a = config("--name=a", "--initial-cluster=" + THREE);
-        RaftdConfig b = config("--name=b", "--initial-cluster", THREE, "--initial-advertise-peer-urls=http://10.0.0.2:2380");
+        MemberConfig a = config("--name=a", "--initial-cluster=" + THREE);
+        MemberConfig b = config("--name=b", "--initial-cluster", THREE, "--initial-advertise-peer-urls=http://10.0.0.2:2380");
         assertThat(a.cluster().peers()).isEqualTo(b.cluster().peers()).hasSize(3).containsKeys(a.id(), b.id());
         assertThat(a.cluster().peers().keySet()).allMatch(id -> id > 0);
         assertThat(a.id()).isNotEqualTo(b.id());
@@ -160,15 +166,15 @@ class EtcdCommandTest {
 
     @Test
     void allClientUrlsAreUsed() throws Exception {
-        RaftdConfig config = config("--listen-client-urls=http://0.0.0.0:2379,http://127.0.0.1:4001",
+        MemberConfig config = config("--listen-client-urls=http://0.0.0.0:2379,http://127.0.0.1:4001",
                 "--listen-metrics-urls=http://127.0.0.1:2381", "--advertise-client-urls=http://example.org:2379,http://10.0.0.1:4001");
-        assertThat(config.addresses().listenClient()).isEqualTo(new Address("0.0.0.0", 2379));
-        assertThat(config.clients().etcd().extra().clients()).containsExactly(new Address("127.0.0.1", 4001));
-        assertThat(config.clients().etcd().extra().metrics()).containsExactly(new Address("127.0.0.1", 2381));
-        assertThat(config.addresses().advertiseClient()).isEqualTo(new Address("example.org", 2379));
-        assertThat(config.clients().etcd().extra().advertised()).containsExactly("http://10.0.0.1:4001");
-        assertThat(config.clients().hosts()).as("other machines connect by any name").containsExactly("*");
-        assertThat(config().clients().hosts()).as("a local member rejects host names chosen by web pages").isEqualTo(Set.of());
+        assertThat(config.listeners().clients().getFirst()).isEqualTo(new Address("0.0.0.0", 2379));
+        assertThat(config.listeners().clients().stream().skip(1)).containsExactly(new Address("127.0.0.1", 4001));
+        assertThat(config.listeners().metrics()).containsExactly(new Address("127.0.0.1", 2381));
+        assertThat(config.listeners().advertised().getFirst()).isEqualTo(new Address("example.org", 2379));
+        assertThat(config.listeners().advertised().stream().skip(1)).containsExactly(new Address("10.0.0.1", 4001));
+        assertThat(config.listeners().hosts()).as("other machines connect by any name").containsExactly("*");
+        assertThat(config().listeners().hosts()).as("a local member rejects host names chosen by web pages").isEqualTo(Set.of());
     }
 
     @Test
@@ -196,9 +202,9 @@ class EtcdCommandTest {
 
     @Test
     void aQuotaOfAnySizeIsAccepted() throws Exception {
-        assertThat(config("--quota-backend-bytes=53248").clients().etcd().quotaBytes()).isEqualTo(53_248);
-        assertThat(config().clients().etcd().quotaBytes()).as("raftd's own quota").isZero();
-        assertThat(config("--quota-backend-bytes=1000000000000").clients().etcd().quotaBytes()).as("more than the heap")
+        assertThat(config("--quota-backend-bytes=53248").storage().history().quotaBytes()).isEqualTo(53_248);
+        assertThat(config().storage().history().raisesAlarm()).as("raftd's own quota").isFalse();
+        assertThat(config("--quota-backend-bytes=1000000000000").storage().history().quotaBytes()).as("more than the heap")
                 .isEqualTo(1_000_000_000_000L);
     }
 
@@ -223,32 +229,31 @@ class EtcdCommandTest {
 
     @Test
     void membersCanListenOnAnyPortAndAtSeveralPeerUrls() throws Exception {
-        RaftdConfig config = config("--listen-client-urls=http://0.0.0.0:0", "--advertise-client-urls=http://0.0.0.0:0",
+        MemberConfig config = config("--listen-client-urls=http://0.0.0.0:0", "--advertise-client-urls=http://0.0.0.0:0",
                 "--listen-peer-urls=http://127.0.0.1:20000,http://127.0.0.1:20003");
-        assertThat(config.addresses()).isEqualTo(new RaftdConfig.Addresses(new Address("0.0.0.0", 0), new Address("0.0.0.0", 0),
-                new Address("127.0.0.1", 20_000)));
-        assertThat(config.clients().etcd().extra().peers()).containsExactly(new Address("127.0.0.1", 20_003));
+        assertThat(config.listeners().clients()).isEqualTo(config.listeners().advertised()).containsExactly(new Address("0.0.0.0", 0));
+        assertThat(config.listeners().peers()).containsExactly(new Address("127.0.0.1", 20_000), new Address("127.0.0.1", 20_003));
     }
 
     @Test
     void clientsCanUseAUnixDomainSocket() throws Exception {
-        RaftdConfig config = config("--listen-client-urls=unix:///run/etcd.sock,unix://localhost:20001,http://localhost:2379",
+        MemberConfig config = config("--listen-client-urls=unix:///run/etcd.sock,unix://localhost:20001,http://localhost:2379",
                 "--advertise-client-urls=unix:///run/etcd.sock");
-        assertThat(config.addresses().listenClient().isUnix()).isTrue();
-        assertThat(config.addresses().advertiseClient().url()).isEqualTo("unix:///run/etcd.sock");
-        assertThat(config.clients().etcd().extra().clients()).extracting(Address::url).containsExactly("unix://localhost:20001",
+        assertThat(config.listeners().clients().getFirst().isUnix()).isTrue();
+        assertThat(config.listeners().advertised().getFirst().url()).isEqualTo("unix:///run/etcd.sock");
+        assertThat(config.listeners().clients().stream().skip(1)).extracting(Address::url).containsExactly("unix://localhost:20001",
                 "http://localhost:2379");
-        assertThat(config("--listen-peer-urls=unixs://p:1").addresses().listenPeer().url()).isEqualTo("unixs://p:1");
+        assertThat(config("--listen-peer-urls=unixs://p:1").listeners().peers().getFirst().url()).isEqualTo("unixs://p:1");
     }
 
     @Test
     void theProcessBehavesLikeEtcd() throws Exception {
-        assertThat(config().clients().etcd().process())
-                .isEqualTo(new RaftdConfig.ProcessOptions(Duration.ofSeconds(5), Duration.ofMillis(300), 0));
-        RaftdConfig config = config("--wait-cluster-ready-timeout=1.5s", "--experimental-warning-unary-request-duration=1µs",
+        assertThat(config().process())
+                .isEqualTo(new MemberConfig.ProcessOptions(Duration.ofSeconds(5), Duration.ofMillis(300), 0));
+        MemberConfig config = config("--wait-cluster-ready-timeout=1.5s", "--experimental-warning-unary-request-duration=1µs",
                 "--experimental-snapshot-catchup-entries=1000");
-        assertThat(config.clients().etcd().process().readyTimeout()).isEqualTo(Duration.ofMillis(1_500));
-        assertThat(config.clients().etcd().process().slowRequest()).isEqualTo(Duration.ofNanos(1_000));
+        assertThat(config.process().readyTimeout()).isEqualTo(Duration.ofMillis(1_500));
+        assertThat(config.process().slowRequest()).isEqualTo(Duration.ofNanos(1_000));
         assertThat(config.storage().tuning().retainEntries()).isEqualTo(1_000);
     }
 
@@ -286,14 +291,14 @@ class EtcdCommandTest {
                 auto-compaction-retention: "1"
                 """);
         Map<String, String> environment = Map.of("ETCD_INITIAL_CLUSTER_TOKEN", "variable", "ETCD_CONFIG_FILE", file.toString());
-        for (RaftdConfig config : List.of(config(environment), config(Map.of("ETCD_INITIAL_CLUSTER_TOKEN", "variable"),
+        for (MemberConfig config : List.of(config(environment), config(Map.of("ETCD_INITIAL_CLUSTER_TOKEN", "variable"),
                 "--config-file", file.toString(), "--initial-cluster-token=flag"))) {
             assertThat(config.name()).isEqualTo("file");
             assertThat(config.cluster().token()).isEqualTo("etcd-cluster");
             assertThat(config.cluster().peers()).hasSize(2);
-            assertThat(config.clients().etcd().snapshotEntries()).isEqualTo(10_000);
-            assertThat(config.clients().etcd().extra().clients()).containsExactly(new Address("localhost", 4001));
-            assertThat(config.clients().hosts()).containsExactlyInAnyOrder("one.example", "two.example");
+            assertThat(config.storage().snapshotEntries()).isEqualTo(10_000);
+            assertThat(config.listeners().clients().stream().skip(1)).containsExactly(new Address("localhost", 4001));
+            assertThat(config.listeners().hosts()).containsExactlyInAnyOrder("one.example", "two.example");
             assertThat(config.storage().history().time()).isEqualTo(Duration.ofHours(1));
         }
         Path tls = Files.writeString(dir.resolve("tls.yml"), "peer-transport-security:\n  cert-file: server.crt\n");
@@ -312,10 +317,10 @@ class EtcdCommandTest {
                 experimental-warning-unary-request-duration: 1000
                 watch-progress-notify-interval: 600000000000
                 """);
-        RaftdConfig.EtcdOptions options = config("--config-file=" + file).clients().etcd();
+        MemberConfig options = config("--config-file=" + file);
         assertThat(options.process().readyTimeout()).isEqualTo(Duration.ofMillis(1_500));
         assertThat(options.process().slowRequest()).isEqualTo(Duration.ofNanos(1_000));
-        assertThat(options.limits().progressInterval()).isEqualTo(Duration.ofMinutes(10));
+        assertThat(options.limits().services().progressInterval()).isEqualTo(Duration.ofMinutes(10));
         assertThatThrownBy(() -> config("--wait-cluster-ready-timeout=1500000000")).hasMessageContaining("is not a duration");
     }
 
@@ -354,19 +359,18 @@ class EtcdCommandTest {
 
     @Test
     void etcdsMessagesForDeprecatedFlagsAreKept() {
-        assertThat(EtcdFlags.notice("--max-snapshots")).startsWith("--max-snapshots is deprecated in 3.6");
-        assertThat(EtcdFlags.notice("--experimental-bootstrap-defrag-threshold-megabytes")).startsWith("Skipping defragmentation");
-        assertThat(EtcdFlags.notice("ETCD_MAX_SNAPSHOTS")).startsWith("--max-snapshots is deprecated in 3.6");
-        assertThat(EtcdFlags.notice("ETCD_MAX_WALS")).isEqualTo("ETCD_MAX_WALS has no effect in raftd");
+        assertThat(warnings(Map.of(), "--max-snapshots", "1").getFirst()).startsWith("--max-snapshots is deprecated in 3.6");
+        assertThat(warnings(Map.of(), "--experimental-bootstrap-defrag-threshold-megabytes", "1").getFirst()).startsWith("Skipping defragmentation");
+        assertThat(warnings(Map.of("ETCD_MAX_SNAPSHOTS", "1")).getFirst()).startsWith("--max-snapshots is deprecated in 3.6");
+        assertThat(warnings(Map.of("ETCD_MAX_WALS", "1")).getFirst()).isEqualTo("ETCD_MAX_WALS has no effect in raftd");
     }
 
     @Test
     void variablesWithoutEffectAreReported() {
-        CommandLine line = new CommandLine(new EtcdCommand(Map.of()));
-        assertThat(EtcdFlags.ignoredVariables(Map.of("ETCD_NAME", "n", "ETCD_MAX_WALS", "1", "ETCD_UNSUPPORTED_ARCH", "arm64",
-                "ETCDCTL_API", "3", "ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL", "1s"), line.getCommandSpec()))
-                .containsExactly("ETCD_MAX_WALS", "ETCD_UNSUPPORTED_ARCH");
-        assertThatThrownBy(() -> EtcdFlags.ignoredVariables(Map.of("ETCD_DISCOVERY", "x"), line.getCommandSpec()))
+        assertThat(warnings(Map.of("ETCD_NAME", "n", "ETCD_MAX_WALS", "1", "ETCD_UNSUPPORTED_ARCH", "arm64",
+                "ETCDCTL_API", "3", "ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL", "1s")))
+                .containsExactly("ETCD_MAX_WALS has no effect in raftd", "ETCD_UNSUPPORTED_ARCH has no effect in raftd");
+        assertThatThrownBy(() -> warnings(Map.of("ETCD_DISCOVERY", "x")))
                 .hasMessageContaining("ETCD_DISCOVERY: raftd does not support discovery");
     }
 }

@@ -3,8 +3,8 @@ package dev.raftd.server.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.raftd.server.Address;
-import dev.raftd.server.RaftdConfig;
+import dev.raftd.server.settings.Address;
+import dev.raftd.server.settings.MemberConfig;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,25 +27,25 @@ final class EtcdSettingsTest {
         file = dir.resolve("etcd.yml");
     }
 
-    private static RaftdConfig config(Map<String, String> environment, String... args) throws Exception {
+    private static MemberConfig config(Map<String, String> environment, String... args) throws Exception {
         EtcdCommand command = new EtcdCommand(environment);
         new CommandLine(command).parseArgs(args);
         return command.config();
     }
 
-    private static RaftdConfig flags(String... args) throws Exception {
+    private static MemberConfig flags(String... args) throws Exception {
         return config(Map.of(), args);
     }
 
-    private RaftdConfig yaml(byte[] content) throws Exception {
+    private MemberConfig yaml(byte[] content) throws Exception {
         return flags("--config-file", Files.write(file, content).toString());
     }
 
-    private RaftdConfig yaml(String text) throws Exception {
+    private MemberConfig yaml(String text) throws Exception {
         return yaml(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private RaftdConfig sample(String name) throws Exception {
+    private MemberConfig sample(String name) throws Exception {
         try (InputStream in = Objects.requireNonNull(EtcdSettingsTest.class.getResourceAsStream("yaml/" + name + ".yml"))) {
             return yaml(in.readAllBytes());
         }
@@ -56,12 +56,12 @@ final class EtcdSettingsTest {
         Map<String, String> directories = Map.of("null-data-dir", "a.etcd", "tab-comment", "data", "anchor-name", "a", "bom", "a.etcd",
                 "bool-False-tls", "a.etcd", "folded", "a.etcd", "json", "a.etcd", "comma-space", "a.etcd", "float-number", "a.etcd");
         for (Map.Entry<String, String> expected : directories.entrySet()) {
-            RaftdConfig config = sample(expected.getKey());
+            MemberConfig config = sample(expected.getKey());
             assertThat(config.name()).as(expected.getKey()).isEqualTo("a");
             assertThat(config.storage().dataDir()).as(expected.getKey()).isEqualTo(Path.of(expected.getValue()).toAbsolutePath());
             assertThat(config.cluster().peers().values()).containsExactly(new Address("127.0.0.1", 23_511));
         }
-        assertThat(sample("comma-space").clients().etcd().extra().clients()).containsExactly(new Address("127.0.0.1", 23_512));
+        assertThat(sample("comma-space").listeners().clients().stream().skip(1)).containsExactly(new Address("127.0.0.1", 23_512));
     }
 
     @Test
@@ -95,14 +95,14 @@ final class EtcdSettingsTest {
     @Test
     void numbersAndBooleansInAFileAreThoseOfYaml() throws Exception {
         for (String number : List.of("1000", "1_000", "+1e3", "1.0e+03", "1000.0", "0x3E8", "01750", "0o1750", "1_000_", "'1000'")) {
-            assertThat(yaml("snapshot-count: " + number).clients().etcd().snapshotEntries()).as(number).isEqualTo(1_000);
+            assertThat(yaml("snapshot-count: " + number).storage().snapshotEntries()).as(number).isEqualTo(1_000);
         }
-        assertThat(yaml("snapshot-count: 09").clients().etcd().snapshotEntries()).isEqualTo(9);
+        assertThat(yaml("snapshot-count: 09").storage().snapshotEntries()).isEqualTo(9);
         for (String no : List.of("N", "no", "OFF", "False")) {
-            assertThat(yaml("strict-reconfig-check: " + no).clients().etcd().limits().strictReconfig()).as(no).isFalse();
+            assertThat(yaml("strict-reconfig-check: " + no).limits().services().strictReconfig()).as(no).isFalse();
         }
-        assertThat(yaml("unsafe-no-fsync: Yes").clients().etcd().fsync()).isFalse();
-        assertThat(yaml("experimental-watch-progress-notify-interval: 5e+09").clients().etcd().limits().progressInterval()).hasSeconds(5);
+        assertThat(yaml("unsafe-no-fsync: Yes").storage().fsync()).isFalse();
+        assertThat(yaml("experimental-watch-progress-notify-interval: 5e+09").limits().services().progressInterval()).hasSeconds(5);
         assertThat(yaml("experimental-snapshot-catch-up-entries: 7").storage().tuning().retainEntries()).isEqualTo(7);
     }
 
@@ -125,7 +125,7 @@ final class EtcdSettingsTest {
         line.getCommandSpec().options().forEach(option -> environment
                 .put("ETCD_" + option.longestName().substring(2).replace('-', '_').toUpperCase(Locale.ROOT), ""));
         assertThat(config(environment)).isEqualTo(flags());
-        assertThat(EtcdFlags.ignoredVariables(environment, line.getCommandSpec())).isEmpty();
+        assertThat(EtcdCommandTest.warnings(environment)).isEmpty();
     }
 
     @Test
@@ -133,28 +133,27 @@ final class EtcdSettingsTest {
         Map<String, String> environment = Map.of("ETCD_SNAPSHOT_COUNT", "0x10", "ETCD_UNSAFE_NO_FSYNC", "1", "ETCD_AUTO_TLS", "0",
                 "ETCD_CLIENT_CERT_AUTH", "False", "ETCD_NAME", "${user.home}", "ETCD_VERSION", "3.5.30");
         assertThat(config(environment)).isEqualTo(flags("--snapshot-count=16", "--unsafe-no-fsync", "--name=${user.home}"));
-        assertThat(EtcdFlags.ignoredVariables(environment, new CommandLine(new EtcdCommand(Map.of())).getCommandSpec()))
-                .containsExactly("ETCD_VERSION");
+        assertThat(EtcdCommandTest.warnings(environment)).containsExactly("ETCD_VERSION has no effect in raftd");
         assertThatThrownBy(() -> config(Map.of("ETCD_SNAPSHOT_COUNT", "many"))).hasMessageContaining("ETCD_SNAPSHOT_COUNT: 'many'");
     }
 
     @Test
     void numbersAndBooleansInFlagsAreThoseOfGo() throws Exception {
         for (String number : List.of("1_000", "0x3e8", "0X_3E8", "01750", "0o1750", "0b1111101000")) {
-            assertThat(flags("--snapshot-count=" + number).clients().etcd().snapshotEntries()).as(number).isEqualTo(1_000);
+            assertThat(flags("--snapshot-count=" + number).storage().snapshotEntries()).as(number).isEqualTo(1_000);
         }
-        assertThat(flags("--snapshot-count=18446744073709551615").clients().etcd().snapshotEntries()).isEqualTo(Long.MAX_VALUE);
-        assertThat(flags("--max-txn-ops=4294967295").clients().etcd().requests().operationsMax()).isEqualTo(Integer.MAX_VALUE);
+        assertThat(flags("--snapshot-count=18446744073709551615").storage().snapshotEntries()).isEqualTo(Long.MAX_VALUE);
+        assertThat(flags("--max-txn-ops=4294967295").limits().requests().operationsMax()).isEqualTo(Integer.MAX_VALUE);
         assertThat(flags("--quota-backend-bytes=-1", "--experimental-snapshot-catchup-entries=0")).isEqualTo(flags());
         for (String bad : List.of("1e3", "09", "1__0", "_1", "0x", "1k", "", "18446744073709551616")) {
             assertThatThrownBy(() -> flags("--snapshot-count=" + bad)).hasMessageContaining("'" + bad + "' is not a whole number");
         }
         for (String no : List.of("0", "f", "F", "FALSE", "False")) {
-            assertThat(flags("--strict-reconfig-check=" + no, "--auto-tls=" + no).clients().etcd().limits().strictReconfig()).isFalse();
+            assertThat(flags("--strict-reconfig-check=" + no, "--auto-tls=" + no).limits().services().strictReconfig()).isFalse();
         }
         for (String yes : List.of("1", "t", "T", "TRUE", "True")) {
-            assertThat(flags("--unsafe-no-fsync=" + yes).clients().etcd().fsync()).isFalse();
-            assertThat(flags("--auto-tls=" + yes).tls().client().isSelfSigned()).isTrue();
+            assertThat(flags("--unsafe-no-fsync=" + yes).storage().fsync()).isFalse();
+            assertThat(flags("--auto-tls=" + yes).security().tls().client().isSelfSigned()).isTrue();
         }
         assertThatThrownBy(() -> flags("--force-new-cluster", "false")).hasMessageContaining("'false'");
         assertThatThrownBy(() -> flags("--force-new-cluster=")).hasMessageContaining("is not true or false");
@@ -170,7 +169,7 @@ final class EtcdSettingsTest {
                     .isEqualTo(retention.getValue());
         }
         assertThat(flags("--watch-progress-notify-interval=-1s")).isEqualTo(flags());
-        for (String bad : List.of("-1", "-1h", "1.5", "1d", ".h", "1h ")) {
+        for (String bad : List.of("-1", "-1h", "1.5", "1w", ".h", "1h ")) {
             assertThatThrownBy(() -> flags("--auto-compaction-retention=" + bad)).hasMessageContaining("'" + bad + "'");
         }
     }
@@ -207,9 +206,9 @@ final class EtcdSettingsTest {
                 "--listen-peer-urls=http://127.0.0.1:1, http://127.0.0.1:1",
                 "--initial-advertise-peer-urls=http://127.0.0.1:1,http://127.0.0.1:1"))
                 .isEqualTo(flags("--name=a", "--initial-cluster=a=http://127.0.0.1:1,b=http://127.0.0.1:2",
-                        "--listen-peer-urls=http://127.0.0.1:1"));
+                        "--listen-peer-urls=http://127.0.0.1:1", "--initial-advertise-peer-urls=http://127.0.0.1:1"));
         assertThat(flags("--name=a", "--initial-cluster=default=http://localhost:2380")).isEqualTo(flags("--name=a"));
-        assertThat(flags("--advertise-client-urls=http://1a.2b_c.3:1").addresses().advertiseClient().host()).isEqualTo("1a.2b_c.3");
-        assertThat(flags("--listen-client-urls=unix:socket").addresses().listenClient().url()).isEqualTo("unix://socket");
+        assertThat(flags("--advertise-client-urls=http://1a.2b_c.3:1").listeners().advertised().getFirst().host()).isEqualTo("1a.2b_c.3");
+        assertThat(flags("--listen-client-urls=unix:socket").listeners().clients().getFirst().url()).isEqualTo("unix://socket");
     }
 }

@@ -2,11 +2,11 @@ package dev.raftd.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.server.Address;
-import dev.raftd.server.RaftdConfig;
 import dev.raftd.server.archive.ArchiveSettings;
 import dev.raftd.server.memory.MemoryPlan;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.settings.Address;
+import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.LogConfig;
@@ -85,20 +85,19 @@ final class RecordedSettingsTest {
             String[] variable = words.removeFirst().split("=", 2);
             environment.put(variable[0], variable[1]);
         }
-        Object command = words.getFirst().equals("start") ? new StartCommand(environment) : new EtcdCommand(environment);
+        SettingsCommand command = words.getFirst().equals("start") ? new StartCommand(environment) : new EtcdCommand(environment);
         Main.commandLine(List.of(command)).parseArgs(words.toArray(String[]::new));
         List<String> values = new ArrayList<>();
-        for (Map.Entry<String, Object> part : parts(command instanceof StartCommand s ? s.config() : ((EtcdCommand) command).config()).entrySet()) {
+        for (Map.Entry<String, Object> part : parts(command.config()).entrySet()) {
             flatten(part.getKey(), part.getValue(), values);
         }
         return values;
     }
 
-    private static Map<String, Object> parts(RaftdConfig config) {
+    private static Map<String, Object> parts(MemberConfig config) {
         long heap = MemoryPlan.processHeapBytes();
-        var etcd = config.clients().etcd();
         var history = config.storage().history();
-        ArchiveSettings backup = config.storage().archive();
+        ArchiveSettings backup = config.backup();
         Map<String, Object> parts = new TreeMap<>();
         parts.put("id", config.id());
         parts.put("name", config.name());
@@ -107,36 +106,36 @@ final class RecordedSettingsTest {
         parts.put("token", config.cluster().token());
         var repair = config.cluster().repair();
         parts.put("repair", repair == null ? null : List.of(repair.peerUrl(), repair.limit(), repair.rejoins()));
-        parts.put("launch", List.of(config.launch().isEtcd(), config.launch().key(), config.launch().listed(), config.launch().token()));
-        parts.put("s3", config.launch().s3());
-        parts.put("listen.clients", Stream.concat(Stream.of(config.addresses().listenClient()), etcd.extra().clients().stream()).toList());
-        parts.put("listen.peers", Stream.concat(Stream.of(config.addresses().listenPeer()), etcd.extra().peers().stream()).toList());
-        parts.put("listen.metrics", etcd.extra().metrics());
-        parts.put("advertised", Stream.concat(Stream.of(config.addresses().advertiseClient().url()), etcd.extra().advertised().stream()).toList());
-        parts.put("hosts", config.clients().hosts());
-        parts.put("origins", etcd.origins());
+        parts.put("launch", List.of(config.cluster().launch().byName(), config.cluster().launch().key(), config.cluster().launch().listed(), config.cluster().launch().token()));
+        parts.put("s3", config.cluster().launch().s3());
+        parts.put("listen.clients", config.listeners().clients());
+        parts.put("listen.peers", config.listeners().peers());
+        parts.put("listen.metrics", config.listeners().metrics());
+        parts.put("advertised", config.listeners().advertised());
+        parts.put("hosts", config.listeners().hosts());
+        parts.put("origins", config.listeners().origins());
         parts.put("timing", config.timing());
         parts.put("dataDir", config.storage().dataDir());
-        parts.put("fsync", etcd.fsync());
+        parts.put("fsync", config.storage().fsync());
         parts.put("tuning", config.storage().tuning());
-        parts.put("snapshotEntries", etcd.snapshotEntries());
+        parts.put("snapshotEntries", config.storage().snapshotEntries());
         parts.put("features", config.storage().features());
         parts.put("history", List.of(history.time(), history.revisions(), history.oldBytesMax()));
-        parts.put("quota", orMachine(etcd.quotaBytes() > 0 ? etcd.quotaBytes() : history.quotaBytes(),
+        parts.put("quota", orMachine(history.quotaBytes(),
                 MemoryPlan.defaultQuotaBytes(heap, RealDisk.totalBytes(config.storage().dataDir()))));
-        parts.put("raisesAlarm", etcd.quotaBytes() > 0);
+        parts.put("raisesAlarm", history.raisesAlarm());
         parts.put("index", orMachine(history.indexBytesMax(), MemoryPlan.defaultIndexBytes(heap)));
-        parts.put("connections", List.of(orMachine(config.clients().connections().max(), MemoryPlan.defaultConnectionsMax(heap)),
-                config.clients().connections().perAddressMax()));
-        parts.put("requests", etcd.requests());
-        parts.put("services", etcd.limits());
-        parts.put("streams", etcd.streamsMax());
-        parts.put("auth", config.clients().users().auth());
-        parts.put("audit", config.clients().users().audit());
-        parts.put("tls", config.tls());
+        parts.put("connections", List.of(orMachine(config.limits().connections().max(), MemoryPlan.defaultConnectionsMax(heap)),
+                config.limits().connections().perAddressMax()));
+        parts.put("requests", config.limits().requests());
+        parts.put("services", config.limits().services());
+        parts.put("streams", config.limits().streamsMax());
+        parts.put("auth", config.security().auth());
+        parts.put("audit", config.security().audit());
+        parts.put("tls", config.security().tls());
         parts.put("backup", backup == null ? null : List.of(backup.target().location(), backup.retention()));
         parts.put("recording", config.recording());
-        parts.put("process", etcd.process());
+        parts.put("process", config.process());
         return parts;
     }
 

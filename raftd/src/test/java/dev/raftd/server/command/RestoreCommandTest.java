@@ -3,9 +3,10 @@ package dev.raftd.server.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.raftd.server.RaftdConfig;
 import dev.raftd.server.bolt.BoltWriter;
 import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.settings.MemberConfig;
+import dev.raftd.server.settings.MemberDefaults;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.RealDisk;
@@ -75,13 +76,13 @@ final class RestoreCommandTest {
         return Objects.requireNonNull(DataDir.identityOf(RealDisk.openReadOnly(dir.resolve(name))));
     }
 
-    private RaftdConfig etcd(String line) throws Exception {
+    private MemberConfig etcd(String line) throws Exception {
         EtcdCommand command = new EtcdCommand(Map.of());
         new CommandLine(command).parseArgs(words(line));
         return command.prepare();
     }
 
-    private RaftdConfig start(String line) throws Exception {
+    private MemberConfig start(String line) throws Exception {
         StartCommand command = new StartCommand();
         new CommandLine(command).parseArgs(words(line));
         return command.prepare();
@@ -191,9 +192,9 @@ final class RestoreCommandTest {
         String s3 = "backup-to: s3://bucket\nbackup-s3-endpoint: http://127.0.0.1:1\nbackup-s3-region: r\nbackup-s3-access-key: A\n"
                 + "backup-s3-secret-key: S\ndata-dir: " + dir + "/data";
         Files.writeString(dir.resolve("m.yml"), s3);
-        for (RaftdConfig config : List.of(start("--id 1 --config-file @m.yml"), etcd("--config-file @m.yml"))) {
-            assertThat(config.launch().s3().options()).containsExactly("--backup-s3-endpoint=http://127.0.0.1:1", "--backup-s3-region=r");
-            assertThat(config.launch().s3().keysFile()).isEqualTo(dir + "/m.yml");
+        for (MemberConfig config : List.of(start("--id 1 --config-file @m.yml"), etcd("--config-file @m.yml"))) {
+            assertThat(config.cluster().launch().s3().options()).containsExactly("--backup-s3-endpoint=http://127.0.0.1:1", "--backup-s3-region=r");
+            assertThat(config.cluster().launch().s3().keysFile()).isEqualTo(dir + "/m.yml");
         }
     }
 

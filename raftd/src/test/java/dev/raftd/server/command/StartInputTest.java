@@ -3,10 +3,10 @@ package dev.raftd.server.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.raftpb.HardState;
-import dev.raftd.server.RaftdConfig;
 import dev.raftd.server.TestPorts;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.settings.StorageConfig;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.LogConfig;
@@ -178,7 +178,7 @@ class StartInputTest {
         assertThat(dataDir).doesNotExist();
     }
 
-    private static RaftdConfig.RetentionConfig retention(String options) throws UsageException {
+    private static StorageConfig.RetentionConfig retention(String options) throws UsageException {
         StartCommand command = new StartCommand();
         new CommandLine(command).parseArgs(("--id 1 --peers 1=http://127.0.0.1:1 " + options).split(" "));
         return command.config().storage().history();

@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.raftd.server.Address;
-import dev.raftd.server.RaftdConfig;
+import dev.raftd.server.TestPorts;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.settings.Address;
+import dev.raftd.server.settings.MemberConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine;
 
 /// The sources of the settings of `raftd start`, and what `raftd config check` reports about them.
@@ -53,12 +53,8 @@ final class StartSettingsTest {
         }
     }
 
-    private CheckResult check(OptionSpec extra, String... args) {
+    private CheckResult check(String... args) {
         CommandLine check = new CommandLine(new ConfigCommand.CheckSettings(environment));
-        if (extra != null) {
-            check.getCommandSpec().addOption(extra);
-            StartSettings.table(check.getCommandSpec()).addOption(extra);
-        }
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int status = Main.commandLine(List.of(check)).setOut(new PrintWriter(out)).setErr(new PrintWriter(err))
@@ -68,16 +64,16 @@ final class StartSettingsTest {
 
     private CheckResult yaml(String text, String... args) throws IOException {
         environment.put("RAFTD_CONFIG_FILE", Files.writeString(file, text).toString());
-        return check(null, args);
+        return check(args);
     }
 
-    private RaftdConfig config(String... args) throws UsageException {
+    private MemberConfig config(String... args) throws UsageException {
         StartCommand command = new StartCommand(environment);
         new CommandLine(command).parseArgs(args);
         return command.config();
     }
 
-    private RaftdConfig config(byte[] content, String... args) throws IOException, UsageException {
+    private MemberConfig config(byte[] content, String... args) throws IOException, UsageException {
         environment.put("RAFTD_CONFIG_FILE", Files.write(file, content).toString());
         return config(args);
     }
@@ -96,7 +92,7 @@ final class StartSettingsTest {
         assertThat(result.row("request-timeout")).isEqualTo("5s default");
         assertThat(result.row("listen-peer")).isEqualTo("http://127.0.0.1:2380 default");
         assertThat(result.row("cert-file")).isEqualTo("- default");
-        RaftdConfig config = config("--heartbeat", "10ms");
+        MemberConfig config = config("--heartbeat", "10ms");
         assertThat(config.timing().heartbeat()).hasMillis(10);
         assertThat(config.timing().election()).hasSeconds(2);
         assertThat(config.storage().tuning().retainEntries()).isEqualTo(7);
@@ -105,10 +101,10 @@ final class StartSettingsTest {
     @Test
     void aListReplacesThatOfALowerSource() throws Exception {
         byte[] content = utf8(MEMBER + "host-whitelist:\n  - a\n  - b\n");
-        assertThat(config(content).clients().hosts()).containsExactlyInAnyOrder("a", "b");
+        assertThat(config(content).listeners().hosts()).containsExactlyInAnyOrder("a", "b");
         environment.put("RAFTD_HOST_WHITELIST", "c, d");
-        assertThat(config(content).clients().hosts()).containsExactlyInAnyOrder("c", "d");
-        assertThat(config(content, "--host-whitelist", "e", "--host-whitelist=f").clients().hosts()).containsExactlyInAnyOrder("e", "f");
+        assertThat(config(content).listeners().hosts()).containsExactlyInAnyOrder("c", "d");
+        assertThat(config(content, "--host-whitelist", "e", "--host-whitelist=f").listeners().hosts()).containsExactlyInAnyOrder("e", "f");
     }
 
     @Test
@@ -127,7 +123,7 @@ final class StartSettingsTest {
 
     @Test
     void allSpellingsOfAFileGiveTheSameConfiguration() throws Exception {
-        RaftdConfig expected = config("--id=1", "--peers=1=http://a:1,2=http://b:1", "--listen-peer=http://127.0.0.1:1", "--retain=1000");
+        MemberConfig expected = config("--id=1", "--peers=1=http://a:1,2=http://b:1", "--listen-peer=http://127.0.0.1:1", "--retain=1000");
         String rest = "id: 1\nlisten-peer: http://127.0.0.1:1\n";
         for (String text : List.of(rest + "retain: 1000\npeers: 1=http://a:1,2=http://b:1",
                 rest + "retain: 1e3\npeers: [1=http://a:1, 2=http://b:1]", rest + "retain: 01000\npeers:\n- 1=http://a:1\n- 2=http://b:1",
@@ -152,7 +148,7 @@ final class StartSettingsTest {
 
     @Test
     void aFileWithoutSettingsChangesNothing() throws Exception {
-        RaftdConfig expected = config("--id=1");
+        MemberConfig expected = config("--id=1");
         for (String text : List.of("", "\uFEFF", "# a comment\n\n", "---\n", "{}")) {
             assertThat(config(utf8(text), "--id=1")).as(text).isEqualTo(expected);
         }
@@ -160,11 +156,10 @@ final class StartSettingsTest {
 
     @Test
     void anUnknownKeyIsReportedWithItsLineAndASuggestion() throws IOException {
-        Map.of("heartbaet", "heartbeat", "data_dir", "data-dir", "dataDir", "data-dir", "--quota", "quota", "listen-client-urls",
-                "listen-client", "election-timeout", "election", "initial-cluster", "peers").forEach((key, similar) -> {
-                    assertThat(SimilarNames.closest(key, new Settings(new CommandLine(new StartCommand(Map.of())).getCommandSpec(), "")
-                            .options().stream().map(Settings::name).toList())).as(key).isEqualTo(similar);
-                });
+        for (Map.Entry<String, String> key : Map.of("data_dir", "data-dir", "dataDir", "data-dir", "--quota", "quota", "listen-client-url",
+                "listen-client-urls").entrySet()) {
+            assertThat(yaml(MEMBER + key.getKey() + ": 1").error()).endsWith("did you mean '" + key.getValue() + "'?");
+        }
         assertThat(yaml(MEMBER + "\n# comment\nheartbaet: 1s\ncolour:\n").error()).isEqualTo("FILE:5: unknown key 'heartbaet'; did you "
                 + "mean 'heartbeat'?; FILE:6: unknown key 'colour'; remove it, or use the name of an option");
     }
@@ -183,7 +178,7 @@ final class StartSettingsTest {
         errors.put("data-dir: [a, b]", "FILE:3: data-dir needs a single value");
         errors.put("name: a b", "FILE:3: name: 'a b' must have 1 to 253 characters");
         errors.put("quota: {size: 1GiB}", "FILE:3: quota needs a single value");
-        errors.put("log-format: xml", "FILE:3: log-format: 'xml' is not a log format; use text or json");
+        errors.put("log-format: xml", "FILE:3: log-format: 'xml' is not text or console or json");
         errors.put("log-level: loud", "FILE:3: log-level: 'loud' is not debug");
         errors.put("listen-client: https://127.0.0.1:1", "FILE:3: listen-client: https://127.0.0.1:1 needs a certificate");
         errors.put("cert-file: none.crt\nkey-file: none.key", "FILE:3: cert-file: ");
@@ -197,8 +192,8 @@ final class StartSettingsTest {
         }
         assertThat(yaml("RAFTD_ID=1").error()).startsWith("FILE:1 is not a setting");
         Files.delete(file);
-        assertThat(check(null).error()).startsWith("RAFTD_CONFIG_FILE: cannot read 'FILE': it does not exist");
-        assertThat(check(null, "--help").status()).isZero();
+        assertThat(check().error()).startsWith("RAFTD_CONFIG_FILE: cannot read 'FILE': it does not exist");
+        assertThat(check("--help").status()).isZero();
     }
 
     @Test
@@ -213,7 +208,7 @@ final class StartSettingsTest {
 
     @Test
     void aFlagWithoutItsValueDoesNotTakeTheNextFlag() {
-        assertThat(check(null, "--data-dir", "--id", "1").error())
+        assertThat(check("--data-dir", "--id", "1").error())
                 .isEqualTo("--data-dir: the value is missing; write it as --data-dir=DIR");
     }
 
@@ -241,56 +236,70 @@ final class StartSettingsTest {
     }
 
     @Test
-    void aNewOptionAndItsAliasAreSettings() throws IOException {
-        var _ = yaml(MEMBER + "old-colour: red");
-        assertThat(check(option("--colour", "--old-colour")).row("colour")).isEqualTo("red file " + file + ":3");
-        environment.put("RAFTD_OLD_COLOUR", "blue");
-        assertThat(check(option("--colour", "--old-colour")).row("colour")).isEqualTo("blue variable RAFTD_OLD_COLOUR");
-        var _ = yaml(MEMBER + "old-colour: red\ncolour: green");
-        assertThat(check(option("--colour", "--old-colour")).error()).startsWith("FILE:4: colour is already set as old-colour at FILE:3");
-    }
-
-    private static OptionSpec option(String... names) {
-        return OptionSpec.builder(names).type(String.class).build();
+    void etcdsNameIsAlsoAKeyAndAVariable() throws IOException {
+        assertThat(yaml(MEMBER + "heartbeat-interval: 20").row("heartbeat")).isEqualTo("20 file " + file + ":3");
+        environment.put("RAFTD_HEARTBEAT_INTERVAL", "30");
+        CheckResult result = yaml(MEMBER + "heartbeat: 20ms");
+        assertThat(result.row("heartbeat")).isEqualTo("30 variable RAFTD_HEARTBEAT_INTERVAL");
+        assertThat(result.err()).contains("RAFTD_HEARTBEAT_INTERVAL and FILE:3: heartbeat are the same setting; using '30'");
     }
 
     @Test
     void secretsAreHidden() {
-        environment.putAll(Map.of("RAFTD_ID", "1", "RAFTD_VAULT_SECRET_KEY", "hunter2", "RAFTD_VAULT_URL", "https://me:hunter2@vault"));
-        assertThat(check(option("--vault-secret-key")).row("vault-secret-key")).isEqualTo("(hidden) variable RAFTD_VAULT_SECRET_KEY");
-        assertThat(check(option("--vault-url")).row("vault-url")).startsWith("https://(hidden)@vault ");
-        assertThat(check(option("--vault-url"), "--vault-url=s3://me:hun/ter2@vault").row("vault-url")).startsWith("s3://(hidden)@vault ");
-        assertThat(check(option("--vault-password"), "--vault-password", "hunter2", "-o", "json").out()).contains("(hidden)")
-                .doesNotContain("hunter2");
-        assertThat(List.of("key-file", "cluster-token", "auth-token", "auth-token-ttl", "password-file")).noneMatch(Settings::isSecret);
+        environment.putAll(Map.of("RAFTD_ID", "1", "RAFTD_BACKUP_S3_ENDPOINT", "https://me:hunter2@vault"));
+        assertThat(check().row("backup-s3-endpoint")).startsWith("https://(hidden)@vault ");
+        assertThat(check("--backup-s3-endpoint=s3://me:hun/ter2@vault").row("backup-s3-endpoint")).startsWith("s3://(hidden)@vault ");
+        assertThat(check("--cluster-token=blue").row("cluster-token")).startsWith("blue ");
+        EtcdCommand etcd = new EtcdCommand(Map.of());
+        new CommandLine(etcd).parseArgs("--discovery-password=hunter2");
+        assertThat(etcd.sources().summary()).isEqualTo("--discovery-password=(hidden)");
+    }
+
+    @Test
+    void theCheckAlsoReadsByEtcdsRules() throws IOException {
+        CheckResult result = check("etcd", "-name=a", "--quota", "4MiB", "--max-wals=5", "--election-timeout=500");
+        assertThat(result.row("quota-backend-bytes")).isEqualTo("4MiB flag --quota");
+        assertThat(result.row("request-timeout")).isEqualTo("6s default");
+        assertThat(result.err()).contains("--max-wals has no effect");
+        assertThat(check("-o", "json", "etcd").out()).startsWith("{").isEqualTo(check("etcd", "-o", "json").out());
+        assertThat(check("etcd", "--election-timeout=100").error()).startsWith("--election-timeout: '100' must be at least twice");
+        assertThat(check("--name=a", "etcd").error()).startsWith("'etcd' must come before the settings");
+        assertThat(check("etcd", "--quota=4MiB", "--config-file=" + Files.writeString(file, "name: a")).err())
+                .contains("ignoring --quota, because the configuration file replaces all flags");
+    }
+
+    @Test
+    void theCheckOfAJoiningMemberContactsNoCluster() throws IOException {
+        assertThat(check("etcd", "--name=a", "--initial-cluster-state=existing",
+                "--initial-cluster=a=" + TestPorts.reserveUrl() + ",b=" + TestPorts.reserveUrl()).status()).isZero();
     }
 
     @Test
     void repairAndBackupTakeTheirSettingsFromTheFileAndFromVariables() throws Exception {
         byte[] content = utf8(MEMBER + "self-repair: yes\nself-repair-limit: 5\nbackup-to: " + dir.resolve("a") + "\nbackup-retention: 7d");
-        RaftdConfig config = config(content);
+        MemberConfig config = config(content);
         assertThat(config.cluster().repair().limit()).isEqualTo(5);
-        assertThat(config.storage().archive().target().location()).isEqualTo(dir.resolve("a").toString());
-        assertThat(config.storage().archive().retention()).hasDays(7);
+        assertThat(config.backup().target().location()).isEqualTo(dir.resolve("a").toString());
+        assertThat(config.backup().retention()).hasDays(7);
 
         environment.putAll(
                 Map.of("RAFTD_SELF_REPAIR_LIMIT", "9", "RAFTD_BACKUP_TO", dir.resolve("b").toString(), "RAFTD_BACKUP_RETENTION", "90m"));
         config = config(content);
         assertThat(config.cluster().repair().limit()).isEqualTo(9);
-        assertThat(config.storage().archive().target().location()).isEqualTo(dir.resolve("b").toString());
-        assertThat(config.storage().archive().retention()).hasMinutes(90);
+        assertThat(config.backup().target().location()).isEqualTo(dir.resolve("b").toString());
+        assertThat(config.backup().retention()).hasMinutes(90);
 
         environment.put("RAFTD_SELF_REPAIR", "false");
         assertThat(config(content).cluster().repair()).isNull();
         assertThat(config(content, "--self-repair").cluster().repair()).isNotNull();
-        assertThat(config(content, "--backup-to=").storage().archive()).isNull();
+        assertThat(config(content, "--backup-to=").backup()).isNull();
         assertThat(dir.toFile().list()).containsExactly("raftd.yml");
     }
 
     @Test
     void aBadSettingOfRepairOrBackupIsReportedWithItsLine() throws IOException {
         assertThat(yaml(MEMBER + "self-repair: maybe").error()).startsWith("FILE:3: self-repair: 'maybe' is not a boolean");
-        assertThat(yaml(MEMBER + "self-repair-limit: 0").error()).startsWith("FILE:3: self-repair-limit: 0 is too low");
+        assertThat(yaml(MEMBER + "self-repair-limit: 0").error()).startsWith("FILE:3: self-repair-limit: '0' must be 1 or more");
         assertThat(yaml(MEMBER + "backup-retention: 7").error()).startsWith("FILE:3: backup-retention: '7' is not a duration");
         assertThat(yaml(MEMBER + "backup-to: s3://A").error()).startsWith("FILE:3: backup-to: 'A' is not the name of a bucket");
     }
@@ -346,7 +355,7 @@ final class StartSettingsTest {
 
     @Test
     void theMetricsPortMayBePlainButNotShared() throws Exception {
-        assertThat(config("--id=1", "--listen-metrics=http://0.0.0.0:2381").clients().etcd().extra().metrics())
+        assertThat(config("--id=1", "--listen-metrics=http://0.0.0.0:2381").listeners().metrics())
                 .containsExactly(new Address("0.0.0.0", 2381));
         assertThat(yaml(MEMBER + "listen-metrics: http://127.0.0.1:2379").error())
                 .isEqualTo("FILE:3: listen-metrics: http://127.0.0.1:2379 already serves clients or members; use another port");

@@ -3,8 +3,10 @@ package dev.raftd.server.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.raftd.server.RaftdConfig;
+import dev.raftd.server.audit.AuditConfig;
+import dev.raftd.server.auth.AuthConfig;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.tls.TestPki;
 import dev.raftd.server.tls.TlsSettings;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +27,7 @@ final class TlsOptionsTest {
     private static TlsSettings.BothPorts settings(Map<String, String> environment, String... args) throws Exception {
         EtcdCommand command = new EtcdCommand(environment);
         new CommandLine(command).parseArgs(args);
-        return command.config().tls();
+        return command.config().security().tls();
     }
 
     private static TlsSettings.BothPorts flags(String line) throws Exception {
@@ -61,7 +63,7 @@ final class TlsOptionsTest {
                 """))).isEqualTo(expected);
         StartCommand start = new StartCommand();
         new CommandLine(start).parseArgs(("--id=1 " + line).split(" ", -1));
-        assertThat(start.config().tls()).isEqualTo(expected);
+        assertThat(start.config().security().tls()).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -97,7 +99,7 @@ final class TlsOptionsTest {
             for (Path bad : List.of(other, empty, binary, dir, dir.resolve("missing"))) {
                 TlsSettings.BothPorts settings = flags(
                         "--cert-file=" + good.certificate() + " --key-file=" + good.key() + " " + flag + "=" + bad);
-                assertThatThrownBy(() -> RaftdConfig.openTls(settings)).isInstanceOf(UsageException.class)
+                assertThatThrownBy(() -> new MemberConfig.SecurityOptions(settings, AuthConfig.DEFAULT, AuditConfig.NONE).openTls()).isInstanceOf(UsageException.class)
                         .hasMessageStartingWith(flag + ": " + bad + " ").hasMessageContaining("; ").hasMessageNotContaining("\n");
             }
         }

@@ -1,0 +1,67 @@
+package dev.raftd.server.command;
+
+import static dev.raftd.server.settings.SettingTable.DATA_DIR;
+import static dev.raftd.server.settings.SettingTable.FORCE_NEW_CLUSTER;
+import static dev.raftd.server.settings.SettingTable.LOG_FORMAT;
+import static dev.raftd.server.settings.SettingTable.LOG_LEVEL;
+import static dev.raftd.server.settings.SettingTable.LOG_OUTPUTS;
+import static dev.raftd.server.settings.SettingTable.WAL_DIR;
+
+import dev.raftd.server.Raftd;
+import dev.raftd.server.memory.MemoryPlan;
+import dev.raftd.server.process.BuildVersion;
+import dev.raftd.server.process.UnavailableException;
+import dev.raftd.server.process.UsageException;
+import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.settings.Dialect;
+import dev.raftd.server.settings.MemberConfig;
+import dev.raftd.server.settings.Sources;
+import dev.raftd.server.startup.ConfigCheck;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs a member, for `raftd start` and `raftd etcd`.
+abstract class MemberCommand extends SettingsCommand {
+    MemberCommand(Dialect dialect, Map<String, String> environment) {
+        super(dialect, environment);
+    }
+
+    /// Called once the log has its format. Returns the receiver of the startup message.
+    abstract Consumer<String> logStarted(Logger log) throws UsageException;
+
+    @Override
+    public final Integer call() throws Exception {
+        Sources sources = sources();
+        EtcdLog.configure(sources.get(LOG_FORMAT), sources.get(LOG_LEVEL), sources.get(LOG_OUTPUTS));
+        Logger log = LoggerFactory.getLogger(getClass());
+        Consumer<String> announce = logStarted(log);
+        return Raftd.run(prepare(), announce.andThen(_ -> log.info("version {}, heap {} MiB, arguments: {}", BuildVersion.NUMBER,
+                MemoryPlan.processHeapBytes() >> 20, sources.summary())));
+    }
+
+    /// Returns the configuration after checking the data directory against it, and implements `--force-new-cluster`.
+    final MemberConfig prepare() throws UsageException, UnavailableException, RecoveryException {
+        MemberConfig given;
+        try {
+            given = MemberConfig.of(sources());
+        } finally {
+            // a misspelled variable may be the cause of the error
+            sources().warnings().forEach(warning -> LoggerFactory.getLogger(getClass()).warn("{}", warning));
+        }
+        if (given.cluster().named() != null && sources().find(DATA_DIR) == null) {
+            StartChecks.requireNotMisplaced(given.storage().dataDir());
+        }
+        StartChecks.prepare(given, sources().find(WAL_DIR));
+        MemberConfig config = OwnId.storedOrAssigned(given);
+        if (sources().get(FORCE_NEW_CLUSTER)) {
+            // An invalid setting must fail before the cluster is replaced. The member keeps its id, so the configuration stays valid.
+            var _ = ConfigCheck.run(config);
+            StartChecks.forceNewCluster(config);
+        } else {
+            StartChecks.requireFounders(config);
+        }
+        return config;
+    }
+}

@@ -1,0 +1,270 @@
+package dev.raftd.server.settings;
+
+import static dev.raftd.server.settings.SettingTable.BACKUP_S3_ACCESS_KEY;
+import static dev.raftd.server.settings.SettingTable.BACKUP_S3_CA_FILE;
+import static dev.raftd.server.settings.SettingTable.BACKUP_S3_CREDENTIALS_FILE;
+import static dev.raftd.server.settings.SettingTable.BACKUP_S3_ENDPOINT;
+import static dev.raftd.server.settings.SettingTable.BACKUP_S3_REGION;
+import static dev.raftd.server.settings.SettingTable.BACKUP_S3_SECRET_KEY;
+
+import dev.raftd.server.archive.ArchiveTarget;
+import dev.raftd.server.archive.DirectoryTarget;
+import dev.raftd.server.archive.S3Credentials;
+import dev.raftd.server.archive.S3Settings;
+import dev.raftd.server.archive.S3Target;
+import dev.raftd.server.archive.S3WebIdentity;
+import dev.raftd.server.process.UsageException;
+import dev.raftd.server.storage.RealDisk;
+import dev.raftd.tls.Pem;
+import dev.raftd.tls.PemException;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Opens an archive, for a member and for the commands that read one.
+public final class ArchiveAccess {
+    public static final List<Setting<String>> SETTINGS = List.of(BACKUP_S3_ENDPOINT, BACKUP_S3_REGION, BACKUP_S3_ACCESS_KEY,
+            BACKUP_S3_SECRET_KEY, BACKUP_S3_CREDENTIALS_FILE, BACKUP_S3_CA_FILE);
+    private static final Map<Setting<?>, List<String>> AWS_VARIABLES = Map.of(BACKUP_S3_ENDPOINT,
+            List.of("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"), BACKUP_S3_REGION, List.of("AWS_REGION", "AWS_DEFAULT_REGION"),
+            BACKUP_S3_ACCESS_KEY, List.of("AWS_ACCESS_KEY_ID"), BACKUP_S3_SECRET_KEY, List.of("AWS_SECRET_ACCESS_KEY"));
+    private static final String AMAZON = "https://s3.amazonaws.com";
+    /// Servers other than Amazon's accept this region, unless they are configured otherwise.
+    private static final String DEFAULT_REGION = "us-east-1";
+    private static final int PORT_MAX = 65_535;
+    private static final String ROLE = "AWS_ROLE_ARN";
+    private static final String TOKEN_FILE = "AWS_WEB_IDENTITY_TOKEN_FILE";
+
+    private String endpoint;
+    private String region;
+    private String accessKey;
+    private String secretKey;
+    private String credentialsFile;
+    private String caFile;
+
+    /// @param values gives the text of each of the [#SETTINGS], empty if it has none
+    public ArchiveAccess(Function<Setting<String>, String> values) {
+        endpoint = values.apply(BACKUP_S3_ENDPOINT);
+        region = values.apply(BACKUP_S3_REGION);
+        accessKey = values.apply(BACKUP_S3_ACCESS_KEY);
+        secretKey = values.apply(BACKUP_S3_SECRET_KEY);
+        credentialsFile = values.apply(BACKUP_S3_CREDENTIALS_FILE);
+        caFile = values.apply(BACKUP_S3_CA_FILE);
+    }
+
+    /// The variables of Amazon's tools that stand in for a setting, in the order of priority.
+    static List<String> awsVariables(Setting<?> setting) {
+        return AWS_VARIABLES.getOrDefault(setting, List.of());
+    }
+
+    /// Whether the text is a URL rather than a path. A URL with one slash missing does not become a directory named `s3:`.
+    public static boolean isUrl(String location) {
+        return location.matches("(?is)(s3:|[a-z][a-z0-9+.-]*:/).*");
+    }
+
+    /// Checks the location and the options. Does not contact the server.
+    ///
+    /// @param option the option or parameter that gave the location, for errors
+    public ArchiveTarget open(String option, String location) throws UsageException {
+        useMemberVariables(System.getenv());
+        ArchiveTarget target = open(option, location, System.getenv());
+        if (!isUrl(location)) {
+            requireDirectory(option, Path.of(target.location()));
+        }
+        return target;
+    }
+
+    /// Takes missing options from the variables of `raftd start`, so that a command in a member's environment reaches the same server.
+    void useMemberVariables(Map<String, String> variables) {
+        endpoint = valueOr(endpoint, variables, "RAFTD_BACKUP_S3_ENDPOINT");
+        region = valueOr(region, variables, "RAFTD_BACKUP_S3_REGION");
+        caFile = valueOr(caFile, variables, "RAFTD_BACKUP_S3_CA_FILE");
+        if (!isSet(credentialsFile)) {
+            boolean hasKey = isSet(accessKey) || isSet(secretKey);
+            credentialsFile = hasKey ? "" : valueOr("", variables, "RAFTD_BACKUP_S3_CREDENTIALS_FILE");
+            accessKey = valueOr(accessKey, variables, "RAFTD_BACKUP_S3_ACCESS_KEY");
+            secretKey = valueOr(secretKey, variables, "RAFTD_BACKUP_S3_SECRET_KEY");
+        }
+    }
+
+    /// The value of an option if it is set, or else that of the first variable that is set, or else an empty text.
+    private static String valueOr(String value, Map<String, String> variables, String... names) {
+        return Stream.concat(Stream.of(value), Stream.of(names).map(name -> variables.getOrDefault(name, "")))
+                .filter(ArchiveAccess::isSet).findFirst().orElse("");
+    }
+
+    private static String valueOr(String value, Map<String, String> variables, Setting<?> setting) {
+        return valueOr(value, variables, awsVariables(setting).toArray(String[]::new));
+    }
+
+    /// Like [#open(String, String)], but does not access a directory either.
+    ArchiveTarget open(String option, String location, Map<String, String> variables) throws UsageException {
+        if (!isUrl(location)) {
+            return new DirectoryTarget(OptionValues.path(option, location));
+        }
+        Matcher url = Pattern.compile("s3://([^/]*)/*(.*?)/*").matcher(location);
+        if (location.matches("(?s)[^/]*//[^/]*[:@].*@.*|[^/]*//[^/]*@.*")) {
+            throw new UsageException(option + ": the URL contains credentials; use s3://BUCKET/PREFIX and --backup-s3-credentials-file");
+        }
+        if (!url.matches()) {
+            throw new UsageException(option + ": '" + location + "' is not a directory or s3://BUCKET/PREFIX; "
+                    + "the URL of an S3 server belongs in --backup-s3-endpoint");
+        }
+        String bucket = url.group(1);
+        String prefix = url.group(2);
+        if (!bucket.matches("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]") || bucket.matches(".*(\\.[.-]|-\\.).*|[0-9]+(\\.[0-9]+){3}")) {
+            throw new UsageException(option + ": '" + bucket + "' is not the name of a bucket; "
+                    + "use s3://BUCKET/PREFIX, where BUCKET has 3 to 63 lower-case letters, digits, dots and hyphens");
+        }
+        if (!prefix.isEmpty() && ("/" + prefix + "/").matches(".*(/\\.{0,2}/|[\\p{Cc}?\\\\]).*")) {
+            throw new UsageException(option + ": the prefix '" + prefix + "' contains '//', '.', '..', '?', a backslash or a control "
+                    + "character; use names separated by single slashes");
+        }
+        URI server = endpoint(variables);
+        return new S3Target(new S3Settings(server, region(server, variables), bucket, prefix, keys(variables), authorities()));
+    }
+
+    private static void requireDirectory(String option, Path directory) throws UsageException {
+        for (Path path = directory; path != null && !RealDisk.isDirectory(path); path = path.getParent()) {
+            if (RealDisk.exists(path) && !RealDisk.isSymbolicLink(RealDisk.resolve(path))) {
+                throw new UsageException(option + ": " + path + " is not a directory; use a directory or s3://BUCKET/PREFIX");
+            }
+        }
+    }
+
+    private URI endpoint(Map<String, String> variables) throws UsageException {
+        String text = valueOr(endpoint, variables, BACKUP_S3_ENDPOINT);
+        if (!isSet(text)) {
+            return URI.create(AMAZON);
+        }
+        return parseEndpoint(isSet(endpoint) ? "--backup-s3-endpoint" : "AWS_ENDPOINT_URL", text);
+    }
+
+    private static URI parseEndpoint(String source, String text) throws UsageException {
+        if (text.contains("@")) {
+            throw new UsageException(source + ": the URL contains credentials; use --backup-s3-credentials-file for them");
+        }
+        UsageException invalid = new UsageException(
+                source + ": '" + text + "' is not a URL of the form https://HOST[:PORT] or http://HOST[:PORT]");
+        try {
+            URI uri = new URI(text);
+            if (!text.matches("https?://[^/?#]+/?") || uri.getHost() == null || uri.getPort() == 0 || uri.getPort() > PORT_MAX) {
+                throw invalid;
+            }
+            return uri;
+        } catch (URISyntaxException e) {
+            invalid.initCause(e);
+            throw invalid;
+        }
+    }
+
+    private @Nullable String region(URI server, Map<String, String> variables) throws UsageException {
+        String name = valueOr(region, variables, BACKUP_S3_REGION);
+        if (!isSet(name)) {
+            return server.toString().contains(".amazonaws.com") ? null : DEFAULT_REGION;
+        }
+        return parseRegion(isSet(region) ? "--backup-s3-region" : "AWS_REGION", name);
+    }
+
+    private static String parseRegion(String source, String name) throws UsageException {
+        if (!S3Settings.isRegion(name)) {
+            throw new UsageException(source + ": '" + name + "' is not a region such as eu-west-1");
+        }
+        return name;
+    }
+
+    private S3Credentials.KeySource keys(Map<String, String> variables) throws UsageException {
+        if (isSet(credentialsFile)) {
+            if (isSet(accessKey) || isSet(secretKey)) {
+                throw new UsageException("--backup-s3-credentials-file: the keys are also given as options; use one of the two");
+            }
+            Path file = OptionValues.path("--backup-s3-credentials-file", credentialsFile);
+            try {
+                S3Credentials.read(file);
+            } catch (IOException e) {
+                throw new UsageException("--backup-s3-credentials-file: " + e.getMessage());
+            }
+            return () -> S3Credentials.read(file);
+        }
+        String access = valueOr(accessKey, variables, BACKUP_S3_ACCESS_KEY);
+        String secret = valueOr(secretKey, variables, BACKUP_S3_SECRET_KEY);
+        if (!isSet(access) && !isSet(secret) && isSet(valueOr("", variables, ROLE, TOKEN_FILE))) {
+            return new S3WebIdentity(role(variables), InstantSource.system());
+        }
+        if (!isSet(access) || !isSet(secret)) {
+            throw new UsageException("the " + (isSet(access) ? "secret" : "access") + " key for S3 is missing; set AWS_ACCESS_KEY_ID and "
+                    + "AWS_SECRET_ACCESS_KEY, or use --backup-s3-credentials-file, or --backup-s3-access-key and --backup-s3-secret-key; "
+                    + "for a role, set only " + ROLE + " and " + TOKEN_FILE);
+        }
+        // a session token belongs to the access key in the same environment
+        String token = isSet(accessKey) ? "" : variables.getOrDefault("AWS_SESSION_TOKEN", "");
+        S3Credentials credentials = new S3Credentials(access.strip(), secret.strip(), isSet(token) ? token.strip() : null);
+        if (!credentials.isPrintable()) {
+            throw new UsageException("a key for S3 contains a space or a character that is not ASCII; copy it again");
+        }
+        return () -> credentials;
+    }
+
+    /// Does not read the token, which another program may write after the member has started.
+    S3WebIdentity.Role role(Map<String, String> variables) throws UsageException {
+        String arn = valueOr("", variables, ROLE).strip();
+        String file = valueOr("", variables, TOKEN_FILE);
+        if (!isSet(arn) || !isSet(file)) {
+            throw new UsageException((isSet(arn) ? TOKEN_FILE : ROLE) + " is missing; a role needs both " + ROLE + " and " + TOKEN_FILE);
+        }
+        if (!arn.matches("arn:\\p{Graph}+")) {
+            throw new UsageException(ROLE + ": '" + arn + "' is not a role such as arn:aws:iam::111122223333:role/raftd");
+        }
+        String givenSession = valueOr("", variables, "AWS_ROLE_SESSION_NAME").strip();
+        String session = isSet(givenSession) ? givenSession : "raftd";
+        if (!session.matches("[\\w+=,.@-]{2,64}")) {
+            throw new UsageException("AWS_ROLE_SESSION_NAME: '" + session + "' is invalid; use 2 to 64 letters, digits or _+=,.@-");
+        }
+        Path tokenFile = OptionValues.path(TOKEN_FILE, file);
+        for (String variable : List.of("AWS_ENDPOINT_URL_STS", "AWS_ENDPOINT_URL")) {
+            String url = valueOr("", variables, variable);
+            if (isSet(url)) {
+                return new S3WebIdentity.Role(arn, session, tokenFile, parseEndpoint(variable, url), authorities());
+            }
+        }
+        return new S3WebIdentity.Role(arn, session, tokenFile, amazonSts(variables), List.of());
+    }
+
+    /// Prefers the member's region to the bucket's, because a private network may reach only its own STS.
+    private URI amazonSts(Map<String, String> variables) throws UsageException {
+        String own = valueOr("", variables, BACKUP_S3_REGION);
+        if (!isSet(own) && !isSet(region)) {
+            return URI.create("https://sts.amazonaws.com");
+        }
+        String name = isSet(own) ? parseRegion("AWS_REGION", own) : region;
+        return URI.create("https://sts." + name + (name.startsWith("cn-") ? ".amazonaws.com.cn" : ".amazonaws.com"));
+    }
+
+    private List<X509Certificate> authorities() throws UsageException {
+        if (!isSet(caFile)) {
+            return List.of();
+        }
+        Path file = OptionValues.path("--backup-s3-ca-file", caFile);
+        try {
+            return Pem.certificates(RealDisk.readSmallFile(file));
+        } catch (PemException e) {
+            throw new UsageException("--backup-s3-ca-file: " + file + ": " + e.getMessage());
+        } catch (IOException e) {
+            throw new UsageException("--backup-s3-ca-file: cannot read " + file + "; check that it exists and is readable");
+        }
+    }
+
+    private static boolean isSet(String text) {
+        return !text.isBlank();
+    }
+}

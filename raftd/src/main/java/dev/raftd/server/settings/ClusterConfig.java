@@ -1,0 +1,135 @@
+package dev.raftd.server.settings;
+
+import static dev.raftd.server.settings.OptionValues.check;
+import static dev.raftd.server.settings.SettingTable.CLUSTER_TOKEN;
+import static dev.raftd.server.settings.SettingTable.ID;
+import static dev.raftd.server.settings.SettingTable.INITIAL_ADVERTISE_PEER_URLS;
+import static dev.raftd.server.settings.SettingTable.INITIAL_CLUSTER_STATE;
+import static dev.raftd.server.settings.SettingTable.JOIN;
+import static dev.raftd.server.settings.SettingTable.NAME;
+import static dev.raftd.server.settings.SettingTable.PEERS;
+import static dev.raftd.server.settings.SettingTable.SELF_REPAIR;
+import static dev.raftd.server.settings.SettingTable.SELF_REPAIR_LIMIT;
+import static dev.raftd.server.settings.SettingTable.SELF_REPAIR_REJOIN;
+
+import dev.raftd.server.process.UsageException;
+import dev.raftd.server.recovery.MemberLaunch;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A member's identity, and the cluster to create or to join. After the first start, the log contains the members.
+///
+/// @param id     for a member without `--id`, the id that it has as a founder, or 0 if it is not listed
+/// @param peers  members of a new cluster, by id; empty when joining
+/// @param join   peer URLs of members of an existing cluster; empty otherwise
+/// @param named  null with `--id`
+/// @param repair null without `--self-repair`; with it, every start uses the listed members
+public record ClusterConfig(long id, String name, SortedMap<Long, Address> peers, List<Address> join, @Nullable NamedMember named,
+        @Nullable RepairSettings repair, MemberLaunch launch) {
+    static final String TOKEN_WITH_IDS = "raftd";
+
+    /// A member that is identified as in etcd. It takes any id from its data directory, or from the cluster that it joins.
+    ///
+    /// @param advertised its peer URL, if that was given
+    public record NamedMember(InitialCluster initial, @Nullable Address advertised) {}
+
+    /// @param peerUrl the URL at which the others reach this member
+    /// @param limit   maximum number of new ids for one member in an hour
+    /// @param rejoins whether a removed member waits, and joins as a new member at its next start
+    public record RepairSettings(Address peerUrl, int limit, boolean rejoins) {}
+
+    static ClusterConfig of(Sources sources) throws UsageException {
+        Long givenId = sources.find(ID);
+        String name = sources.get(NAME, givenId == null ? "default" : "member-" + givenId);
+        String token = sources.get(CLUSTER_TOKEN, givenId == null ? "etcd-cluster" : TOKEN_WITH_IDS);
+        Address advertised = InitialCluster.advertised(sources.list(INITIAL_ADVERTISE_PEER_URLS));
+        SortedMap<Long, Address> members = new TreeMap<>();
+        Map<String, String> keysByUrl = new HashMap<>();
+        NamedMember named = null;
+        long id;
+        if (givenId == null) {
+            check(sources.dialect() == Dialect.ETCD || sources.hasEtcdSpelling(PEERS),
+                    "Missing required option: '--id=ID'; add the flag, the variable RAFTD_ID, or the key 'id' of --config-file");
+            InitialCluster initial = InitialCluster.parse(sources.list(PEERS), name, advertised, token);
+            initial.urls().forEach((each, url) -> members.put(initial.id(each), url));
+            initial.urls().forEach((each, url) -> keysByUrl.put(url.url(), each));
+            named = new NamedMember(initial, advertised);
+            id = initial.id(name);
+        } else {
+            check(name.matches("[^\\p{C}\\p{Z},=]{1,253}"), "--name: must have 1 to 253 characters, and no spaces, commas or equals signs");
+            id = givenId;
+            members.putAll(byId(sources));
+            members.forEach((each, url) -> keysByUrl.put(url.url(), each.toString()));
+            check(advertised == null || members.getOrDefault(id, advertised).isSameAs(advertised),
+                    InitialCluster.ADVERTISE + ": must be the URL of member " + id + " in --peers");
+            check(!sources.get(SELF_REPAIR) || members.isEmpty() || members.containsKey(id),
+                    "--id: " + id + " is not in --peers; with --self-repair, list every member, including this one");
+        }
+        RepairSettings repair = repair(sources, members.getOrDefault(id, advertised));
+        List<Address> join = ListenerConfig.addresses(sources, JOIN, false);
+        check(join.isEmpty() || sources.list(PEERS).isEmpty(),
+                "--join and --peers are mutually exclusive; use --join for an existing cluster and --peers for a new one");
+        boolean isJoining = !join.isEmpty() || sources.get(INITIAL_CLUSTER_STATE).equals("existing");
+        if (isJoining && join.isEmpty()) {
+            members.remove(id);
+            join = named == null ? List.copyOf(members.values()) : named.initial.others(name);
+        }
+        return new ClusterConfig(id, name, isJoining ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(members), join, named,
+                repair, new MemberLaunch(named != null, named != null ? name : Long.toString(id), keysByUrl, token, BackupOptions.s3(sources)));
+    }
+
+    /// The listed members of a member with `--id`.
+    static Map<Long, Address> byId(Sources sources) throws UsageException {
+        Map<Long, Address> members = new HashMap<>();
+        for (String peer : sources.list(PEERS)) {
+            int equals = peer.indexOf('=');
+            check(equals > 0, "--peers: '" + peer + "' is not of the form ID=URL");
+            long member = OptionValues.id("--peers", peer.substring(0, equals));
+            Address address = Address.parse("--peers", peer.substring(equals + 1));
+            check(!members.containsValue(address), "--peers: " + address.url() + " occurs twice; each member needs its own URL");
+            check(members.put(member, address) == null, "--peers: id " + member + " occurs twice; each member needs its own id");
+        }
+        return members;
+    }
+
+    private static @Nullable RepairSettings repair(Sources sources, @Nullable Address listed) throws UsageException {
+        if (!sources.get(SELF_REPAIR)) {
+            check(!sources.get(SELF_REPAIR_REJOIN), "--self-repair-rejoin needs --self-repair; set both or neither");
+            return null;
+        }
+        Address url = listed != null ? listed : ListenerConfig.peerAddresses(sources).getFirst();
+        check(!List.of("0.0.0.0", "[::]").contains(url.host()), "--self-repair: the other members cannot reach this one at " + url.url()
+                + "; list all members with their peer URLs, including this one");
+        return new RepairSettings(url, sources.get(SELF_REPAIR_LIMIT), sources.get(SELF_REPAIR_REJOIN));
+    }
+
+    /// Distinguishes clusters with the same members.
+    public String token() {
+        return launch.token();
+    }
+
+    String defaultDataDir() {
+        return named == null ? "raftd-" + id : name + ".etcd";
+    }
+
+    /// The peer URLs of the other members in the settings.
+    public List<String> otherPeerUrls() {
+        Stream<Address> founders = peers.entrySet().stream().filter(e -> e.getKey() != id).map(Map.Entry::getValue);
+        return Stream.concat(founders, join.stream()).map(Address::url).toList();
+    }
+
+    /// Checks that the list of members has this one. Only the first start needs this; later, its peer URL may have changed.
+    public void requireSelfInPeers() throws UsageException {
+        if (named != null) {
+            var _ = named.initial.requireOwnUrl(name, named.advertised);
+        }
+        check(peers.isEmpty() || peers.containsKey(id),
+                "--id: " + id + " is not in --peers " + peers.keySet() + "; --peers must list every member, including this one");
+    }
+}

@@ -1,0 +1,161 @@
+package dev.raftd.server.settings;
+
+import static dev.raftd.server.settings.OptionValues.check;
+import static dev.raftd.server.settings.SettingTable.ELECTION;
+import static dev.raftd.server.settings.SettingTable.HASH_CHECK;
+import static dev.raftd.server.settings.SettingTable.HEARTBEAT;
+import static dev.raftd.server.settings.SettingTable.MAX_CONCURRENT_STREAMS;
+import static dev.raftd.server.settings.SettingTable.MAX_CONNECTIONS;
+import static dev.raftd.server.settings.SettingTable.MAX_CONNECTIONS_PER_ADDRESS;
+import static dev.raftd.server.settings.SettingTable.MAX_LEARNERS;
+import static dev.raftd.server.settings.SettingTable.MAX_REQUEST_BYTES;
+import static dev.raftd.server.settings.SettingTable.MAX_TXN_OPS;
+import static dev.raftd.server.settings.SettingTable.RECORD;
+import static dev.raftd.server.settings.SettingTable.RECORD_EVENTS;
+import static dev.raftd.server.settings.SettingTable.RECORD_SIZE;
+import static dev.raftd.server.settings.SettingTable.REQUEST_TIMEOUT;
+import static dev.raftd.server.settings.SettingTable.STRICT_RECONFIG_CHECK;
+import static dev.raftd.server.settings.SettingTable.WAIT_CLUSTER_READY_TIMEOUT;
+import static dev.raftd.server.settings.SettingTable.WARNING_UNARY_REQUEST_DURATION;
+import static dev.raftd.server.settings.SettingTable.WATCH_PROGRESS_NOTIFY_INTERVAL;
+
+import dev.raftd.server.archive.ArchiveSettings;
+import dev.raftd.server.audit.AuditConfig;
+import dev.raftd.server.auth.AuthConfig;
+import dev.raftd.server.etcd.EtcdServices;
+import dev.raftd.server.gate.RequestLimits;
+import dev.raftd.server.http.Route;
+import dev.raftd.server.memory.MemoryPlan;
+import dev.raftd.server.net.HttpConfig;
+import dev.raftd.server.process.ExitStatus;
+import dev.raftd.server.process.UsageException;
+import dev.raftd.server.storage.RealDisk;
+import dev.raftd.server.tls.MemberTls;
+import dev.raftd.server.tls.TlsSettings;
+import dev.raftd.server.tls.TlsSetupException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The validated settings of a member, with every default derived. Does not tell which command gave them.
+///
+/// @param backup null without a continuous backup
+public record MemberConfig(ClusterConfig cluster, ListenerConfig listeners, Timing timing, StorageConfig storage, ClientLimits limits,
+        SecurityOptions security, @Nullable ArchiveSettings backup, RecordingConfig recording, ProcessOptions process) {
+
+    /// @param heartbeat heartbeat interval, which is also the duration of a tick
+    /// @param election  election timeout; randomized up to twice this value
+    /// @param hashCheck interval between comparisons of the members' stores, zero to disable them
+    public record Timing(Duration heartbeat, Duration election, Duration requestTimeout, Duration hashCheck) {
+        static Timing of(Sources sources) throws UsageException {
+            Duration heartbeat = sources.get(HEARTBEAT);
+            Duration election = sources.get(ELECTION);
+            check(election.compareTo(heartbeat.multipliedBy(2)) >= 0, "--election: must be at least twice --heartbeat; ten times is recommended");
+            Duration timeout = election.multipliedBy(sources.dialect() == Dialect.ETCD ? 2 : 0).plusSeconds(5);
+            return new Timing(heartbeat, election, sources.get(REQUEST_TIMEOUT, timeout), sources.get(HASH_CHECK));
+        }
+
+        public int electionTicks() {
+            return Math.toIntExact(election.toMillis() / heartbeat.toMillis());
+        }
+    }
+
+    /// @param streamsMax maximum number of concurrent gRPC calls on one connection
+    public record ClientLimits(HttpConfig.Connections connections, long streamsMax, RequestLimits requests, EtcdServices.Limits services) {
+        /// A request travels to the other members in one message of less than 16 MiB.
+        private static final int REQUEST_BYTES_MAX = 15 << 20;
+        private static final Duration PROGRESS_MIN = Duration.ofMillis(100);
+
+        static ClientLimits of(Sources sources) throws UsageException {
+            long requestBytes = sources.get(MAX_REQUEST_BYTES);
+            if (requestBytes > REQUEST_BYTES_MAX) {
+                sources.warn("--max-request-bytes is reduced from " + requestBytes + " to " + REQUEST_BYTES_MAX + ", raftd's maximum");
+            }
+            Duration progress = sources.get(WATCH_PROGRESS_NOTIFY_INTERVAL);
+            if (progress.compareTo(PROGRESS_MIN) < 0) {
+                sources.warn("--watch-progress-notify-interval is raised from " + progress.toMillis() + "ms to 100ms, the minimum");
+                progress = PROGRESS_MIN;
+            }
+            int connections = sources.get(MAX_CONNECTIONS, MemoryPlan.defaultConnectionsMax(MemoryPlan.processHeapBytes()));
+            return new ClientLimits(new HttpConfig.Connections(connections, sources.get(MAX_CONNECTIONS_PER_ADDRESS)),
+                    Math.min(sources.get(MAX_CONCURRENT_STREAMS), Integer.MAX_VALUE),
+                    new RequestLimits((int) Math.min(requestBytes, REQUEST_BYTES_MAX), sources.get(MAX_TXN_OPS)),
+                    new EtcdServices.Limits(sources.get(MAX_LEARNERS), progress, sources.get(STRICT_RECONFIG_CHECK)));
+        }
+    }
+
+    public record SecurityOptions(TlsSettings.BothPorts tls, AuthConfig auth, AuditConfig audit) {
+        /// Reads the keys and certificates.
+        public MemberTls openTls() throws UsageException {
+            try {
+                return new MemberTls(tls);
+            } catch (TlsSetupException e) {
+                throw new UsageException(String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    /// Recording of the Raft core's events, for `raftctl replay`.
+    ///
+    /// @param events    maximum number of events in memory; 0 to disable recording
+    /// @param directory directory to write all events to; null for none
+    /// @param sizeBytes maximum total size of the files
+    public record RecordingConfig(int events, @Nullable Path directory, long sizeBytes) {}
+
+    /// Startup, logging and exit behaviour. Programs that launch etcd rely on it.
+    ///
+    /// @param readyTimeout  time after which the member reports that it is ready even without a leader; zero for no limit
+    /// @param slowRequest   etcd API requests that take longer than this are logged; zero to log none
+    /// @param removedStatus exit status after the member was removed from its cluster
+    public record ProcessOptions(Duration readyTimeout, Duration slowRequest, int removedStatus) {}
+
+    /// Throws for the first invalid setting, and adds warnings to the sources. Changes no file, and contacts no member.
+    public static MemberConfig of(Sources sources) throws UsageException {
+        for (Setting<?> setting : SettingTable.all()) {
+            var _ = sources.parse(setting, sources.given(setting));
+        }
+        ClusterConfig cluster = ClusterConfig.of(sources);
+        ListenerConfig listeners = ListenerConfig.of(sources);
+        StorageConfig storage = StorageConfig.of(sources, cluster.defaultDataDir());
+        RecordingConfig recording = new RecordingConfig(sources.get(RECORD_EVENTS), sources.find(RECORD), sources.get(RECORD_SIZE));
+        check(recording.directory == null || recording.events > 0, "--record: cannot be used with --record-events 0");
+        ProcessOptions process = new ProcessOptions(sources.get(WAIT_CLUSTER_READY_TIMEOUT), sources.get(WARNING_UNARY_REQUEST_DURATION),
+                sources.dialect() == Dialect.ETCD ? ExitStatus.OK : ExitStatus.REMOVED);
+        return new MemberConfig(cluster, listeners, Timing.of(sources), storage, ClientLimits.of(sources),
+                new SecurityOptions(TlsOptions.read(sources), AuthOptions.auth(sources), AuthOptions.audit(sources)),
+                BackupOptions.read(sources, storage.dataDir()), recording, process);
+    }
+
+    public long id() {
+        return cluster.id();
+    }
+
+    public String name() {
+        return cluster.name();
+    }
+
+    /// A copy with another id and other members.
+    public MemberConfig withMember(long id, SortedMap<Long, Address> peers, List<Address> join) {
+        return new MemberConfig(new ClusterConfig(id, name(), peers, join, cluster.named(), cluster.repair(), cluster.launch()), listeners,
+                timing, storage, limits, security, backup, recording, process);
+    }
+
+    /// How this member divides the heap of the current process.
+    public MemoryPlan memoryPlan() {
+        StorageConfig.RetentionConfig history = storage.history();
+        // a quota with etcd's alarm may be too small to size anything by
+        long indexBytes = history.raisesAlarm() ? history.indexBytesMax() : Math.min(history.quotaBytes(), history.indexBytesMax());
+        return MemoryPlan.of(MemoryPlan.processHeapBytes(), new MemoryPlan.MemorySettings(indexBytes, storage.tuning().log().cache(),
+                storage.tuning().journeyEntries(), limits.connections.max(), Route.jsonBytesMax(limits.requests.requestBytesMax())));
+    }
+
+    /// Why the heap or the disk is too small for these settings.
+    public List<String> machineWarnings() {
+        return Stream.of(memoryPlan().warning(), storage.quotaWarning(RealDisk.totalBytes(storage.dataDir()))).filter(Objects::nonNull)
+                .toList();
+    }
+}

@@ -1,0 +1,118 @@
+package dev.raftd.server.settings;
+
+import static dev.raftd.server.settings.OptionValues.check;
+import static dev.raftd.server.settings.SettingTable.AUTO_COMPACTION_MODE;
+import static dev.raftd.server.settings.SettingTable.AUTO_COMPACTION_RETENTION;
+import static dev.raftd.server.settings.SettingTable.CACHE_SIZE;
+import static dev.raftd.server.settings.SettingTable.DATA_DIR;
+import static dev.raftd.server.settings.SettingTable.ENABLE_LEASE_CHECKPOINT;
+import static dev.raftd.server.settings.SettingTable.INDEX_LIMIT;
+import static dev.raftd.server.settings.SettingTable.JOURNEY_ENTRIES;
+import static dev.raftd.server.settings.SettingTable.LEASE_CHECKPOINT_INTERVAL;
+import static dev.raftd.server.settings.SettingTable.MAX_FORMAT_LEVEL;
+import static dev.raftd.server.settings.SettingTable.QUOTA;
+import static dev.raftd.server.settings.SettingTable.RESERVE_SIZE;
+import static dev.raftd.server.settings.SettingTable.RETAIN;
+import static dev.raftd.server.settings.SettingTable.SCRUB_RATE;
+import static dev.raftd.server.settings.SettingTable.SEGMENT_SIZE;
+import static dev.raftd.server.settings.SettingTable.SNAPSHOT_COUNT;
+import static dev.raftd.server.settings.SettingTable.SNAPSHOT_EVERY;
+import static dev.raftd.server.settings.SettingTable.SNAPSHOT_LOG_SIZE;
+import static dev.raftd.server.settings.SettingTable.SNAPSHOT_RATE;
+import static dev.raftd.server.settings.SettingTable.UNSAFE_NO_FSYNC;
+import static dev.raftd.server.settings.SettingTable.WAL_DIR;
+
+import dev.raftd.server.memory.MemoryPlan;
+import dev.raftd.server.process.UsageException;
+import dev.raftd.server.replica.ReplicaConfig;
+import dev.raftd.server.storage.RealDisk;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// The data directory and its contents.
+///
+/// @param fsync           whether files are synced to disk
+/// @param snapshotEntries see [ReplicaConfig.Compaction]
+public record StorageConfig(Path dataDir, boolean fsync, Tuning tuning, long snapshotEntries, RetentionConfig history,
+        ReplicaConfig.Features features) {
+    private static final Duration DEFAULT_RETENTION = Duration.ofMinutes(10);
+    /// Without this limit, memory would depend on the write rate: ten minutes of 5,000 small puts per second take 1 GiB.
+    private static final long DEFAULT_OLD_BYTES_MAX = 128L << 20;
+
+    /// Sizes of stored data, and rates of background work. [SettingTable] explains each; 0 stands for none.
+    public record Tuning(long snapshotLogBytes, long retainEntries, LogSizes log, long scrubBytesPerSecond, long snapshotBytesPerSecond,
+            int journeyEntries, long snapshotEvery) {}
+
+    /// Sizes of the log in bytes.
+    ///
+    /// @param cache 0 to let the memory plan choose it
+    public record LogSizes(long segment, long cache, long reserve) {}
+
+    /// How much history the store keeps, and its maximum size.
+    ///
+    /// @param time        how long to keep old versions; zero for no time limit
+    /// @param revisions   how many revisions to keep; 0 for no revision limit
+    /// @param oldBytesMax total size of old versions that triggers early compaction; 0 for no limit except the quota
+    /// @param raisesAlarm whether a full store raises a NOSPACE alarm, instead of compacting early
+    public record RetentionConfig(Duration time, long revisions, long oldBytesMax, long quotaBytes, boolean raisesAlarm, long indexBytesMax) {}
+
+    static StorageConfig of(Sources sources, String defaultDataDir) throws UsageException {
+        Path given = sources.find(DATA_DIR);
+        Path dir = given != null ? given : OptionValues.path("--data-dir", defaultDataDir);
+        if (sources.find(SNAPSHOT_EVERY) != null) {
+            sources.warn("--snapshot-every is deprecated; use --snapshot-log-size");
+        }
+        if (sources.find(WAL_DIR) != null) {
+            sources.warn("--wal-dir has no effect in raftd");
+        }
+        LogSizes log = new LogSizes(sources.get(SEGMENT_SIZE), sources.get(CACHE_SIZE, 0L), sources.get(RESERVE_SIZE));
+        Tuning tuning = new Tuning(sources.get(SNAPSHOT_LOG_SIZE), sources.get(RETAIN), log, sources.get(SCRUB_RATE),
+                sources.get(SNAPSHOT_RATE), sources.get(JOURNEY_ENTRIES), sources.get(SNAPSHOT_EVERY, 0L));
+        long checkpointMillis = sources.get(LEASE_CHECKPOINT_INTERVAL).toMillis();
+        return new StorageConfig(dir, !sources.get(UNSAFE_NO_FSYNC), tuning, sources.get(SNAPSHOT_COUNT), retention(sources, dir),
+                new ReplicaConfig.Features(sources.get(MAX_FORMAT_LEVEL), sources.get(ENABLE_LEASE_CHECKPOINT) ? checkpointMillis : 0));
+    }
+
+    private static RetentionConfig retention(Sources sources, Path dir) throws UsageException {
+        long heap = MemoryPlan.processHeapBytes();
+        long quota = sources.get(QUOTA, MemoryPlan.defaultQuotaBytes(heap, RealDisk.totalBytes(dir)));
+        long index = sources.get(INDEX_LIMIT, MemoryPlan.defaultIndexBytes(heap, sources.get(QUOTA, 0L)));
+        // an operator who adds --quota to raise the limit keeps the behaviour at the limit
+        boolean raisesAlarm = sources.hasEtcdSpelling(QUOTA);
+        check(quota >= (raisesAlarm ? 1 : 1 << 20), "--quota: must be 1MiB or more");
+
+        boolean isEtcd = sources.dialect() == Dialect.ETCD;
+        boolean byRevision = sources.get(AUTO_COMPACTION_MODE).equals("revision");
+        if (sources.find(AUTO_COMPACTION_RETENTION) == null && !isEtcd) {
+            check(!byRevision, "--auto-compaction-mode: 'revision' needs a number of revisions; add --auto-compaction-retention N");
+            return new RetentionConfig(DEFAULT_RETENTION, 0, DEFAULT_OLD_BYTES_MAX, quota, raisesAlarm, index);
+        }
+        String flag = "--" + AUTO_COMPACTION_RETENTION.name();
+        String text = sources.get(AUTO_COMPACTION_RETENTION, "0");
+        boolean isNumber = text.matches("\\+?[0-9]+");
+        // by revision, etcd reads a duration as a number of nanoseconds, and keeps that many revisions
+        check(!byRevision || (isNumber ? new BigInteger(text).bitLength() <= Long.SIZE : isEtcd),
+                flag + ": '" + text + "' is not a number of revisions");
+        Duration time = OptionValues.duration(flag, text + (!isNumber ? "" : byRevision ? "ns" : "h"));
+        check(!time.isNegative(), flag + ": '" + text + "' is negative; use 0 to keep all versions");
+        return byRevision || time.isZero()
+                ? new RetentionConfig(Duration.ZERO, time.toNanos(), 0, quota, raisesAlarm, index)
+                : new RetentionConfig(Duration.ofMillis(Math.max(1, time.toMillis())), 0, 0, quota, raisesAlarm, index);
+    }
+
+    /// Why the disk is too small for a quota that the operator has set, with the next step; null if it is large enough.
+    ///
+    /// @param diskBytes size of the data directory's file system, 0 if it is unknown
+    public @Nullable String quotaWarning(long diskBytes) {
+        long quota = history.quotaBytes;
+        long quotaMax = diskBytes / MemoryPlan.DISK_FACTOR;
+        if (diskBytes == 0 || quota <= quotaMax || quota == MemoryPlan.defaultQuotaBytes(MemoryPlan.processHeapBytes(), diskBytes)) {
+            return null;
+        }
+        return (history.raisesAlarm ? "--quota-backend-bytes" : "--quota") + " is " + (quota >> 20) + " MiB, but the disk has only "
+                + (diskBytes >> 20) + " MiB and may fill up first, because the files need up to " + MemoryPlan.DISK_FACTOR
+                + " times the size of the store; lower the quota to " + (quotaMax >> 20) + " MiB, or use a larger disk";
+    }
+}

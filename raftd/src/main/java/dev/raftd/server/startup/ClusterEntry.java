@@ -1,0 +1,127 @@
+package dev.raftd.server.startup;
+
+import dev.raftd.api.Member;
+import dev.raftd.api.MembersResponse;
+import dev.raftd.raftpb.HardState;
+import dev.raftd.server.process.LostDataException;
+import dev.raftd.server.process.RemovedException;
+import dev.raftd.server.process.UnavailableException;
+import dev.raftd.server.process.UsageException;
+import dev.raftd.server.replica.Bootstrap;
+import dev.raftd.server.settings.Address;
+import dev.raftd.server.settings.DerivedIds;
+import dev.raftd.server.settings.MemberConfig;
+import dev.raftd.server.storage.DataDir;
+import dev.raftd.server.storage.Disk;
+import dev.raftd.server.storage.Identity;
+import dev.raftd.server.storage.RealDisk;
+import dev.raftd.server.storage.Recovery;
+import dev.raftd.server.transport.ClusterClient;
+import dev.raftd.server.transport.PeerDialer;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds out to which cluster a starting member belongs, and whether it founds, joins or continues it.
+public record ClusterEntry(MemberConfig config, PeerDialer dialer) {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterEntry.class);
+    private static final int FOUNDER_TIMEOUT_MILLIS = 500;
+
+    /// Null at the first start.
+    public @Nullable Identity storedIdentity() throws RemovedException, UsageException {
+        Identity identity = RealDisk.exists(config.storage().dataDir()) ? identityIn(RealDisk.openReadOnly(config.storage().dataDir())) : null;
+        if (identity == null) {
+            config.cluster().requireSelfInPeers();
+        }
+        return identity;
+    }
+
+    private @Nullable Identity identityIn(Disk disk) throws RemovedException {
+        Identity identity = DataDir.identityOf(disk);
+        if (identity == null) {
+            DataDir.requireNothingStored(disk);
+        }
+        if (identity != null && identity.memberId() == config.id() && DataDir.isMarkedRemoved(disk)) {
+            throw new RemovedException(config.id());
+        }
+        return identity;
+    }
+
+    /// The identity for an empty or missing data directory. The directory is created only after the identity is known.
+    public Identity initialIdentity() throws UsageException, UnavailableException, LostDataException {
+        if (!config.cluster().join().isEmpty()) {
+            MembersResponse members = fetchMembersToJoin();
+            LostDataException.throwIfStartedBefore(config.id(), members, config.storage().dataDir());
+            return new Identity(config.id(), Long.parseUnsignedLong(members.clusterId(), 16));
+        }
+        if (config.cluster().peers().isEmpty()) {
+            throw new UsageException("--peers: the data directory " + config.storage().dataDir()
+                    + " is empty; specify the members of a new cluster with --peers, or members of an existing cluster with --join");
+        }
+        Identity founder = new Identity(config.id(), DerivedIds.cluster(config.cluster().peers(), config.cluster().token()));
+        requireNeverStarted(Identity.hex(founder.clusterId()));
+        return founder;
+    }
+
+    /// Asks the other members whether this member has run before. In a new cluster, they are not running yet or have no record of it.
+    private void requireNeverStarted(String clusterId) throws LostDataException {
+        for (Map.Entry<Long, Address> peer : config.cluster().peers().entrySet()) {
+            if (peer.getKey() != config.id()) {
+                try {
+                    MembersResponse members = ClusterClient.members(dialer, peer.getValue().url(), FOUNDER_TIMEOUT_MILLIS);
+                    if (members.clusterId().equals(clusterId)) {
+                        LostDataException.throwIfStartedBefore(config.id(), members, config.storage().dataDir());
+                    }
+                } catch (IOException e) {
+                    LOG.debug("cannot ask member {} whether this member has run before: {}", peer.getKey(), e.getMessage());
+                }
+            }
+        }
+    }
+
+    /// Fetches the member list from the `--join` addresses. The list must include this member.
+    private MembersResponse fetchMembersToJoin() throws UnavailableException {
+        MembersResponse members = RunningCluster.fetchMembers(dialer, config.cluster().join());
+        if (members.members().stream().mapToLong(Member::id).noneMatch(id -> id == config.id())) {
+            throw new UnavailableException("not_a_member", "the cluster has no member " + config.id()
+                    + "; add it first: raftctl members add " + config.id() + "=" + config.listeners().peers().getFirst().url());
+        }
+        return members;
+    }
+
+    /// How this member starts: it creates a cluster, joins one, or continues with the members in its log.
+    public Bootstrap bootstrap(Identity identity, Recovery.Recovered recovered) throws UnavailableException, UsageException {
+        HardState state = recovered.log().initialState().hardState();
+        boolean empty = recovered.log().lastIndex() == 0 && state.isEmpty();
+        if (!empty && !config.cluster().peers().isEmpty()) {
+            LOG.info("--peers is ignored, because the log in {} already contains the members", config.storage().dataDir());
+        }
+        // a log without committed entries does not contain the members yet
+        if (state.commit() == 0 && !config.cluster().join().isEmpty()) {
+            return Bootstrap.joining(urls(fetchMembersToJoin()));
+        }
+        if (!empty) {
+            return Bootstrap.joining(Map.of());
+        }
+        if (DerivedIds.cluster(config.cluster().peers(), config.cluster().token()) != identity.clusterId()) {
+            throw new UsageException("--peers: " + config.storage().dataDir() + " belongs to cluster " + Identity.hex(identity.clusterId())
+                    + ", which does not match these members and this --cluster-token; use the same options as for the first start, or --join");
+        }
+        SortedMap<Long, String> founders = new TreeMap<>();
+        config.cluster().peers().forEach((id, address) -> founders.put(id, address.url()));
+        return Bootstrap.founding(founders);
+    }
+
+    private static Map<Long, String> urls(MembersResponse members) {
+        Map<Long, String> urls = new HashMap<>();
+        for (Member member : members.members()) {
+            urls.put(member.id(), member.peerUrl());
+        }
+        return urls;
+    }
+}

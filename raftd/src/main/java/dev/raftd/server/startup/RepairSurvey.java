@@ -1,0 +1,52 @@
+package dev.raftd.server.startup;
+
+import dev.raftd.server.repair.PeerState;
+import dev.raftd.server.transport.PeerDialer;
+import dev.raftd.server.transport.RepairClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/// Asks other members for their state, in parallel. Thread-safe.
+final class RepairSurvey {
+    static final int REQUEST_MILLIS = 2_000;
+    /// Also limits the wait for name servers and TLS handshakes.
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final PeerDialer dialer;
+    private final Map<String, String> failures = new ConcurrentHashMap<>();
+
+    RepairSurvey(PeerDialer dialer) {
+        this.dialer = dialer;
+    }
+
+    /// The answers by peer URL.
+    ///
+    /// @param id the member that the others should look up
+    Map<String, PeerState> ask(List<String> urls, long id) throws InterruptedException {
+        Map<String, PeerState> answers = new ConcurrentHashMap<>();
+        List<Thread> threads = urls.stream().map(url -> Thread.ofVirtual().name("repair-survey").start(() -> {
+            try {
+                answers.put(url, RepairClient.state(dialer, url, id, REQUEST_MILLIS));
+                failures.remove(url);
+            } catch (IOException e) {
+                failures.put(url, String.valueOf(e.getMessage()));
+            }
+        })).toList();
+        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
+        for (Thread thread : threads) {
+            thread.join(Duration.ofNanos(Math.max(1, endNanos - System.nanoTime())));
+        }
+        return Map.copyOf(answers);
+    }
+
+    /// Why members did not answer, as a suffix for a log line.
+    String failures() {
+        return new TreeMap<>(failures).entrySet().stream().map(e -> " (" + e.getKey() + ": " + e.getValue() + ")")
+                .collect(Collectors.joining());
+    }
+}
