@@ -2,6 +2,7 @@ package dev.raftd.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,9 +12,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the README's secured cluster, with three loopback addresses in place of the machines.
+/// Runs the README's secured cluster and enables its users as the manual does, with three loopback addresses in place of the machines.
 final class SecuredClusterIT {
     private static final Path README = Path.of(System.getProperty("top.dir"), "README.md");
+    private static final Path USERS = README.resolveSibling("docs/users.md");
 
     private final Path dir;
     private final List<Integer> ports = Dist.freePorts(2);
@@ -28,10 +30,14 @@ final class SecuredClusterIT {
                 "RAFTD_REQUEST_TIMEOUT=60s", "sh", "-ec", "cd '" + dir + "'\n" + local.replace("raftctl ", "raftctl --timeout 60s "));
     }
 
+    private static List<String> blocks(Path page, String heading) throws IOException {
+        String section = Files.readString(page).split("## " + heading, 2)[1].split("\n## ", 2)[0];
+        return Pattern.compile("(?s)```sh\n(.*?)```").matcher(section).results().map(block -> block.group(1)).toList();
+    }
+
     @Test
     void theReadmeGivesAClusterInWhichAClientCanUseOnlyItsKeys() throws Exception {
-        String section = Files.readString(README).split("## A secured cluster", 2)[1].split("\n## ", 2)[0];
-        List<String> blocks = Pattern.compile("(?s)```sh\n(.*?)```").matcher(section).results().map(block -> block.group(1)).toList();
+        List<String> blocks = blocks(README, "A secured cluster");
         assertThat(blocks).hasSize(3);
         assertThat(Dist.run("", shell(blocks.get(0))).status()).isZero();
         List<BackgroundProcess> members = new ArrayList<>();
@@ -40,7 +46,7 @@ final class SecuredClusterIT {
                 members.add(new BackgroundProcess(shell("N=" + n + "\n" + blocks.get(1))));
             }
             members.forEach(member -> member.awaitErr("ready to serve client requests"));
-            Dist.Result setUp = Dist.run("", shell(blocks.get(2)));
+            Dist.Result setUp = Dist.run("", shell(blocks.get(2) + blocks(USERS, "Enable authentication").getFirst()));
             assertThat(setUp.status()).as(setUp.toString()).isZero();
             assertThat(setUp.out()).contains("revision 2");
 
