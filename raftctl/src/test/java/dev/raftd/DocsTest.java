@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,6 +23,8 @@ final class DocsTest {
     private static final Pattern PACKAGE_LINE = Pattern.compile("(?m)^- `(dev\\.raftd[a-z.]*)`");
     /// The target of a Markdown link to a file of the project, without an anchor.
     private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:|#)([^)#]+)[^)]*\\)");
+    /// A test class in code quotes, optionally with a method after `#`.
+    private static final Pattern TEST_NAME = Pattern.compile("`([A-Z][a-z0-9]\\w*(?:Test|IT))(?:#(\\w+))?`");
 
     @Test
     void architectureListsExactlyTheExistingPackages() throws IOException {
@@ -69,6 +73,33 @@ final class DocsTest {
                         .as("link in %s", page).contains(link.group(2));
             }
         }
+    }
+
+    @Test
+    void namedTestsExist() throws IOException {
+        Map<String, Path> sources = new TreeMap<>();
+        for (String module : List.of("common", "raftd", "raftctl")) {
+            try (Stream<Path> files = Files.walk(TOP.resolve(module).resolve("src/test/java"))) {
+                files.forEach(file -> sources.put(file.getFileName().toString(), file));
+            }
+        }
+        for (Path page : pages()) {
+            Matcher test = TEST_NAME.matcher(Files.readString(page));
+            while (test.find()) {
+                Path source = sources.get(test.group(1) + ".java");
+                assertThat(source).as("%s in %s", test.group(), page).isNotNull();
+                if (test.group(2) != null) {
+                    assertThat(Files.readString(source)).as("%s in %s", test.group(), page).contains("void " + test.group(2) + "(");
+                }
+            }
+        }
+    }
+
+    @Test
+    void everyGuaranteeNamesATest() throws IOException {
+        List<String> rows = Files.readAllLines(TOP.resolve("docs/guarantees.md")).stream()
+                .filter(line -> line.startsWith("| ") && !line.equals("| guarantee | test |")).toList();
+        assertThat(rows).isNotEmpty().allSatisfy(row -> assertThat(row).containsPattern(TEST_NAME));
     }
 
     /// The documents at the top and beside the modules.
