@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class DocsTest {
     private static final Path TOP = Path.of(System.getProperty("top.dir"));
     /// A package's line in ARCHITECTURE.md starts with its name in code quotes: "- `dev.raftd.raft` ...".
-    private static final Pattern PACKAGE_LINE = Pattern.compile("(?m)^- `(dev\\.raftd[a-z.]*)`");
+    private static final Pattern PACKAGE_LINE = Pattern.compile("(?m)^ *- `(dev\\.raftd[a-z.]*)`");
     /// The target of a Markdown link to a file of the project, without an anchor.
     private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:|#)([^)#]+)[^)]*\\)");
     /// A test class in code quotes, optionally with a method after `#`.
