@@ -169,7 +169,8 @@ final class ArchitectureTest {
             .because("code that serves a client must pass the gate");
 
     @ArchTest
-    static final ArchRule onlyTheCommandsKnowTheDialect = noClasses().that().resideOutsideOfPackages(SERVER + ".settings", SERVER + ".command")
+    static final ArchRule onlyTheCommandsKnowTheDialect = noClasses().that()
+            .resideOutsideOfPackages(SERVER + ".settings", SERVER + ".command")
             .should().dependOnClassesThat().belongToAnyOf(Dialect.class, Sources.class)
             .because("the same configuration must give the same member, whichever command read it");
 

@@ -3,9 +3,11 @@ package dev.raftd.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -95,5 +97,21 @@ class TimeTextTest {
     @Test
     void describesATimeWithItsZoneAndAge() {
         assertThat(TimeText.describe(TimeText.moment("7:35", NOW), NOW)).isEqualTo("2026-03-05T07:35:00+01:00 (Europe/Berlin, 6h55m ago)");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, PT0S", "+1h0m0.000000000001s, PT1H", ".5h, PT30M", "1.h, PT1H", "-1.5s, PT-1.5S", "1µs1μs1us1ns, PT0.000003001S",
+            "99999d999999h, PT3399975H", "999999999999h, PT999999999999H", "999999999d, P999999999D", "30m1h, PT90M"})
+    void durationsAreThoseOfGoWithDays(String text, Duration expected) {
+        assertThat(TimeText.exactDuration(text)).isEqualTo(expected);
+    }
+
+    @Test
+    void otherTextIsNoDuration() {
+        assertThat(List.of("", "1", "h", ".h", "1h ", "1h-1m", "1M", "--1s", "99999999999999999999h"))
+                .allMatch(text -> TimeText.exactDuration(text) == null);
+        assertThat(TimeText.duration("-1s")).isNull();
+        assertThat(TimeText.duration("1.5ms")).hasMillis(2);
+        assertThat(List.of("0", "+5m", "-5m")).allMatch(text -> TimeText.millis(text, NOW) == null);
     }
 }

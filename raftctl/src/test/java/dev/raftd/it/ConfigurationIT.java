@@ -77,4 +77,26 @@ final class ConfigurationIT {
                     .noneMatch(message -> message.contains("became") || message.contains("RAFTD_PORT") || message.contains("colour"));
         }
     }
+
+    @Test
+    void eachCommandContinuesTheMemberWithTheFlagsOfTheOther() throws Exception {
+        List<List<String>> lines = List.of(List.of("etcd", "--peers=1=" + url(0), "--listen-client=" + url(1), "--quota=160MiB"),
+                List.of("start", "--initial-cluster=1=" + url(0), "--listen-client-urls=" + url(1),
+                        "--quota-backend-bytes=" + (160 << 20)));
+        for (List<String> line : lines) {
+            List<String> command = new ArrayList<>(Dist.command("raftd", line.toArray(String[]::new)));
+            command.addAll(List.of("--id=1", "--data-dir=" + dir.resolve("data"), "--request-timeout=1m", "--max-request-bytes=2000"));
+            try (Member member = new Member(1, url(1), dir.resolve(line.getFirst()), command, Map.of("RAFTD_JAVA_OPTS", "-Xmx400m"))) {
+                member.start();
+                RealCluster.await("the start", () -> member.output().contains("arguments: "), member::output);
+                assertThat(member.output()).containsPattern("version \\S+, heap \\d+ MiB");
+                assertThat(member.put(line.getFirst(), "small", line.getFirst()).statusCode()).isEqualTo(200);
+                assertThat(member.get(Paths.KV + "/etcd").statusCode()).isEqualTo(200);
+                assertThat(member.put("large", "x".repeat(3_000), "large").statusCode()).isEqualTo(413);
+                assertThat(member.metric("raftd_store_quota_bytes")).isEqualTo(160 << 20);
+                assertThat(member.metric("raftd_store_index_limit_bytes")).isEqualTo(160 << 20);
+                assertThat(member.stop()).isZero();
+            }
+        }
+    }
 }

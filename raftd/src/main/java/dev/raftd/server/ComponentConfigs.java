@@ -52,7 +52,8 @@ record ComponentConfigs(MemberConfig config, MemoryPlan plan, long clusterId) {
                         () -> LockSupport.parkNanos(PACING_PAUSE.toNanos())),
                 d.promoteLagMax(), new ReplicaConfig.KeptReadys(d.readys().count(), plan.bytes(MemoryPlan.Share.READYS)),
                 d.flow().within(plan), d.stalledMillis());
-        StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(config.id(), config.name(), Identity.hex(clusterId), BuildVersion.NUMBER,
+        StatusResponse.MemberIdentity self = new StatusResponse.MemberIdentity(config.id(), config.name(), Identity.hex(clusterId),
+                BuildVersion.NUMBER,
                 new StatusResponse.Urls(config.listeners().peers().getFirst().url(), config.listeners().advertised().getFirst().url()),
                 config.storage().dataDir().toString());
         ReplicaConfig.ReplicaTiming timing = new ReplicaConfig.ReplicaTiming(config.timing().heartbeat().toMillis(),

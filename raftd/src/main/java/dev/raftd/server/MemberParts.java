@@ -71,7 +71,8 @@ final class MemberParts {
         MemoryPlan plan = configs.plan();
         holder = new TransportHolder(config, outputs.exit, (receiver, view) -> new HttpTransport(configs.transport(), dialer, receiver,
                 new SnapshotFiles(files.recovered().snapshots()), view, files.knownPeers(), registry));
-        FlightRecording recording = new FlightRecording(config.recording().events(), plan.bytes(MemoryPlan.Share.RECORDING), outputs.recordings);
+        FlightRecording recording = new FlightRecording(config.recording().events(), plan.bytes(MemoryPlan.Share.RECORDING),
+                outputs.recordings);
         replica = new Replica(configs.replica(), files.recovered(), bootstrap, new Replica.ReplicaEnvironment(holder::make, background,
                 outputs.exit, System::nanoTime, new UrlProbe(dialer), outputs.onRemoved, recording), files.preload());
         files.preload().close();
@@ -79,7 +80,8 @@ final class MemberParts {
         transport = holder.transport();
         outputs.exit.onTransportCreated(transport::peerUrls, transport::disconnect);
 
-        Watches watches = new Watches(replica::store, Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("watches").factory()),
+        Watches watches = new Watches(replica::store,
+                Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("watches").factory()),
                 replica.instruments().journeys()::reported, plan.bytes(MemoryPlan.Share.WATCH_HISTORY), plan.watchedRevisionBytes());
         replica.listen(watches);
         budgets = new Budgets(plan);
@@ -93,8 +95,11 @@ final class MemberParts {
         replica.beforeCompactions(etcd::compacting);
 
         archived = new ArchivedReplica(configs.clusterId(), replica, files.recovered(), files.knownPeers(), CompletableFuture::join);
-        archiver = config.backup() == null ? null : archived.archiver(config.backup(),
-                new Archiver.Environment(InstantSource.system(), () -> System.nanoTime() / 1_000_000, new SecureRandom()::nextLong));
+        archiver = config.backup() == null
+                ? null
+                : archived.archiver(config.backup(),
+                        new Archiver.Environment(InstantSource.system(), () -> System.nanoTime() / 1_000_000,
+                                new SecureRandom()::nextLong));
         advisor = new RecoveryAdvisor(config, dialer);
         holder.reportSite(() -> archived.describe(advisor.site("intact")));
         outputs.audit.exportTo(registry);
@@ -107,8 +112,11 @@ final class MemberParts {
         RevisionTimes times = new RevisionTimes();
         replica.listen(times);
         ArchiveSettings backup = configs.config().backup();
-        MemberArchive archive = backup == null ? null : new MemberArchive(backup.target(),
-                new MemberArchive.ReadingMember(archived, disk, configs.plan().bytes(MemoryPlan.Share.SPARE_STORE)), MemberArchive.LAG_MAX);
+        MemberArchive archive = backup == null
+                ? null
+                : new MemberArchive(backup.target(),
+                        new MemberArchive.ReadingMember(archived, disk, configs.plan().bytes(MemoryPlan.Share.SPARE_STORE)),
+                        MemberArchive.LAG_MAX);
         List<Route> routes = new ArrayList<>(etcd.routes());
         routes.addAll(ArchiveEndpoint.routes(gate, archive, times));
         routes.add(RecoveryEndpoint.route(() -> advisor.advice(holder, archiver == null ? List.of() : archiver.status().lost())));

@@ -60,7 +60,8 @@ public final class Raftd {
         this.tls = tls;
         this.dialer = dialer;
         this.repair = repair;
-        exit = new ProcessExit(config.id(), config.storage().dataDir(), config.process().removedStatus(), config.cluster().otherPeerUrls(), dialer);
+        exit = new ProcessExit(config.id(), config.storage().dataDir(), config.process().removedStatus(), config.cluster().otherPeerUrls(),
+                dialer);
         if (repair != null) {
             exit.onHalt(SelfRepairStart::exitReason, repair::noteFault);
         }
@@ -113,7 +114,9 @@ public final class Raftd {
         ComponentConfigs configs = new ComponentConfigs(config, config.memoryPlan(), identity.clusterId());
 
         // 2. The files.
-        Disk disk = config.storage().fsync() ? RealDisk.open(config.storage().dataDir()) : RealDisk.openUnsynced(config.storage().dataDir());
+        Disk disk = config.storage().fsync()
+                ? RealDisk.open(config.storage().dataDir())
+                : RealDisk.openUnsynced(config.storage().dataDir());
         AuditLog audit = AuditLog.open(config.security().audit());
         atStop(audit::close);
         DataDir dir = started.add(DataDir.open(disk, identity));

@@ -27,6 +27,7 @@ final class ArchiveOptions {
 
     /// @param option the option or parameter that gave the location, for errors
     ArchiveTarget open(String option, String location) throws UsageException {
-        return new ArchiveAccess(setting -> String.join("", Objects.requireNonNull(options.get(setting)).stringValues())).open(option, location);
+        return new ArchiveAccess(setting -> String.join("", Objects.requireNonNull(options.get(setting)).stringValues())).open(option,
+                location);
     }
 }

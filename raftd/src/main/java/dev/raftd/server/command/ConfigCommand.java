@@ -35,7 +35,8 @@ final class ConfigCommand {
 
     @Command(name = "check", description = {"Validates the settings of 'raftd start', and prints each value with its source.",
             "Takes the same flags, variables and file. Changes no file and opens no port, so it can run beside the member."}, subcommands = CheckEtcdSettings.class, footer = {
-                    "", "Examples:", "  raftd config check --config-file raftd.yml", "  raftd config check etcd --name infra0 --quota 4GiB"})
+                    "", "Examples:", "  raftd config check --config-file raftd.yml",
+                    "  raftd config check etcd --name infra0 --quota 4GiB"})
     static final class CheckSettings extends SettingsCommand {
         /// A longer value shifts only its own line.
         private static final int VALUE_WIDTH_MAX = 40;
@@ -43,7 +44,8 @@ final class ConfigCommand {
         @Spec
         private CommandSpec spec = CommandSpec.create();
 
-        @Option(names = {"-o", "--output"}, scope = ScopeType.INHERIT, paramLabel = "FORMAT", description = "Output format: text or json (default: text).")
+        @Option(names = {"-o",
+                "--output"}, scope = ScopeType.INHERIT, paramLabel = "FORMAT", description = "Output format: text or json (default: text).")
         private ReportFormat output = ReportFormat.text;
 
         CheckSettings() {

@@ -47,7 +47,8 @@ final class AuthOptions {
                 throw new UsageException("--auth-token: " + pair[0] + " occurs twice; give it once");
             }
             if (!JWT_OPTIONS.contains(pair[0])) {
-                sources.warn("--auth-token: the unknown option " + pair[0] + " is ignored; the options are " + String.join(", ", JWT_OPTIONS));
+                sources.warn(
+                        "--auth-token: the unknown option " + pair[0] + " is ignored; the options are " + String.join(", ", JWT_OPTIONS));
             }
         }
         options.values().removeIf(String::isEmpty);

@@ -41,7 +41,8 @@ final class BackupOptions {
             return null;
         }
         return ArchiveAccess.awsVariables(setting).stream()
-                .map(name -> new GivenValue(setting.name(), sources.environment().getOrDefault(name, ""), GivenValue.SourceKind.VARIABLE, name))
+                .map(name -> new GivenValue(setting.name(), sources.environment().getOrDefault(name, ""), GivenValue.SourceKind.VARIABLE,
+                        name))
                 .filter(variable -> !variable.value().isBlank()).findFirst().orElse(null);
     }
 

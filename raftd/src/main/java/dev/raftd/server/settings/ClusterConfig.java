@@ -80,8 +80,10 @@ public record ClusterConfig(long id, String name, SortedMap<Long, Address> peers
             members.remove(id);
             join = named == null ? List.copyOf(members.values()) : named.initial.others(name);
         }
-        return new ClusterConfig(id, name, isJoining ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(members), join, named,
-                repair, new MemberLaunch(named != null, named != null ? name : Long.toString(id), keysByUrl, token, BackupOptions.s3(sources)));
+        return new ClusterConfig(id, name, isJoining ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(members), join,
+                named,
+                repair,
+                new MemberLaunch(named != null, named != null ? name : Long.toString(id), keysByUrl, token, BackupOptions.s3(sources)));
     }
 
     /// The listed members of a member with `--id`.

@@ -16,7 +16,8 @@ public record InitialCluster(Map<String, Address> urls, String token, boolean is
     /// @param members    `NAME=URL` for each member
     /// @param name       this member's name
     /// @param advertised this member's peer URL, if it was given
-    public static InitialCluster parse(List<String> members, String name, @Nullable Address advertised, String token) throws UsageException {
+    public static InitialCluster parse(List<String> members, String name, @Nullable Address advertised, String token)
+            throws UsageException {
         Map<String, Address> urls = new LinkedHashMap<>();
         // etcd takes its default value for a missing flag if the member has another name
         boolean isDefault = members.equals(List.of("default=" + DEFAULT_URL)) && !name.equals("default");

@@ -54,7 +54,8 @@ public record MemberConfig(ClusterConfig cluster, ListenerConfig listeners, Timi
         static Timing of(Sources sources) throws UsageException {
             Duration heartbeat = sources.get(HEARTBEAT);
             Duration election = sources.get(ELECTION);
-            check(election.compareTo(heartbeat.multipliedBy(2)) >= 0, "--election: must be at least twice --heartbeat; ten times is recommended");
+            check(election.compareTo(heartbeat.multipliedBy(2)) >= 0,
+                    "--election: must be at least twice --heartbeat; ten times is recommended");
             Duration timeout = election.multipliedBy(sources.dialect() == Dialect.ETCD ? 2 : 0).plusSeconds(5);
             return new Timing(heartbeat, election, sources.get(REQUEST_TIMEOUT, timeout), sources.get(HASH_CHECK));
         }

@@ -29,7 +29,8 @@ public final class MemberDefaults implements IParameterPreprocessor {
     public static final String HELP = "Configuration file of the member, for 'raftd start' or 'raftd etcd'. It and the RAFTD_ or ETCD_ variables "
             + "give the defaults for the member, the list of members, the data directory and the archive.";
     private static final Set<String> START = Set.of("id", "peers", "join", "cluster-token", "data-dir", "self-repair");
-    private static final Set<String> ETCD = Set.of("name", "join", "initial-cluster", "initial-advertise-peer-urls", "initial-cluster-token",
+    private static final Set<String> ETCD = Set.of("name", "join", "initial-cluster", "initial-advertise-peer-urls",
+            "initial-cluster-token",
             "data-dir", "self-repair");
     private static final Set<String> MEMBER_FLAGS = Set.of("id", "name", "data-dir");
     private static final Set<String> S3_KEYS = Set.of("backup-s3-access-key", "backup-s3-secret-key", "backup-s3-credentials-file");

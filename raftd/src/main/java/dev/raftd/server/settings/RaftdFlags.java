@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class RaftdFlags implements Dialect.Syntax {
     /// The variables of the start script, and those that Kubernetes sets in every pod for each service whose name starts with `raftd`.
     private static final Pattern OTHER_VARIABLE = Pattern
-            .compile("(?s)RAFTD_(JAVA_OPTS|HOME)=.*|\\w+_(SERVICE_(HOST|PORT\\w*)=|PORT_\\d+_(TCP|UDP|SCTP)\\w*=|PORT=(tcp|udp|sctp)://).*");
+            .compile(
+                    "(?s)RAFTD_(JAVA_OPTS|HOME)=.*|\\w+_(SERVICE_(HOST|PORT\\w*)=|PORT_\\d+_(TCP|UDP|SCTP)\\w*=|PORT=(tcp|udp|sctp)://).*");
 
     @Override
     public void readFlags(Deque<String> words, Sources into) throws UsageException {

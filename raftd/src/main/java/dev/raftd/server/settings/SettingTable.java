@@ -40,7 +40,8 @@ public final class SettingTable {
     static final Setting<String> NAME = add("name", text("NAME"), "Name of this member (default: member-ID with --id, else 'default')");
     static final Setting<List<String>> PEERS = add("peers", list("MEMBER=URL"),
             "All members of a new cluster with their peer URLs: by id with --id, else by name. Must be the same on every "
-                    + "member. Ignored if the member has run before").etcd("initial-cluster");
+                    + "member. Ignored if the member has run before")
+            .etcd("initial-cluster");
     static final Setting<List<String>> JOIN = add("join", list("URL"),
             "Peer URLs of some members of an existing cluster to join. Add this member to the cluster first: raftctl members add ID=URL");
     static final Setting<String> INITIAL_CLUSTER_STATE = add("initial-cluster-state", choice("STATE", "new", "existing"),
@@ -62,7 +63,8 @@ public final class SettingTable {
             .byDefault("3").from("1");
     static final Setting<Boolean> SELF_REPAIR_REJOIN = add("self-repair-rejoin", SWITCH,
             "Let a removed member set its data aside and join as a new member at its next start. Until then, it waits instead "
-                    + "of exiting. Needs --self-repair").with(SEPARATE_VALUE);
+                    + "of exiting. Needs --self-repair")
+            .with(SEPARATE_VALUE);
     static final Setting<Integer> MAX_LEARNERS = add("max-learners", INT, "Maximum number of learners that clients of etcd's API can add")
             .byDefault("2147483647", "1");
     static final Setting<Boolean> STRICT_RECONFIG_CHECK = add("strict-reconfig-check", SWITCH,
@@ -105,7 +107,8 @@ public final class SettingTable {
             .byDefault("10s").from("100ms").upTo("1h").with(ZERO_DISABLES);
     static final Setting<Duration> LEASE_CHECKPOINT_INTERVAL = add("lease-checkpoint-interval", TIME,
             "Longest interval at which a leader stores the remaining time of idle leases. With 0s, every new leader gives all "
-                    + "leases their full time to live again").byDefault("5s").from("1ms").with(ZERO_DISABLES);
+                    + "leases their full time to live again")
+            .byDefault("5s").from("1ms").with(ZERO_DISABLES);
     static final Setting<Boolean> ENABLE_LEASE_CHECKPOINT = add("enable-lease-checkpoint", SWITCH,
             "With false, the same as --lease-checkpoint-interval=0s").byDefault("true");
     static final Setting<Boolean> ENABLE_LEASE_CHECKPOINT_PERSIST = add("enable-lease-checkpoint-persist", SWITCH,
@@ -127,7 +130,8 @@ public final class SettingTable {
     static final Setting<Long> INDEX_LIMIT = add("index-limit", SIZE,
             "Maximum size of the store's index in the heap: keys, metadata and values of up to 256 bytes; above it, new data "
                     + "is rejected. The smallest limit of all members applies (default: 36 %% of the Java heap after subtracting 280MiB, "
-                    + "but at least 1/16 of the heap, and at least a --quota of up to half of the heap)").from("1MiB");
+                    + "but at least 1/16 of the heap, and at least a --quota of up to half of the heap)")
+            .from("1MiB");
     static final Setting<String> AUTO_COMPACTION_MODE = add("auto-compaction-mode", choice("MODE", "periodic", "revision"),
             "Keep old versions by time (periodic) or by number of revisions (revision)").byDefault("periodic");
     static final Setting<String> AUTO_COMPACTION_RETENTION = add("auto-compaction-retention", text("TIME|N"),
@@ -150,13 +154,15 @@ public final class SettingTable {
             .byDefault("64MiB").from("64KiB").upTo("1GiB");
     static final Setting<Long> CACHE_SIZE = add("cache-size", SIZE,
             "Maximum size of the cache for log entries that are not applied or replicated yet (default: 8MiB to 32MiB, by the "
-                    + "size of the Java heap)").from("1MiB");
+                    + "size of the Java heap)")
+            .from("1MiB");
     static final Setting<Long> RESERVE_SIZE = add("reserve-size", SIZE,
             "Disk space to reserve for votes and snapshots on a full disk, at most 1/16 of the file system; 0B for none")
             .byDefault("64MiB").upTo("1GiB");
     static final Setting<Long> SCRUB_RATE = add("scrub-rate", SIZE,
             "Bytes per second at which to verify the log and snapshots in the background, 0B to disable it. The member raises "
-                    + "the rate if a full pass would take more than a day").byDefault("256KiB").upTo("1GiB");
+                    + "the rate if a full pass would take more than a day")
+            .byDefault("256KiB").upTo("1GiB");
     static final Setting<Integer> MAX_FORMAT_LEVEL = add("max-format-level", INT,
             "Keep the cluster from rising above this format level, so that members can still be rolled back. Release 0.1.0 needs level 2")
             .byDefault("" + FormatLevel.NEWEST).from("" + FormatLevel.BASE).upTo("" + FormatLevel.NEWEST);
@@ -166,7 +172,8 @@ public final class SettingTable {
     // Limits.
     static final Setting<Integer> MAX_CONNECTIONS = add("max-connections", INT,
             "Maximum number of client connections. Connections beyond it can only request health, metrics, status, members and "
-                    + "evidence for 'raftctl why' (default: one for each 256 KiB of heap, at most 8192)").from("1");
+                    + "evidence for 'raftctl why' (default: one for each 256 KiB of heap, at most 8192)")
+            .from("1");
     static final Setting<Integer> MAX_CONNECTIONS_PER_ADDRESS = add("max-connections-per-address", INT,
             "Maximum number of client connections from one IP address").byDefault("4096").from("1");
     static final Setting<Long> MAX_CONCURRENT_STREAMS = add("max-concurrent-streams", LONG,
@@ -258,7 +265,8 @@ public final class SettingTable {
             "Log requests to etcd's API that take longer than this; 0s to disable").byDefault("0s", "300ms");
     static final Setting<Integer> JOURNEY_ENTRIES = add("journey-entries", INT,
             "Number of recent log entries to keep per-stage timestamps for, used by 'raftctl journey'; about 200 bytes per "
-                    + "entry, 0 to disable").byDefault("100000").from("0").upTo("10000000");
+                    + "entry, 0 to disable")
+            .byDefault("100000").from("0").upTo("10000000");
     static final Setting<Integer> RECORD_EVENTS = add("record-events", INT,
             "Number of recent Raft events to keep in memory for 'raftctl record save', up to 16MiB; 0 to disable")
             .byDefault("100000").from("1000").with(ZERO_DISABLES);

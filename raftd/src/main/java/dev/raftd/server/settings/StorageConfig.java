@@ -56,7 +56,8 @@ public record StorageConfig(Path dataDir, boolean fsync, Tuning tuning, long sna
     /// @param revisions   how many revisions to keep; 0 for no revision limit
     /// @param oldBytesMax total size of old versions that triggers early compaction; 0 for no limit except the quota
     /// @param raisesAlarm whether a full store raises a NOSPACE alarm, instead of compacting early
-    public record RetentionConfig(Duration time, long revisions, long oldBytesMax, long quotaBytes, boolean raisesAlarm, long indexBytesMax) {}
+    public record RetentionConfig(Duration time, long revisions, long oldBytesMax, long quotaBytes, boolean raisesAlarm,
+            long indexBytesMax) {}
 
     static StorageConfig of(Sources sources, String defaultDataDir) throws UsageException {
         Path given = sources.find(DATA_DIR);

@@ -43,7 +43,8 @@ final class TlsOptions {
     static TlsSettings.BothPorts read(Sources sources) throws UsageException {
         TlsSettings.Verification clients = new TlsSettings.Verification(sources.find(TRUSTED_CA_FILE), sources.get(CLIENT_CERT_AUTH),
                 sources.find(CLIENT_CRL_FILE), sources.list(CLIENT_CERT_ALLOWED_CN), sources.list(CLIENT_CERT_ALLOWED_HOSTNAME), false);
-        TlsSettings.Verification peers = new TlsSettings.Verification(sources.find(PEER_TRUSTED_CA_FILE), sources.get(PEER_CLIENT_CERT_AUTH),
+        TlsSettings.Verification peers = new TlsSettings.Verification(sources.find(PEER_TRUSTED_CA_FILE),
+                sources.get(PEER_CLIENT_CERT_AUTH),
                 sources.find(PEER_CRL_FILE), sources.list(PEER_CERT_ALLOWED_CN), sources.list(PEER_CERT_ALLOWED_HOSTNAME),
                 sources.get(PEER_SKIP_CLIENT_SAN_VERIFICATION));
         requireOneList("--client-", clients.commonNames(), clients.hostNames());
@@ -67,7 +68,8 @@ final class TlsOptions {
         if (!sources.get(autoTls)) {
             return 0;
         }
-        check(years >= 1 && years <= YEARS_MAX, "--self-signed-cert-validity: " + years + " is out of range; use 1 to " + YEARS_MAX + " years");
+        check(years >= 1 && years <= YEARS_MAX,
+                "--self-signed-cert-validity: " + years + " is out of range; use 1 to " + YEARS_MAX + " years");
         return years;
     }
 

@@ -34,7 +34,9 @@ public record ClusterEntry(MemberConfig config, PeerDialer dialer) {
 
     /// Null at the first start.
     public @Nullable Identity storedIdentity() throws RemovedException, UsageException {
-        Identity identity = RealDisk.exists(config.storage().dataDir()) ? identityIn(RealDisk.openReadOnly(config.storage().dataDir())) : null;
+        Identity identity = RealDisk.exists(config.storage().dataDir())
+                ? identityIn(RealDisk.openReadOnly(config.storage().dataDir()))
+                : null;
         if (identity == null) {
             config.cluster().requireSelfInPeers();
         }

@@ -26,20 +26,21 @@ public record MemberFiles(Recovery.Recovered recovered, SnapshotPreload preload,
     /// @param opened receives what a failed start must close
     public static MemberFiles open(MemberConfig config, DataDir dir, LogConfig log, ProcessExit exit, @Nullable SelfRepairStart repair,
             ResourceStack opened) throws LostDataException {
-        SnapshotPreload preload = opened.add(new SnapshotPreload(RealDisk.openReadOnly(config.storage().dataDir()), dir.identity().clusterId()));
-            Recovery.Recovered recovered = Recovery.open(dir, log, preload::isVerified);
-            opened.add(recovered.log());
-            LostDataException.throwIfRolledBack(config.id(), recovered.verdicts());
-            if (repair != null) {
-                repair.opened(recovered.log().lastIndex());
-            } else {
-                exit.storeRollbackIn(recovered.verdicts());
-            }
-            SecureRandom random = new SecureRandom();
-            StartRecord start = dir.start(random.nextLong(), random.nextLong());
-            IncarnationHistory history = new IncarnationHistory(new Incarnation(start.directoryId(), start.startCount(), start.startId()),
-                    start.previous());
-            SmallFile peerFile = opened.add(dir.peers(KnownPeers.BYTES_MAX));
+        SnapshotPreload preload = opened
+                .add(new SnapshotPreload(RealDisk.openReadOnly(config.storage().dataDir()), dir.identity().clusterId()));
+        Recovery.Recovered recovered = Recovery.open(dir, log, preload::isVerified);
+        opened.add(recovered.log());
+        LostDataException.throwIfRolledBack(config.id(), recovered.verdicts());
+        if (repair != null) {
+            repair.opened(recovered.log().lastIndex());
+        } else {
+            exit.storeRollbackIn(recovered.verdicts());
+        }
+        SecureRandom random = new SecureRandom();
+        StartRecord start = dir.start(random.nextLong(), random.nextLong());
+        IncarnationHistory history = new IncarnationHistory(new Incarnation(start.directoryId(), start.startCount(), start.startId()),
+                start.previous());
+        SmallFile peerFile = opened.add(dir.peers(KnownPeers.BYTES_MAX));
         return new MemberFiles(recovered, preload, peerFile, new KnownPeers(history, peerFile.content(), peerFile::replace));
     }
 

@@ -41,7 +41,8 @@ public final class RecoveryAdvisor {
         probe = archive == null ? null : new BackgroundProbe(archive.target());
         Path dir = config.storage().dataDir();
         String nextCopy = KeptCopies.nextPath(RealDisk.openReadOnly(dir), path -> RealDisk.exists(Path.of(path)));
-        site = new MemberSite(config.cluster().launch().key(), dir.toString(), config.cluster().launch().s3().keysFile(), nextCopy, "intact", null);
+        site = new MemberSite(config.cluster().launch().key(), dir.toString(), config.cluster().launch().s3().keysFile(), nextCopy,
+                "intact", null);
     }
 
     /// The site of this member, without its log.

@@ -78,7 +78,8 @@ final class AuthOptionsTest {
     @Test
     void flagsVariablesAndTheFileSetTheSameOptions() throws Exception {
         Path log = dir.resolve("audit");
-        MemberConfig.SecurityOptions expected = new MemberConfig.SecurityOptions(TlsSettings.BothPorts.NONE, new AuthConfig(new AuthConfig.Simple(Duration.ofSeconds(7)), 5),
+        MemberConfig.SecurityOptions expected = new MemberConfig.SecurityOptions(TlsSettings.BothPorts.NONE,
+                new AuthConfig(new AuthConfig.Simple(Duration.ofSeconds(7)), 5),
                 new AuditConfig(log, 2 << 20, true));
         List<String> flags = List.of("--auth-token-ttl=7", "--bcrypt-cost=5", "--audit-log=" + log, "--audit-log-size=2MiB",
                 "--audit-writes");
@@ -97,7 +98,8 @@ final class AuthOptionsTest {
 
     @Test
     void theDefaultsAreThoseOfEtcd() throws Exception {
-        assertThat(options(Map.of())).isEqualTo(new MemberConfig.SecurityOptions(TlsSettings.BothPorts.NONE, AuthConfig.DEFAULT, AuditConfig.NONE));
+        assertThat(options(Map.of()))
+                .isEqualTo(new MemberConfig.SecurityOptions(TlsSettings.BothPorts.NONE, AuthConfig.DEFAULT, AuditConfig.NONE));
         assertThat(options(Map.of(), "--bcrypt-cost=32", "--auth-token-ttl=0").auth()).isEqualTo(AuthConfig.DEFAULT);
         assertThat(tokens("")).isEqualTo(new AuthConfig.NoTokens());
     }

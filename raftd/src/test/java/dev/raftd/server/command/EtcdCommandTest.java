@@ -360,7 +360,8 @@ class EtcdCommandTest {
     @Test
     void etcdsMessagesForDeprecatedFlagsAreKept() {
         assertThat(warnings(Map.of(), "--max-snapshots", "1").getFirst()).startsWith("--max-snapshots is deprecated in 3.6");
-        assertThat(warnings(Map.of(), "--experimental-bootstrap-defrag-threshold-megabytes", "1").getFirst()).startsWith("Skipping defragmentation");
+        assertThat(warnings(Map.of(), "--experimental-bootstrap-defrag-threshold-megabytes", "1").getFirst())
+                .startsWith("Skipping defragmentation");
         assertThat(warnings(Map.of("ETCD_MAX_SNAPSHOTS", "1")).getFirst()).startsWith("--max-snapshots is deprecated in 3.6");
         assertThat(warnings(Map.of("ETCD_MAX_WALS", "1")).getFirst()).isEqualTo("ETCD_MAX_WALS has no effect in raftd");
     }

@@ -87,8 +87,13 @@ final class RecordedSettingsTest {
         }
         SettingsCommand command = words.getFirst().equals("start") ? new StartCommand(environment) : new EtcdCommand(environment);
         Main.commandLine(List.of(command)).parseArgs(words.toArray(String[]::new));
+        return values(command.config()).stream().map(value -> value.replace(dir.toString(), "$DIR")).toList();
+    }
+
+    /// A line for each value.
+    static List<String> values(MemberConfig config) throws ReflectiveOperationException {
         List<String> values = new ArrayList<>();
-        for (Map.Entry<String, Object> part : parts(command.config()).entrySet()) {
+        for (Map.Entry<String, Object> part : parts(config).entrySet()) {
             flatten(part.getKey(), part.getValue(), values);
         }
         return values;
@@ -106,7 +111,8 @@ final class RecordedSettingsTest {
         parts.put("token", config.cluster().token());
         var repair = config.cluster().repair();
         parts.put("repair", repair == null ? null : List.of(repair.peerUrl(), repair.limit(), repair.rejoins()));
-        parts.put("launch", List.of(config.cluster().launch().byName(), config.cluster().launch().key(), config.cluster().launch().listed(), config.cluster().launch().token()));
+        parts.put("launch", List.of(config.cluster().launch().byName(), config.cluster().launch().key(), config.cluster().launch().listed(),
+                config.cluster().launch().token()));
         parts.put("s3", config.cluster().launch().s3());
         parts.put("listen.clients", config.listeners().clients());
         parts.put("listen.peers", config.listeners().peers());
@@ -149,7 +155,7 @@ final class RecordedSettingsTest {
                 flatten(name + "." + component.getName(), component.getAccessor().invoke(value), values);
             }
         } else {
-            String text = text(value).replace(dir.toString(), "$DIR").replace(Path.of("").toAbsolutePath() + "/", "$PWD/");
+            String text = text(value).replace(Path.of("").toAbsolutePath() + "/", "$PWD/");
             values.add((name + " = " + text).strip());
         }
     }

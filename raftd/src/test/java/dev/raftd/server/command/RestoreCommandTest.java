@@ -188,12 +188,25 @@ final class RestoreCommandTest {
     }
 
     @Test
+    void theMembersSettingsMayHaveEitherName() throws IOException {
+        assertThat(completed("file", Map.of("RAFTD_ID", "1", "RAFTD_INITIAL_CLUSTER", "1=u", "RAFTD_INITIAL_CLUSTER_TOKEN", "t")))
+                .containsExactlyInAnyOrder("--id=1", "--initial-cluster=1=u", "--initial-cluster-token=t");
+        assertThat(completed("file", Map.of("RAFTD_NAME", "a", "RAFTD_INITIAL_CLUSTER", "a=u")))
+                .containsExactlyInAnyOrder("--name=a", "--initial-cluster=a=u");
+        Files.writeString(dir.resolve("m.yml"), "name: a\npeers: a=u\ncluster-token: t");
+        assertThat(completed("file", Map.of("ETCD_CONFIG_FILE", dir + "/m.yml")))
+                .containsExactlyInAnyOrder("--name=a", "--initial-cluster=a=u", "--initial-cluster-token=t");
+        assertThat(completed("file", Map.of("ETCD_NAME", "a", "ETCD_ID", "1", "ETCD_PEERS", "x"))).containsExactly("--name=a");
+    }
+
+    @Test
     void printedCommandsRepeatTheOptionsForS3ButNotTheKeys() throws Exception {
         String s3 = "backup-to: s3://bucket\nbackup-s3-endpoint: http://127.0.0.1:1\nbackup-s3-region: r\nbackup-s3-access-key: A\n"
                 + "backup-s3-secret-key: S\ndata-dir: " + dir + "/data";
         Files.writeString(dir.resolve("m.yml"), s3);
         for (MemberConfig config : List.of(start("--id 1 --config-file @m.yml"), etcd("--config-file @m.yml"))) {
-            assertThat(config.cluster().launch().s3().options()).containsExactly("--backup-s3-endpoint=http://127.0.0.1:1", "--backup-s3-region=r");
+            assertThat(config.cluster().launch().s3().options()).containsExactly("--backup-s3-endpoint=http://127.0.0.1:1",
+                    "--backup-s3-region=r");
             assertThat(config.cluster().launch().s3().keysFile()).isEqualTo(dir + "/m.yml");
         }
     }

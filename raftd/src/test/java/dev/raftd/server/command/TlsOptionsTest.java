@@ -99,7 +99,8 @@ final class TlsOptionsTest {
             for (Path bad : List.of(other, empty, binary, dir, dir.resolve("missing"))) {
                 TlsSettings.BothPorts settings = flags(
                         "--cert-file=" + good.certificate() + " --key-file=" + good.key() + " " + flag + "=" + bad);
-                assertThatThrownBy(() -> new MemberConfig.SecurityOptions(settings, AuthConfig.DEFAULT, AuditConfig.NONE).openTls()).isInstanceOf(UsageException.class)
+                assertThatThrownBy(() -> new MemberConfig.SecurityOptions(settings, AuthConfig.DEFAULT, AuditConfig.NONE).openTls())
+                        .isInstanceOf(UsageException.class)
                         .hasMessageStartingWith(flag + ": " + bad + " ").hasMessageContaining("; ").hasMessageNotContaining("\n");
             }
         }
