@@ -17,7 +17,7 @@ public sealed interface ApplyResult {
     /// A command that was applied before, or that arrived after a later one from the same incarnation of the same member. Nothing changed.
     record Repeated(ProposalOrigin origin) implements ApplyResult {}
 
-    /// The entry contains no valid command. Nothing changed.
+    /// The entry contains no valid command or configuration change. Nothing changed.
     record Skipped(String reason) implements ApplyResult {}
 
     /// A command that this version does not support. The store did not apply it and cannot apply further entries.

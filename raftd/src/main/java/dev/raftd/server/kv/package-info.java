@@ -1,7 +1,7 @@
 /// The replicated store: applies committed entries with etcd's semantics.
 ///
 ///     KvStore store = new KvStore();
-///     store.apply(entry);                                            // ApplyResult.AppliedWrite with a WriteResult
+///     new StateMachine(store, ConfState.EMPTY, null).apply(entry);   // ApplyResult.AppliedWrite with a WriteResult
 ///     store.publish();
 ///     try (StoreView view = store.view()) {                          // any thread
 ///         view.range(RangeQuery.of(KeyRange.prefix(key)).limit(100));

@@ -1,25 +1,15 @@
 package dev.raftd.server.recovery;
 
-import dev.raftd.confchange.ConfChangeException;
-import dev.raftd.confchange.Restore;
 import dev.raftd.quorum.JointConfig;
 import dev.raftd.quorum.MajorityConfig;
 import dev.raftd.quorum.NodeIds;
 import dev.raftd.quorum.Vote;
 import dev.raftd.quorum.VoteResult;
-import dev.raftd.raftpb.ConfChangeV2;
 import dev.raftd.raftpb.ConfState;
 import java.util.function.LongPredicate;
 
 /// A configuration and the index of the entry that created it.
 record IndexedConfiguration(long index, ConfState state) {
-    /// The configuration after applying the change at index `at`.
-    ///
-    /// @throws ConfChangeException if the change is invalid, which never happens in a member's log
-    IndexedConfiguration after(long at, ConfChangeV2 change) throws ConfChangeException {
-        return new IndexedConfiguration(at, Restore.after(state, change));
-    }
-
     JointConfig voters() {
         return new JointConfig(new MajorityConfig(NodeIds.of(state.voters())), new MajorityConfig(NodeIds.of(state.votersOutgoing())));
     }

@@ -2,13 +2,11 @@ package dev.raftd.server.recovery;
 
 import dev.raftd.backup.BackupException;
 import dev.raftd.backup.BackupReader;
-import dev.raftd.raftpb.Codec;
 import dev.raftd.raftpb.CodecException;
-import dev.raftd.raftpb.Entry;
-import dev.raftd.raftpb.EntryType;
 import dev.raftd.server.kv.ApplyResult;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.SnapshotDecoder;
+import dev.raftd.server.kv.StateMachine;
 import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
 import dev.raftd.server.mvcc.KeyVersion;
 import dev.raftd.server.storage.SourceFile;
@@ -28,16 +26,16 @@ final class RecoveredStore {
         boolean hasSnapshot = member.snapshot().index() > 0;
         SourceValues values = hasSnapshot ? new SourceValues(member.snapshotSource()) : new SourceValues();
         KvStore store = (hasSnapshot ? ofSnapshot(survivor) : new KvStore()).attach(values);
+        StateMachine machine = new StateMachine(store, member.snapshot().confState(), null);
         List<RecoveryException> failures = new ArrayList<>();
         member.placedEntries(store.appliedIndex() + 1, upTo, (entry, segment, dataOffset) -> {
             if (!failures.isEmpty()) {
                 return;
             }
             values.nextEntryAt(segment, dataOffset);
-            try {
-                apply(store, entry);
-            } catch (RecoveryException e) {
-                failures.add(e);
+            if (machine.apply(entry) instanceof ApplyResult.NewerFormat newer) {
+                failures.add(new RecoveryException(RecoveryFault.NEWER_FORMAT,
+                        "entry " + entry.index() + " has " + newer.description() + "; use the newer raftd that wrote it"));
             }
             // a long log can have many more versions than the store ever had
             store.compactAfterWrites();
@@ -62,19 +60,6 @@ final class RecoveredStore {
         return new SnapshotDecoder(SourceValues.FIRST, KeyVersion.INLINE_BYTES_MAX);
     }
 
-    private static void apply(KvStore store, Entry e) throws RecoveryException {
-        if (e.type() != EntryType.NORMAL) {
-            try {
-                store.applyConfChange(e, Codec.decodeConfChange(e));
-            } catch (CodecException malformed) {
-                throw unreadable("the configuration change at index " + e.index(), malformed);
-            }
-        } else if (store.apply(e) instanceof ApplyResult.NewerFormat newer) {
-            throw new RecoveryException(RecoveryFault.NEWER_FORMAT,
-                    "entry " + e.index() + " has " + newer.description() + "; use the newer raftd that wrote it");
-        }
-    }
-
     /// Reads a backup and verifies it completely.
     static KvStore of(BackupReader backup, SourceFile file) throws RecoveryException, IOException, BackupException {
         SnapshotDecoder decoder = decoder();
@@ -96,11 +81,7 @@ final class RecoveredStore {
     private static RecoveryException unreadable(String what, CodecException e, SnapshotDecoder decoder) {
         return decoder.isNewerFormat()
                 ? new RecoveryException(RecoveryFault.NEWER_FORMAT, what + " cannot be read: " + e.getMessage() + "; use a newer raftd")
-                : unreadable(what, e);
-    }
-
-    private static RecoveryException unreadable(String what, CodecException e) {
-        return new RecoveryException(RecoveryFault.CORRUPT,
-                what + " contains no readable store: " + e.getMessage() + "; use another one");
+                : new RecoveryException(RecoveryFault.CORRUPT,
+                        what + " contains no readable store: " + e.getMessage() + "; use another one");
     }
 }

@@ -1,10 +1,7 @@
 package dev.raftd.server.recovery;
 
-import dev.raftd.confchange.ConfChangeException;
-import dev.raftd.raftpb.Codec;
-import dev.raftd.raftpb.CodecException;
-import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
+import dev.raftd.server.kv.StateMachine;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.storage.DataDir;
@@ -36,7 +33,7 @@ public final class Survivor implements AutoCloseable {
     ///
     /// @param directory the directory's name, for messages
     /// @throws StorageException LOCKED, MISSING, NOT_WRITABLE
-    /// @throws RecoveryException CORRUPT: the owner cannot be determined, or the log is inconsistent
+    /// @throws RecoveryException CORRUPT: the owner cannot be determined
     public static Survivor open(String directory, Disk root) throws RecoveryException {
         Identity identity = identity(root);
         StoppedMember member;
@@ -52,7 +49,7 @@ public final class Survivor implements AutoCloseable {
         try {
             survivor.readConfigurations(member);
             return survivor;
-        } catch (RecoveryException | RuntimeException e) {
+        } catch (RuntimeException e) {
             member.close();
             throw e;
         }
@@ -70,22 +67,21 @@ public final class Survivor implements AutoCloseable {
         }
     }
 
-    private void readConfigurations(StoppedMember from) throws RecoveryException {
+    private void readConfigurations(StoppedMember from) {
         configurations.add(new IndexedConfiguration(from.snapshot().index(), from.snapshot().confState()));
-        List<Entry> changes = new ArrayList<>();
         from.entries(from.snapshot().index() + 1, from.lastIndex(), e -> {
             if (e.type() != EntryType.NORMAL) {
-                changes.add(e);
+                StateMachine.Transition next = StateMachine.transition(configurations.getLast().state(), e);
+                if (next != null) {
+                    configurations.add(new IndexedConfiguration(e.index(), next.after()));
+                }
             }
         });
-        for (Entry e : changes) {
-            try {
-                configurations.add(configurations.getLast().after(e.index(), Codec.decodeConfChange(e).asV2()));
-            } catch (CodecException | ConfChangeException invalid) {
-                throw new RecoveryException(RecoveryException.RecoveryFault.CORRUPT, "entry " + e.index() + " in " + directory
-                        + " is an invalid configuration change: " + invalid.getMessage() + "; omit this directory");
-            }
-        }
+    }
+
+    /// Whether members skip the configuration change at this index. False for a change that the snapshot covers.
+    boolean skipsChangeAt(long index) {
+        return index > configurations.getFirst().index() && configurations.stream().noneMatch(c -> c.index() == index);
     }
 
     public String directory() {
@@ -116,7 +112,7 @@ public final class Survivor implements AutoCloseable {
         return member;
     }
 
-    /// The snapshot's configuration, followed by the configuration after each change in the log, in index order.
+    /// The snapshot's configuration, followed by the configuration after each valid change in the log, in index order.
     List<IndexedConfiguration> configurations() {
         return configurations;
     }

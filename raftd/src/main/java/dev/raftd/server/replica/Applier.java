@@ -5,9 +5,6 @@ import dev.raftd.api.Limit;
 import dev.raftd.api.StatusResponse.WatchStatus;
 import dev.raftd.raft.Logger;
 import dev.raftd.raft.RawNode;
-import dev.raftd.raftpb.Codec;
-import dev.raftd.raftpb.CodecException;
-import dev.raftd.raftpb.ConfChangeI;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
@@ -18,6 +15,7 @@ import dev.raftd.server.kv.AuthCommand;
 import dev.raftd.server.kv.AuthState;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.Lease;
+import dev.raftd.server.kv.StateMachine;
 import dev.raftd.server.kv.StoreObserver;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
@@ -38,7 +36,7 @@ final class Applier implements StoreObserver {
     private final Counters counters;
     private final Logger logger;
     private volatile KvStore store;
-    private ConfState conf;
+    private StateMachine machine;
     private long term;
     private final LeaseClock leases;
     private volatile StoreListener listener = StoreListener.NONE;
@@ -60,8 +58,8 @@ final class Applier implements StoreObserver {
         this.counters = counters;
         this.logger = logger;
         this.leases = leases;
-        this.conf = conf;
         this.store = store;
+        machine = new StateMachine(store, conf, raft);
         term = raft.term(store.appliedIndex());
         reportedAuth = store.auth();
         startIndex = raft.logState().lastIndex();
@@ -127,7 +125,7 @@ final class Applier implements StoreObserver {
 
     /// The configuration at the last applied entry.
     ConfState conf() {
-        return conf;
+        return machine.conf();
     }
 
     /// The term of the last applied entry.
@@ -188,7 +186,7 @@ final class Applier implements StoreObserver {
     List<ApplyResult> apply(List<Entry> entries) {
         List<ApplyResult> results = new ArrayList<>(entries.size());
         for (Entry e : entries) {
-            results.add(e.type() == EntryType.NORMAL ? applyCommand(e) : applyConfChange(e));
+            results.add(apply(e));
             hashes.add(store.hash());
         }
         store.compactAfterWrites();
@@ -198,40 +196,20 @@ final class Applier implements StoreObserver {
         return results;
     }
 
-    private ApplyResult applyCommand(Entry e) {
-        ApplyResult applied = store.apply(e);
+    private ApplyResult apply(Entry e) {
+        ApplyResult applied = machine.apply(e);
         if (applied instanceof ApplyResult.NewerFormat newer) {
             throw new NewerFormatException(e.index(), newer.description());
         }
         if (applied instanceof ApplyResult.Skipped) {
             counters.skipped.increment();
+            if (e.type() != EntryType.NORMAL) {
+                logger.log(Logger.Level.WARN, "skipped the configuration change at index " + e.index() + ", which cannot be applied");
+            }
+        } else if (e.type() != EntryType.NORMAL) {
+            storage.configured(conf());
         }
         return applied;
-    }
-
-    /// An invalid change is skipped on every member. No correct leader appends one, and a member must not halt because of what another
-    /// member sent.
-    private ApplyResult applyConfChange(Entry e) {
-        ConfChangeI change = decodeIfApplicable(e);
-        if (change == null) {
-            counters.skipped.increment();
-            logger.log(Logger.Level.WARN, "skipped the configuration change at index " + e.index() + ", which cannot be applied");
-            store.skip(e);
-            return ApplyResult.NOTHING;
-        }
-        store.applyConfChange(e, change);
-        conf = raft.applyConfChange(change);
-        storage.configured(conf);
-        return ApplyResult.NOTHING;
-    }
-
-    private @Nullable ConfChangeI decodeIfApplicable(Entry e) {
-        try {
-            ConfChangeI change = Codec.decodeConfChange(e);
-            return raft.isApplicable(change) ? change : null;
-        } catch (CodecException malformed) {
-            return null;
-        }
     }
 
     /// Replaces the store with a received snapshot.
@@ -239,9 +217,9 @@ final class Applier implements StoreObserver {
         store = installed;
         store.observe(this);
         hashes.reset(installed.appliedIndex(), installed.hash());
-        conf = metadata.confState();
+        machine = new StateMachine(installed, metadata.confState(), raft);
         term = metadata.term();
-        storage.configured(conf);
+        storage.configured(conf());
         compactor.storeReplaced(metadata);
     }
 }

@@ -1,13 +1,6 @@
 package dev.raftd.server.restore;
 
-import dev.raftd.confchange.ConfChangeException;
-import dev.raftd.confchange.Restore;
-import dev.raftd.raftpb.Codec;
-import dev.raftd.raftpb.CodecException;
-import dev.raftd.raftpb.ConfChangeI;
-import dev.raftd.raftpb.ConfState;
 import dev.raftd.raftpb.Entry;
-import dev.raftd.raftpb.EntryType;
 import dev.raftd.server.archive.ArchivedChunk;
 import dev.raftd.server.archive.ArchivedEntry;
 import dev.raftd.server.archive.ArchivedSnapshot;
@@ -16,6 +9,7 @@ import dev.raftd.server.archive.ChunkCursor;
 import dev.raftd.server.archive.CommitTime;
 import dev.raftd.server.kv.ApplyResult;
 import dev.raftd.server.kv.KvStore;
+import dev.raftd.server.kv.StateMachine;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
 import dev.raftd.server.storage.Identity;
@@ -29,7 +23,7 @@ public final class ArchiveReplay implements AutoCloseable {
     private final ScratchValues values;
     private final ArchivedSnapshot base;
     private final KvStore store;
-    private ConfState configuration;
+    private final StateMachine machine;
     private long term;
     private CommitTime time;
 
@@ -43,7 +37,7 @@ public final class ArchiveReplay implements AutoCloseable {
         try {
             ArchiveFiles.LoadedSnapshot loaded = files.load(base, values);
             store = loaded.store();
-            configuration = loaded.configuration();
+            machine = new StateMachine(store, loaded.configuration(), null);
         } catch (RecoveryException | RuntimeException e) {
             values.close();
             throw e;
@@ -116,25 +110,12 @@ public final class ArchiveReplay implements AutoCloseable {
 
     private void apply(ArchivedChunk chunk, Entry entry) throws RecoveryException {
         values.nextEntry(entry.data());
-        if (entry.type() != EntryType.NORMAL) {
-            applyConfChange(entry);
-        } else if (store.apply(entry) instanceof ApplyResult.NewerFormat newer) {
+        if (machine.apply(entry) instanceof ApplyResult.NewerFormat newer) {
             throw new RecoveryException(RecoveryFault.NEWER_FORMAT, "entry " + entry.index() + " in " + files.path(chunk.name()) + " has "
                     + newer.description() + "; use the newer raftd that wrote it");
         }
         store.compactAfterWrites();
         term = entry.term();
-    }
-
-    private void applyConfChange(Entry entry) {
-        try {
-            ConfChangeI change = Codec.decodeConfChange(entry);
-            configuration = Restore.after(configuration, change.asV2());
-            store.applyConfChange(entry, change);
-        } catch (CodecException | ConfChangeException inapplicable) {
-            // every member has skipped it, too
-            store.skip(entry);
-        }
     }
 
     @Override

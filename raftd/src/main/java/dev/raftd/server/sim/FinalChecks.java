@@ -1,12 +1,10 @@
 package dev.raftd.server.sim;
 
 import dev.raftd.raft.BasicStatus;
-import dev.raftd.raftpb.Codec;
-import dev.raftd.raftpb.CodecException;
 import dev.raftd.raftpb.Entry;
-import dev.raftd.raftpb.EntryType;
 import dev.raftd.raftpb.HardState;
 import dev.raftd.server.kv.KvStore;
+import dev.raftd.server.kv.StateMachine;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.replica.SnapshotFiles;
 import dev.raftd.server.storage.DataDir;
@@ -87,27 +85,16 @@ final class FinalChecks {
     private static KvStore replay(Recovery.Recovered recovered) {
         long from = recovered.snapshot().index();
         KvStore store = from == 0 ? new KvStore() : new SnapshotFiles(recovered.snapshots()).load(recovered.snapshot());
+        StateMachine machine = new StateMachine(store, recovered.snapshot().confState(), null);
         long commit = recovered.log().initialState().hardState().commit();
         while (store.appliedIndex() < commit) {
             List<Entry> entries = recovered.log().entries(store.appliedIndex() + 1, commit + 1, Long.MAX_VALUE);
             if (entries == null) {
                 throw new IllegalStateException("the log lacks entry " + (store.appliedIndex() + 1));
             }
-            entries.forEach(e -> apply(store, e));
+            entries.forEach(machine::apply);
         }
         store.publish();
         return store;
-    }
-
-    private static void apply(KvStore store, Entry e) {
-        if (e.type() == EntryType.NORMAL) {
-            store.apply(e);
-            return;
-        }
-        try {
-            store.applyConfChange(e, Codec.decodeConfChange(e));
-        } catch (CodecException broken) {
-            throw new IllegalStateException("cannot decode entry " + e.index(), broken);
-        }
     }
 }

@@ -3,8 +3,6 @@ package dev.raftd.server.sim;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
 import dev.raftd.api.WriteResponse;
-import dev.raftd.raftpb.Codec;
-import dev.raftd.raftpb.CodecException;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
@@ -17,6 +15,7 @@ import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.RangeQuery;
+import dev.raftd.server.kv.StateMachine;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.WriteResult;
@@ -39,6 +38,7 @@ final class StoreRules {
 
     private final World world;
     private final KvStore model = new KvStore();
+    private final StateMachine machine = new StateMachine(model, ConfState.EMPTY, null);
     private final ExpectedStore expected;
     /// The reference store after each of the most recent entries.
     private final @Nullable StoreView[] views = new StoreView[VIEWS_MAX];
@@ -64,14 +64,11 @@ final class StoreRules {
             return;
         }
         world.records.committed(e);
+        ApplyResult result = machine.apply(e);
         if (e.type() == EntryType.NORMAL) {
-            applied(e, model.apply(e));
-        } else {
-            try {
-                model.applyConfChange(e, Codec.decodeConfChange(e));
-            } catch (CodecException broken) {
-                world.violated(Rule.CONFIGURATION, "cannot decode entry " + e.index() + ": " + broken.getMessage());
-            }
+            applied(e, result);
+        } else if (result instanceof ApplyResult.Skipped) {
+            world.violated(Rule.CONFIGURATION, "entry " + e.index() + " is an invalid configuration change");
         }
         StoreState before = state;
         state = publish();
