@@ -25,7 +25,7 @@ public final class AdminRoutes {
         HttpConfig config = context.config();
         HttpConfig.RequestCounts counts = config.limits().counts();
         InspectEndpoint inspect = new InspectEndpoint(gate, config.limits(), context.metrics());
-        JourneyEndpoint journeys = new JourneyEndpoint(config.id(), gate, new JourneyClient(config, gate.forwarder()));
+        JourneyEndpoint journeys = new JourneyEndpoint(config.id(), gate, new JourneyClient(config, gate));
         SnapshotEndpoint snapshots = new SnapshotEndpoint(gate, counts.snapshotsMax(), Thread::startVirtualThread);
         HealthEndpoint health = new HealthEndpoint(config.id(), gate, registry);
         ClientsEndpoint clients = new ClientsEndpoint(config, gate);

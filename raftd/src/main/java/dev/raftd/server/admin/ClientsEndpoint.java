@@ -7,6 +7,7 @@ import dev.raftd.api.ChangeAuthors;
 import dev.raftd.api.ClientsMerge;
 import dev.raftd.api.ClientsResponse;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Member;
 import dev.raftd.api.Paths;
 import dev.raftd.server.accounting.Accounts;
 import dev.raftd.server.gate.Gate;
@@ -17,6 +18,7 @@ import dev.raftd.server.http.JsonBodies;
 import dev.raftd.server.http.Query;
 import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.reply.Reply;
+import dev.raftd.server.transport.FanOut.PeerAnswer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +81,7 @@ final class ClientsEndpoint {
             return exchange.reply((T own) -> send(exchange, writer, () -> merge.apply(List.of(own), List.of())));
         }
         return exchange.reply((T own) -> peers.ask(exchange.caller(), target,
-                exchange.reply((List<PeerSurvey.PeerAnswer<T>> answers) -> send(exchange, writer,
+                exchange.reply((List<PeerAnswer<Member, T>> answers) -> send(exchange, writer,
                         () -> merge.apply(Stream.concat(Stream.of(own), PeerSurvey.documents(answers).stream()).toList(),
                                 PeerSurvey.missing(answers))))));
     }

@@ -9,13 +9,15 @@ import dev.raftd.api.Member;
 import dev.raftd.api.Paths;
 import dev.raftd.api.Problem;
 import dev.raftd.server.gate.Caller;
-import dev.raftd.server.gate.Forwarder;
+import dev.raftd.server.gate.Gate;
 import dev.raftd.server.net.HttpConfig;
+import dev.raftd.server.reply.Reply;
+import dev.raftd.server.transport.FanOut.PeerAnswer;
 import dev.raftd.server.transport.ForwardingClient;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
-import java.util.concurrent.CompletableFuture;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Fetches other members' parts of a journey from their peer ports. Thread-safe and non-blocking.
@@ -24,7 +26,7 @@ final class JourneyClient {
     private static final ObjectReader PROBLEM_READER = ApiJson.lenient().readerFor(Problem.class);
 
     private final int timeoutMillis;
-    private final Forwarder forwarder;
+    private final PeerSurvey<ForwardingClient.PeerResponse> survey;
 
     /// A part, or the reason why it is missing.
     sealed interface PartResult {
@@ -33,25 +35,27 @@ final class JourneyClient {
         record Missing(JourneyMissing missing) implements PartResult {}
     }
 
-    JourneyClient(HttpConfig config, Forwarder forwarder) {
+    JourneyClient(HttpConfig config, Gate gate) {
         timeoutMillis = config.limits().times().journeyMillis();
-        this.forwarder = forwarder;
+        survey = new PeerSurvey<>(config, gate, response -> response);
     }
 
-    /// Requests a member's part of a journey. Completes within about a second, with the part or the reason why it is missing.
-    CompletableFuture<PartResult> request(Caller caller, Member member, long index) {
-        if (!ForwardingClient.isValid(member.peerUrl())) {
-            return CompletableFuture.completedFuture(missing(member, "has an invalid peer URL"));
+    /// Requests the other members' parts of a journey. Answers within about a second.
+    void request(Caller caller, long index, Reply<List<PeerAnswer<Member, ForwardingClient.PeerResponse>>> reply) {
+        survey.ask(caller, Paths.JOURNEY + "?index=" + index, reply);
+    }
+
+    PartResult result(PeerAnswer<Member, ForwardingClient.PeerResponse> answer, long index) {
+        Member member = answer.member();
+        if (answer.value() != null) {
+            return parseResponse(member, index, answer.value());
         }
-        CompletableFuture<ForwardingClient.PeerResponse> sent = forwarder.toMember(caller, member.peerUrl(),
-                ForwardingClient.PeerRequest.get(Paths.JOURNEY + "?index=" + index), timeoutMillis);
-        if (sent == null) {
-            return CompletableFuture
-                    .completedFuture(missing(member, "was not queried, because too many journey requests are in progress"));
+        if (answer.failure() != null) {
+            return missing(member, "did not answer at " + member.peerUrl() + failureReason(answer.failure()));
         }
-        return sent.handle((response, failure) -> failure == null
-                ? parseResponse(member, index, response)
-                : missing(member, "did not answer at " + member.peerUrl() + failureReason(failure.getCause())));
+        return missing(member, ForwardingClient.isValid(member.peerUrl())
+                ? "was not queried, because too many journey requests are in progress"
+                : "has an invalid peer URL");
     }
 
     private String failureReason(Throwable e) {

@@ -6,7 +6,6 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Journey.JourneyMissing;
 import dev.raftd.api.Journey;
 import dev.raftd.api.JourneyPart;
-import dev.raftd.api.Member;
 import dev.raftd.journey.JourneyMerge;
 import dev.raftd.server.admin.JourneyClient.PartResult;
 import dev.raftd.server.gate.Gate;
@@ -21,8 +20,6 @@ import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /// Serves a log entry's journey (when it passed each stage of replication): this member's part, or the merged parts of all members.
 final class JourneyEndpoint {
@@ -81,26 +78,10 @@ final class JourneyEndpoint {
     }
 
     private void gather(long index, Result<JourneyPart> localPart, Exchange exchange) {
-        gate.members().list(exchange.caller(), exchange.reply(members -> gather(members.members(), index, localPart, exchange)));
-    }
-
-    private void gather(List<Member> members, long index, Result<JourneyPart> localPart, Exchange exchange) {
-        List<CompletableFuture<PartResult>> pending = new ArrayList<>();
-        for (Member member : members) {
-            if (member.id() != id) {
-                pending.add(client.request(exchange.caller(), member, index));
-            }
-        }
-        CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
-                .thenApply(_ -> merge(localPart, pending.stream().map(CompletableFuture::join).toList()))
-                .whenComplete((answer, fault) -> exchange.later(() -> answer(answer, fault, exchange)));
-    }
-
-    private void answer(Result<Journey> answer, @Nullable Throwable fault, Exchange exchange) {
-        if (fault != null) {
-            throw new IllegalStateException("cannot merge the parts of a journey", fault);
-        }
-        exchange.<Journey>reply(journeyWriter).answer(answer);
+        client.request(exchange.caller(), index, exchange.reply(answers -> {
+            List<PartResult> results = answers.stream().map(answer -> client.result(answer, index)).toList();
+            exchange.<Journey>reply(journeyWriter).answer(merge(localPart, results));
+        }));
     }
 
     private Result<Journey> merge(Result<JourneyPart> localPart, List<PartResult> results) {

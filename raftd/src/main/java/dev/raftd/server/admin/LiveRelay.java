@@ -5,9 +5,9 @@ import dev.raftd.api.LiveFrame;
 import dev.raftd.api.LiveFrame.RecentFrames;
 import dev.raftd.api.Member;
 import dev.raftd.api.Paths;
-import dev.raftd.server.admin.PeerSurvey.PeerAnswer;
 import dev.raftd.server.gate.Caller;
 import dev.raftd.server.http.JsonBodies;
+import dev.raftd.server.transport.FanOut.PeerAnswer;
 import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
 import java.util.List;
@@ -54,9 +54,9 @@ final class LiveRelay {
         }
     }
 
-    private static void received(Peer peer, PeerAnswer<RecentFrames> answer, LiveStream stream) {
+    private static void received(Peer peer, PeerAnswer<Member, RecentFrames> answer, LiveStream stream) {
         peer.isAsked = false;
-        RecentFrames recent = answer.document();
+        RecentFrames recent = answer.value();
         long id = answer.member().id();
         if (recent == null || recent.member() != id) {
             peer.lastSeq = 0;

@@ -4,7 +4,7 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.Member;
 import dev.raftd.api.StatusResponse;
-import dev.raftd.server.admin.PeerSurvey.PeerAnswer;
+import dev.raftd.server.transport.FanOut.PeerAnswer;
 import dev.raftd.why.Cause;
 import dev.raftd.why.CauseCode;
 import dev.raftd.why.ClusterEvidence;
@@ -29,11 +29,11 @@ record Overview(long member, boolean healthy, String headline, List<Cause> cause
     /// @param status null if the member or its raft loop did not answer
     record MemberState(long id, String label, @Nullable String name, boolean learner, boolean answered, @Nullable StatusResponse status) {}
 
-    static Overview of(Evidence own, List<PeerAnswer<Evidence>> answers) {
+    static Overview of(Evidence own, List<PeerAnswer<Member, Evidence>> answers) {
         List<Evidence> evidence = new ArrayList<>(List.of(own));
         List<SilentMember> silent = new ArrayList<>();
-        for (PeerAnswer<Evidence> answer : answers) {
-            Evidence other = answer.document();
+        for (PeerAnswer<Member, Evidence> answer : answers) {
+            Evidence other = answer.value();
             if (other != null && other.id() == answer.member().id() && other.clusterId().equals(own.clusterId())) {
                 evidence.add(other);
             } else {
@@ -49,7 +49,7 @@ record Overview(long member, boolean healthy, String headline, List<Cause> cause
                 diagnosis.causes().stream().map(Overview::forPeerPort).toList(), members);
     }
 
-    private static SilentMember silent(PeerAnswer<Evidence> answer) {
+    private static SilentMember silent(PeerAnswer<Member, Evidence> answer) {
         long id = answer.member().id();
         String url = answer.member().peerUrl();
         return switch (answer.failure()) {

@@ -3,8 +3,8 @@ package dev.raftd.server.admin;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.IncidentsResponse;
+import dev.raftd.api.Member;
 import dev.raftd.api.Paths;
-import dev.raftd.server.admin.PeerSurvey.PeerAnswer;
 import dev.raftd.server.gate.Access;
 import dev.raftd.server.gate.Gate;
 import dev.raftd.server.http.BadRequestException;
@@ -12,6 +12,7 @@ import dev.raftd.server.http.ClientRequest;
 import dev.raftd.server.http.Exchange;
 import dev.raftd.server.http.JsonBodies;
 import dev.raftd.server.net.HttpConfig;
+import dev.raftd.server.transport.FanOut.PeerAnswer;
 import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -41,7 +42,7 @@ final class OverviewEndpoint {
     /// A member's first answer after its start can be late, because it loads classes. One timeout is therefore no reason to blame it.
     private void survey(Exchange exchange, boolean mayRepeat) {
         gate.inspection().why(exchange.caller(), 0, exchange.reply(
-                (Evidence own) -> evidence.ask(exchange.caller(), Paths.WHY, exchange.reply((List<PeerAnswer<Evidence>> others) -> {
+                (Evidence own) -> evidence.ask(exchange.caller(), Paths.WHY, exchange.reply((List<PeerAnswer<Member, Evidence>> others) -> {
                     if (mayRepeat && others.stream().anyMatch(answer -> answer.failure() instanceof InterruptedIOException)) {
                         survey(exchange, false);
                     } else {
@@ -50,7 +51,7 @@ final class OverviewEndpoint {
                 }))));
     }
 
-    private void diagnose(Evidence own, List<PeerAnswer<Evidence>> others, Exchange exchange) {
+    private void diagnose(Evidence own, List<PeerAnswer<Member, Evidence>> others, Exchange exchange) {
         ObjectWriter writer = gate.admission().hasAccess(exchange.caller(), Access.ROOT) ? overviewWriter : StatusWithoutKeys.WRITER;
         exchange.encode(JsonBodies.MEDIA_TYPE, () -> JsonBodies.bytes(writer, Overview.of(own, others)));
     }
@@ -59,10 +60,10 @@ final class OverviewEndpoint {
         long sinceMillis = request.query("since").number("since", 0, 0);
         gate.inspection().incidents(exchange.caller(), sinceMillis,
                 exchange.reply((IncidentsResponse own) -> incidents.ask(exchange.caller(), Paths.INCIDENTS + "?since=" + sinceMillis,
-                        exchange.reply((List<PeerAnswer<IncidentsResponse>> others) -> respond(own, others, exchange)))));
+                        exchange.reply((List<PeerAnswer<Member, IncidentsResponse>> others) -> respond(own, others, exchange)))));
     }
 
-    private void respond(IncidentsResponse own, List<PeerAnswer<IncidentsResponse>> others, Exchange exchange) {
+    private void respond(IncidentsResponse own, List<PeerAnswer<Member, IncidentsResponse>> others, Exchange exchange) {
         ClusterIncidents all = new ClusterIncidents(Stream.concat(Stream.of(own), PeerSurvey.documents(others).stream()).toList(),
                 PeerSurvey.missing(others));
         exchange.encode(JsonBodies.MEDIA_TYPE, () -> JsonBodies.bytes(incidentsWriter, all));

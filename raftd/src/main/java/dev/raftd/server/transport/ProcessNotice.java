@@ -8,7 +8,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -34,32 +33,24 @@ public record ProcessNotice(@Nullable Integer status, String code, String messag
     ///
     /// @param from this member's id
     public void send(PeerDialer dialer, long from, Collection<String> peerUrls, Duration timeout) {
-        List<Thread> senders = peerUrls.stream().map(PeerUrl::parse).filter(Objects::nonNull)
-                .map(url -> Thread.ofVirtual().start(() -> send(dialer, from, url))).toList();
-        long endNanos = System.nanoTime() + timeout.toNanos();
         try {
-            for (Thread sender : senders) {
-                sender.join(Duration.ofNanos(Math.max(1, endNanos - System.nanoTime())));
-            }
+            // a peer that misses the notice only sees the closed connection, as if this process had been killed
+            FanOut.ask(peerUrls.stream().map(PeerUrl::parse).filter(Objects::nonNull).toList(), timeout, url -> send(dialer, from, url));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
     /// In clear text, does not wait for the response, because the process is about to end.
-    private void send(PeerDialer dialer, long from, PeerUrl url) {
+    private PeerExchange.@Nullable Response send(PeerDialer dialer, long from, PeerUrl url) throws IOException {
         String text = message.length() > MESSAGE_LENGTH_MAX ? message.substring(0, MESSAGE_LENGTH_MAX) : message;
         HttpHeaders headers = new DefaultHttpHeaders().add(FROM, Long.toUnsignedString(from))
                 .add(STATUS, status == null ? RUNNING : status.toString()).add(CODE, code)
                 .add(MESSAGE, URLEncoder.encode(text, StandardCharsets.UTF_8)).add("Content-Length", "0");
         try (PeerExchange exchange = new PeerExchange(dialer, url, CONNECT_MILLIS)) {
             exchange.send("POST", PeerPaths.NOTICE, headers, CONNECT_MILLIS);
-            if (url.isSecure()) {
-                // the peer is still writing the end of the handshake, and would give up the connection if it were closed
-                exchange.response(CONNECT_MILLIS);
-            }
-        } catch (IOException e) {
-            // the peer only notices the closed connection, as if this process had been killed
+            // with TLS, the peer is still writing the end of the handshake, and would give up the connection if it were closed
+            return url.isSecure() ? exchange.response(CONNECT_MILLIS) : null;
         }
     }
 

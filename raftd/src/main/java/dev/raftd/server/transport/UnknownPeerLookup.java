@@ -3,6 +3,8 @@ package dev.raftd.server.transport;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +21,7 @@ import org.slf4j.LoggerFactory;
 final class UnknownPeerLookup {
     private static final Logger LOG = LoggerFactory.getLogger(UnknownPeerLookup.class);
     private static final int RESPONSE_TIMEOUT_MILLIS = 2_000;
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(5);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     /// Maximum number of unknown senders to look up; far more than a cluster has members.
     private static final int UNKNOWN_MAX = 64;
@@ -49,11 +52,14 @@ final class UnknownPeerLookup {
 
     private void ask(Map<Long, String> known) {
         try {
-            known.forEach((id, url) -> {
-                if (id != config.id()) {
-                    ask(url);
+            List<String> urls = known.entrySet().stream().filter(e -> e.getKey() != config.id()).map(Map.Entry::getValue).toList();
+            for (FanOut.PeerAnswer<String, MembersResponse> answer : FanOut.ask(urls, LOOKUP_TIMEOUT, this::acceptListed)) {
+                if (answer.failure() != null) {
+                    LOG.debug("cannot ask {} about an unknown sender: {}", answer.member(), answer.failure().getMessage());
                 }
-            });
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         } finally {
             lastLookupNanos = System.nanoTime();
             unknownIds.clear();
@@ -61,21 +67,15 @@ final class UnknownPeerLookup {
         }
     }
 
-    private void ask(String url) {
-        try {
-            MembersResponse members = ClusterClient.members(dialer, url, RESPONSE_TIMEOUT_MILLIS);
-            if (!members.clusterId().equals(config.clusterId())) {
-                return;
+    /// Acts on the response at once, so that a silent member does not delay the sender.
+    private MembersResponse acceptListed(String url) throws IOException {
+        MembersResponse members = ClusterClient.members(dialer, url, RESPONSE_TIMEOUT_MILLIS);
+        for (Member m : members.members()) {
+            if (members.clusterId().equals(config.clusterId()) && unknownIds.remove(m.id())) {
+                LOG.info("{} lists the unknown member {} at {}, which is now accepted", url, Long.toUnsignedString(m.id()), m.peerUrl());
+                found.accept(m.id(), m.peerUrl());
             }
-            for (Member m : members.members()) {
-                if (unknownIds.remove(m.id())) {
-                    LOG.info("{} lists the unknown member {} at {}, which is now accepted", url, Long.toUnsignedString(m.id()),
-                            m.peerUrl());
-                    found.accept(m.id(), m.peerUrl());
-                }
-            }
-        } catch (IOException e) {
-            LOG.debug("cannot ask {} about an unknown sender: {}", url, e.getMessage());
         }
+        return members;
     }
 }
