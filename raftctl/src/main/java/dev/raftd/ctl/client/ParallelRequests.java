@@ -1,7 +1,12 @@
 package dev.raftd.ctl.client;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
@@ -9,62 +14,81 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs requests to several members at once, and returns their results in completion order. Each request must handle its expected
-/// failures itself. Confined to one thread.
+/// Runs requests to several members at once. An interrupt closes a request's connection.
+///
+/// [#askAll] and [#askWithin] return one answer for each request, in the order of the requests. A caller that chooses further requests from
+/// the results uses an instance, which returns them in completion order and is confined to one thread.
 public final class ParallelRequests<T> implements AutoCloseable {
-    private final ExecutorService executor;
-    private final CompletionService<T> results;
+    private static final Duration UNLIMITED = Duration.ofDays(365);
+
+    private final ExecutorService executor = Executors.newThreadPerTaskExecutor(RequestThread::new);
+    private final CompletionService<T> results = new ExecutorCompletionService<>(executor);
     private int pending;
 
-    /// An interrupt closes the request's connection.
-    public ParallelRequests() {
-        this(RequestThread::new);
+    public interface Request<T> {
+        @Nullable
+        T send() throws RequestException;
     }
 
-    public ParallelRequests(Thread.Builder threads) {
-        this(threads.factory());
+    public interface MemberRequest<T> {
+        /// @param member a client for one endpoint
+        @Nullable
+        T send(Cluster member) throws RequestException;
     }
 
-    private ParallelRequests(ThreadFactory threads) {
-        executor = Executors.newThreadPerTaskExecutor(threads);
-        results = new ExecutorCompletionService<>(executor);
+    /// A request's result, or the reason why it has none.
+    public record MemberAnswer<T>(@Nullable T value, @Nullable RequestException failure) {}
+
+    /// Asks each endpoint, without failover. The cluster's timeout limits each request.
+    public static <T> List<MemberAnswer<T>> askAll(Cluster cluster, Collection<Endpoint> endpoints, MemberRequest<T> request) {
+        return askWithin(cluster.clock(), UNLIMITED, endpoints.stream()
+                .<Request<T>>map(endpoint -> () -> request.send(cluster.with(List.of(endpoint), cluster.timeout()))).toList());
     }
 
-    /// Runs the requests and waits for all of them. An interrupt is passed to the requests, and the caller's interrupt flag stays set.
-    public static void runAll(List<Runnable> requests) {
-        try (ParallelRequests<Object> parallel = new ParallelRequests<>()) {
-            requests.forEach(request -> parallel.start(Executors.callable(request)));
+    /// Cancels the requests that are still running when the clock has advanced by the limit, or when the caller is interrupted. The
+    /// interrupt flag stays set.
+    public static <T> List<MemberAnswer<T>> askWithin(NetworkClock clock, Duration limit, List<Request<T>> requests) {
+        long deadlineNanos = clock.nanos() + limit.toNanos();
+        MemberAnswer<T> late = new MemberAnswer<>(null, RequestException.unreachable("no answer within " + limit.toMillis() + " ms"));
+        List<MemberAnswer<T>> answers = new ArrayList<>(Collections.nCopies(requests.size(), late));
+        try (ParallelRequests<Map.Entry<Integer, MemberAnswer<T>>> parallel = new ParallelRequests<>()) {
+            IntStream.range(0, requests.size()).forEach(i -> parallel.start(() -> Map.entry(i, answer(requests.get(i)))));
             try {
                 while (parallel.hasPending()) {
-                    parallel.take();
+                    Map.Entry<Integer, MemberAnswer<T>> done = clock.await(Duration.ofNanos(deadlineNanos - clock.nanos()), parallel::poll);
+                    if (done == null) {
+                        break;
+                    }
+                    answers.set(done.getKey(), done.getValue());
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
+                Collections.replaceAll(answers, late, new MemberAnswer<>(null, RequestException.interrupted(false)));
+            } finally {
+                parallel.cancel();
             }
+        }
+        return answers;
+    }
+
+    private static <T> MemberAnswer<T> answer(Request<T> request) {
+        try {
+            return new MemberAnswer<>(request.send(), null);
+        } catch (RequestException e) {
+            return new MemberAnswer<>(null, e);
         }
     }
 
-    /// Like [#runAll], but interrupts the requests that are still running when the clock has advanced by the limit.
-    public static void runWithin(NetworkClock clock, Duration limit, List<Runnable> requests) {
-        long deadlineNanos = clock.nanos() + limit.toNanos();
-        try (ParallelRequests<Boolean> parallel = new ParallelRequests<>()) {
-            requests.forEach(request -> parallel.start(Executors.callable(request, true)));
-            try {
-                boolean isInTime = true;
-                while (isInTime && parallel.hasPending()) {
-                    isInTime = clock.await(Duration.ofNanos(deadlineNanos - clock.nanos()), parallel::poll) != null;
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-            parallel.cancel();
-        }
+    /// The results of the requests that have one.
+    public static <T> List<T> values(List<MemberAnswer<T>> answers) {
+        return answers.stream().map(MemberAnswer::value).filter(Objects::nonNull).toList();
     }
 
+    /// @param request must handle its expected failures itself
     public void start(Callable<T> request) {
         results.submit(request);
         pending++;

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -301,6 +302,12 @@ final class ClusterSurvey {
             }
         }
         return endpoints;
+    }
+
+    /// The given endpoints, followed by the members' client URLs.
+    static Set<Endpoint> endpoints(Cluster cluster, Stream<Member> members) {
+        return Stream.concat(cluster.endpoints().stream(), members.map(ClusterSurvey::endpoint).filter(Objects::nonNull))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     /// The client URL of the member; null if it has not announced a valid one.

@@ -9,11 +9,12 @@ import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.EtcdGateway;
 import dev.raftd.ctl.client.KeySelection;
+import dev.raftd.ctl.client.ParallelRequests.MemberAnswer;
+import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.command.CommandTree.Configured;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.view.EtcdctlJson;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -41,13 +42,20 @@ final class EndpointCommand implements Configured {
         self.addSubcommand("status", new EndpointStatusCommand());
     }
 
-    /// One client for each endpoint, without failover.
-    private List<Cluster> clients() throws CommandException, RequestException {
+    private <T> List<MemberAnswer<T>> askAll(ParallelRequests.MemberRequest<T> request) throws CommandException, RequestException {
         Cluster cluster = invocation.cluster();
         List<Endpoint> endpoints = allMembers
                 ? cluster.members().members().stream().map(ClusterSurvey::endpoint).filter(Objects::nonNull).toList()
                 : cluster.endpoints();
-        return endpoints.stream().map(endpoint -> cluster.with(List.of(endpoint), cluster.timeout())).toList();
+        return ParallelRequests.askAll(cluster, endpoints, request);
+    }
+
+    private static <T> void throwLastFailure(List<MemberAnswer<T>> answers) throws RequestException {
+        for (MemberAnswer<T> answer : answers.reversed()) {
+            if (answer.failure() != null) {
+                throw answer.failure();
+            }
+        }
     }
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -59,7 +67,10 @@ final class EndpointCommand implements Configured {
     private final class EndpointHealthCommand implements Callable<Integer> {
         @Override
         public Integer call() throws CommandException, RequestException {
-            List<EndpointHealth> results = clients().stream().map(EndpointHealthCommand::check).toList();
+            List<MemberAnswer<EndpointHealth>> answers = askAll(EndpointHealthCommand::check);
+            // a check fails only by an interrupt, and that endpoint must not count as healthy
+            throwLastFailure(answers);
+            List<EndpointHealth> results = ParallelRequests.values(answers);
             invocation.show(results, (all, out) -> all.forEach(one -> out.line(Printable
                     .line(one.endpoint() + (one.health() ? " is healthy: took " + one.took() : " is unhealthy: " + one.error())))));
             return results.stream().allMatch(EndpointHealth::health) ? ExitCode.OK : ExitCode.REFUSED;
@@ -96,19 +107,10 @@ final class EndpointCommand implements Configured {
             if (!invocation.isEtcdctlJson()) {
                 return new StatusCommand(invocation).call();
             }
-            List<EndpointStatus> statuses = new ArrayList<>();
-            RequestException failure = null;
-            for (Cluster client : clients()) {
-                try {
-                    statuses.add(new EndpointStatus(client.connected().url(), EtcdctlJson.of(new EtcdGateway(client).status())));
-                } catch (RequestException e) {
-                    failure = e;
-                }
-            }
-            invocation.showJson(statuses);
-            if (failure != null) {
-                throw failure;
-            }
+            List<MemberAnswer<EndpointStatus>> answers = askAll(
+                    client -> new EndpointStatus(client.connected().url(), EtcdctlJson.of(new EtcdGateway(client).status())));
+            invocation.showJson(ParallelRequests.values(answers));
+            throwLastFailure(answers);
             return ExitCode.OK;
         }
     }

@@ -1,26 +1,20 @@
 package dev.raftd.ctl.command;
 
-import dev.raftd.api.Evidence;
 import dev.raftd.api.IncidentsResponse;
-import dev.raftd.api.Member;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.ParallelRequests;
-import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.view.IncidentsView.IncidentReport;
 import dev.raftd.ctl.view.IncidentsView;
 import dev.raftd.text.TimeText;
 import dev.raftd.why.ClusterEvidence;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import picocli.CommandLine.TypeConversionException;
 
 /// Collects the incidents that members noticed since a given time.
@@ -44,33 +38,12 @@ final class IncidentSurvey {
 
     /// @param survey evidence that the members have just returned
     static List<IncidentsResponse> collect(Cluster cluster, ClusterEvidence survey, long sinceMillis) {
-        Map<Long, IncidentsResponse> byMember = new ConcurrentHashMap<>();
-        List<Runnable> requests = new ArrayList<>();
-        for (Endpoint endpoint : endpoints(cluster, survey)) {
-            requests.add(() -> {
-                try {
-                    IncidentsResponse response = cluster.with(List.of(endpoint), cluster.timeout()).incidents(sinceMillis);
-                    byMember.put(response.id(), response);
-                } catch (RequestException e) {
-                    // other members may have noticed why this one does not respond
-                }
-            });
-        }
-        ParallelRequests.runAll(requests);
-        return List.copyOf(new TreeMap<>(byMember).values());
-    }
-
-    private static Set<Endpoint> endpoints(Cluster cluster, ClusterEvidence survey) {
-        Set<Endpoint> endpoints = new LinkedHashSet<>(cluster.endpoints());
-        for (Evidence evidence : survey.evidence()) {
-            for (Member member : evidence.members()) {
-                Endpoint endpoint = ClusterSurvey.endpoint(member);
-                if (endpoint != null) {
-                    endpoints.add(endpoint);
-                }
-            }
-        }
-        return endpoints;
+        Set<Endpoint> endpoints = ClusterSurvey.endpoints(cluster, survey.evidence().stream().flatMap(e -> e.members().stream()));
+        Map<Long, IncidentsResponse> byMember = new TreeMap<>();
+        // a failure is no error: other members may have noticed why that one does not respond
+        ParallelRequests.values(ParallelRequests.askAll(cluster, endpoints, member -> member.incidents(sinceMillis)))
+                .forEach(response -> byMember.put(response.id(), response));
+        return List.copyOf(byMember.values());
     }
 
     /// Parses a time such as `02:50` or `02:50:30`, or a duration such as `30m` (30 minutes ago). A time in the future means yesterday.

@@ -1,7 +1,6 @@
 package dev.raftd.ctl.command;
 
 import dev.raftd.api.ErrorCode;
-import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.ctl.client.ArchiveClient;
 import dev.raftd.ctl.client.Cluster;
@@ -9,11 +8,10 @@ import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.ctl.client.RequestException;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the store's revision at a time. It takes the first exact answer of the connected member, the other members and the archive, or
@@ -37,22 +35,20 @@ final class RevisionLookup {
     }
 
     FoundRevision find() throws RequestException {
-        List<FoundRevision> answers = new CopyOnWriteArrayList<>();
-        ask(cluster, answers);
-        if (answers.stream().noneMatch(FoundRevision::isExact)) {
-            askOthers(answers);
+        FoundRevision own = ask(cluster);
+        if (own != null && own.isExact) {
+            return own;
         }
-        FoundRevision best = answers.stream().max(Comparator.comparing(FoundRevision::isExact).thenComparingLong(FoundRevision::revision))
-                .orElse(null);
+        FoundRevision best = Stream.concat(Stream.ofNullable(own), askOthers().stream())
+                .max(Comparator.comparing(FoundRevision::isExact).thenComparingLong(FoundRevision::revision)).orElse(null);
         return best != null && best.isExact ? best : askArchive(best);
     }
 
-    private void ask(Cluster member, List<FoundRevision> answers) throws RequestException {
+    private @Nullable FoundRevision ask(Cluster member) throws RequestException {
         for (long toleranceMillis : new long[]{0, TOLERANCE_SECONDS * 1_000L}) {
             try {
                 long revision = new ArchiveClient(member, _ -> {}).rememberedRevisionAt(millis, toleranceMillis);
-                answers.add(new FoundRevision(revision, toleranceMillis == 0));
-                return;
+                return new FoundRevision(revision, toleranceMillis == 0);
             } catch (RequestException e) {
                 // an earlier release rejects the tolerance
                 if (!e.is(ErrorCode.NOT_FOUND) && !e.is(ErrorCode.INVALID_ARGUMENT)) {
@@ -60,32 +56,18 @@ final class RevisionLookup {
                 }
             }
         }
+        return null;
     }
 
-    private void askOthers(List<FoundRevision> answers) throws RequestException {
+    /// Ignores a member that fails, because another member or the archive may know the time.
+    private List<FoundRevision> askOthers() throws RequestException {
         Endpoint asked = cluster.connected();
-        Set<Endpoint> others = new LinkedHashSet<>(cluster.endpoints());
         MembersResponse known = cluster.members();
-        for (Member member : known.members()) {
-            Endpoint advertised = ClusterSurvey.endpoint(member);
-            if (advertised != null) {
-                others.add(advertised);
-            }
-        }
+        Set<Endpoint> others = ClusterSurvey.endpoints(cluster, known.members().stream());
         others.remove(asked);
-        ParallelRequests.runAll(others.stream().<Runnable>map(other -> () -> askOther(other, known.clusterId(), answers)).toList());
-    }
-
-    private void askOther(Endpoint endpoint, String clusterId, List<FoundRevision> answers) {
-        Cluster member = cluster.with(List.of(endpoint), cluster.timeout());
-        try {
-            // behind a tunnel, an advertised URL can lead to another cluster
-            if (member.members().clusterId().equals(clusterId)) {
-                ask(member, answers);
-            }
-        } catch (RequestException e) {
-            // another member or the archive may know the time
-        }
+        // behind a tunnel, an advertised URL can lead to another cluster
+        return ParallelRequests.values(ParallelRequests.askAll(cluster, others,
+                member -> member.members().clusterId().equals(known.clusterId()) ? ask(member) : null));
     }
 
     private FoundRevision askArchive(@Nullable FoundRevision estimate) throws RequestException {

@@ -4,12 +4,12 @@ import dev.raftd.api.Member;
 import dev.raftd.api.StatusResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
+import dev.raftd.ctl.client.ParallelRequests.Request;
 import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.top.StatusPoller.Poll.PolledMember;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -54,54 +54,26 @@ public final class StatusPoller {
 
     /// Asks all members in parallel, and also updates the list of members. The old list stays in use if that request fails.
     Poll poll() {
-        List<Runnable> requests = new ArrayList<>();
-        Map<Long, PolledMember> answers = new TreeMap<>(Long::compareUnsigned);
         List<Member> asked = members;
-        requests.add(this::refreshMembers);
-        for (Member member : asked) {
-            answers.put(member.id(), PolledMember.unreachable(member.id(), "no answer within " + timeout.toMillis() + " ms"));
-            requests.add(() -> put(answers, ask(member)));
-        }
-        long startNanos = System.nanoTime();
-        ParallelRequests.runWithin(cluster.clock(), timeout, requests);
-        if (answers.values().stream().allMatch(a -> a.status() == null)) {
-            ParallelRequests.runWithin(cluster.clock(), timeout, endpointRequests(answers));
-        }
-        return new Poll(startNanos,
-                answers.values().stream().sorted(Comparator.comparing(PolledMember::id, Long::compareUnsigned)).toList());
-    }
-
-    private static void put(Map<Long, PolledMember> answers, PolledMember answer) {
-        // a request that was interrupted at the deadline fails with a misleading reason
-        if (Thread.currentThread().isInterrupted()) {
-            return;
-        }
-        synchronized (answers) {
-            answers.put(answer.id(), answer);
-        }
-    }
-
-    private void refreshMembers() {
-        try {
+        List<Request<PolledMember>> requests = new ArrayList<>();
+        asked.forEach(member -> requests.add(() -> ask(member)));
+        requests.add(() -> {
             members = cluster.with(cluster.endpoints(), cluster.timeout()).hedgingWithin(timeout).members().members();
-        } catch (RequestException e) {
-            // the members' own rows show what is wrong
+            return null;
+        });
+        long startNanos = System.nanoTime();
+        Map<Long, PolledMember> answers = new TreeMap<>(Long::compareUnsigned);
+        asked.forEach(m -> answers.put(m.id(), PolledMember.unreachable(m.id(), "no answer within " + timeout.toMillis() + " ms")));
+        collect(requests, answers);
+        if (answers.values().stream().allMatch(a -> a.status() == null)) {
+            // the announced URLs may only work inside another network
+            collect(cluster.endpoints().stream().<Request<PolledMember>>map(e -> () -> PolledMember.of(status(e))).toList(), answers);
         }
+        return new Poll(startNanos, List.copyOf(answers.values()));
     }
 
-    /// Asks the endpoints from the command line. Needed if the announced URLs only work inside another network.
-    private List<Runnable> endpointRequests(Map<Long, PolledMember> answers) {
-        List<Runnable> requests = new ArrayList<>();
-        for (Endpoint endpoint : cluster.endpoints()) {
-            requests.add(() -> {
-                try {
-                    put(answers, PolledMember.of(status(endpoint)));
-                } catch (RequestException e) {
-                    // the member's row already shows why it is unreachable
-                }
-            });
-        }
-        return requests;
+    private void collect(List<Request<PolledMember>> requests, Map<Long, PolledMember> answers) {
+        ParallelRequests.values(ParallelRequests.askWithin(cluster.clock(), timeout, requests)).forEach(a -> answers.put(a.id(), a));
     }
 
     private PolledMember ask(Member member) {

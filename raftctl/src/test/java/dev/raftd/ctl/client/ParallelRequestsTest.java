@@ -3,10 +3,13 @@ package dev.raftd.ctl.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Paths;
+import dev.raftd.ctl.client.ParallelRequests.MemberAnswer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -33,6 +36,34 @@ class ParallelRequestsTest {
                 assertThat(parallel.take()).isEqualTo(new Attempt.Cancelled<Void>(true));
                 assertThat(accepted.getInputStream().readAllBytes()).endsWith((byte) '\n');
             }
+        }
+    }
+
+    @Test
+    void eachRequestHasAResultOrAFailureInTheOrderOfTheRequests() {
+        CompletableFuture<String> secondStarted = new CompletableFuture<>();
+        RequestException refused = RequestException.unreachable("connection refused");
+        List<MemberAnswer<String>> answers = ParallelRequests.askWithin(new NetworkClock(() -> 0), Duration.ofHours(1),
+                List.of(secondStarted::join, () -> {
+                    secondStarted.complete("first");
+                    throw refused;
+                }));
+        assertThat(answers).containsExactly(new MemberAnswer<>("first", null), new MemberAnswer<>(null, refused));
+    }
+
+    @Test
+    void theDeadlineAndAnInterruptEndTheWaitForASilentMember() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 9, InetAddress.ofLiteral("127.0.0.1"));
+                MemberConnections transport = new MemberConnections()) {
+            Cluster cluster = new Cluster(transport, List.of(new Endpoint("http://127.0.0.1:" + silent.getLocalPort())),
+                    Duration.ofHours(1));
+            List<MemberAnswer<Object>> late = ParallelRequests.askWithin(cluster.clock(), Duration.ofMillis(1), List.of(cluster::status));
+            assertThat(late.getFirst().failure()).hasMessage("unreachable: no answer within 1 ms");
+
+            Thread.currentThread().interrupt();
+            List<MemberAnswer<Object>> cancelled = ParallelRequests.askAll(cluster, cluster.endpoints(), Cluster::status);
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(cancelled.getFirst().failure()).hasMessage("interrupted: the request was cancelled");
         }
     }
 }
