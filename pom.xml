@@ -70,7 +70,9 @@
     <jose4j.version>0.9.7</jose4j.version>
     <jetcd.version>0.8.6</jetcd.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.4</jackson.version>
+    <!-- jackson-annotations has no patch number -->
+    <jackson.release>2.22</jackson.release>
+    <jackson.version>${jackson.release}.4</jackson.version>
     <jdeb.version>1.15</jdeb.version>
     <jib.version>0.28.1</jib.version>
     <jline.version>4.5.0</jline.version>
@@ -96,7 +98,8 @@
     <dependencies>
       <dependency><groupId>dev.raftd</groupId><artifactId>common</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.raftd</groupId><artifactId>raftd</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
+      <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.squareup.okhttp3</groupId><artifactId>okhttp-jvm</artifactId><version>${okhttp.version}</version></dependency>
@@ -264,6 +267,25 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.6.3</version>
+        <executions><execution>
+          <id>one-version</id>
+          <goals><goal>enforce</goal></goals>
+          <configuration><rules>
+            <dependencyConvergence/>
+            <!-- Convergence compares neither the artifacts of one library nor the modules, which share lib/. -->
+            <bannedDependencies>
+              <message>All modules must use Jackson ${jackson.version}; take its versions from jackson-bom in the parent pom.</message>
+              <excludes><exclude>com.fasterxml.jackson.*</exclude></excludes>
+              <includes>
+                <include>com.fasterxml.jackson.*:*:[${jackson.version}]</include>
+                <include>com.fasterxml.jackson.core:jackson-annotations:[${jackson.release}]</include>
+              </includes>
+            </bannedDependencies>
+          </rules></configuration>
+        </execution></executions>
+      </plugin>
       <!-- Finds the JDKs in 'validate', so that 'require-jdk' can report a missing one in one sentence. Selects one in 'initialize'. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-toolchains-plugin</artifactId><version>3.3.0</version>

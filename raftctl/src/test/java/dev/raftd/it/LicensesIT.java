@@ -17,6 +17,13 @@ final class LicensesIT {
         }
     }
 
+    /// The enforcer checks each module alone, but both programs share the directory.
+    @Test
+    void everyLibraryShipsInOneVersion() throws IOException {
+        assertThat(names("lib")).filteredOn(name -> name.endsWith(".jar")).map(name -> name.replaceFirst("-[0-9].*", ""))
+                .doesNotHaveDuplicates();
+    }
+
     @Test
     void everyLibraryHasItsLicenseText() throws IOException {
         List<String> libraries = names("lib").stream().filter(name -> name.endsWith(".jar") && !name.matches("(raft|common-).*")).toList();
