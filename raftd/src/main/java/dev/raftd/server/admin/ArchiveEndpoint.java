@@ -17,6 +17,7 @@ import dev.raftd.server.http.Query;
 import dev.raftd.server.http.Route;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.memory.Budget;
+import dev.raftd.server.memory.SpareStore;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.restore.ClusterPosition;
@@ -180,6 +181,8 @@ public final class ArchiveEndpoint {
             boolean isOutside = e.code() == RecoveryException.RecoveryFault.NOT_IN_ARCHIVE
                     || e.code() == RecoveryException.RecoveryFault.GAP;
             return problem(isOutside ? ErrorCode.NOT_IN_ARCHIVE : ErrorCode.ARCHIVE_UNREADABLE, e);
+        } catch (SpareStore.PreemptedException e) {
+            return problem(ErrorCode.OVERLOADED, e);
         } catch (StorageException e) {
             return problem(ErrorCode.ARCHIVE_UNREADABLE, e);
         } finally {
@@ -196,7 +199,7 @@ public final class ArchiveEndpoint {
     }
 
     /// Collects keys, and sends a frame whenever one is full.
-    private static final class KeyFrames implements Consumer<KeyValue> {
+    private final class KeyFrames implements Consumer<KeyValue> {
         private final ArchiveStream out;
         private final List<KeyValue> kvs = new ArrayList<>();
         private long bytes;
@@ -210,7 +213,7 @@ public final class ArchiveEndpoint {
             kvs.add(kv);
             bytes += KEY_OVERHEAD_BYTES + kv.key().size() + kv.value().size();
             if (bytes >= FRAME_BYTES) {
-                out.send(take());
+                out.send(take(), gate.budgets().spareStore()::checkReplay);
             }
         }
 

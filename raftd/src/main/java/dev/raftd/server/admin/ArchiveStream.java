@@ -47,14 +47,20 @@ final class ArchiveStream implements Streaming {
 
     /// @throws CancellationException if the client is gone
     void send(ArchiveFrame frame) {
-        enqueue(line(frame));
+        send(frame, () -> {});
+    }
+
+    /// @param check runs first, and once a second while the client does not read; it may throw to give up
+    void send(ArchiveFrame frame, Runnable check) {
+        check.run();
+        enqueue(line(frame), check);
     }
 
     /// @throws CancellationException if the client is gone
     void end(ArchiveFrame last) {
         isEnding = true;
         send(last);
-        enqueue(new byte[0]);
+        enqueue(new byte[0], () -> {});
     }
 
     /// Thread-safe.
@@ -62,10 +68,11 @@ final class ArchiveStream implements Streaming {
         out.later(out::abort);
     }
 
-    private void enqueue(byte[] line) {
+    private void enqueue(byte[] line, Runnable check) {
         try {
             for (long seconds = 0; !lines.offer(line, 1, TimeUnit.SECONDS); seconds++) {
                 requireOpen();
+                check.run();
                 if (seconds == STALL_SECONDS_MAX) {
                     throw new CancellationException("the client does not read");
                 }

@@ -75,7 +75,8 @@ public final class Gate implements AutoCloseable {
         passwords = new Passwords(security.auth.bcryptCost());
         admission = new Admission(guard, tokens, passwords, auditor);
         auth = new AuthGate(guard, tokens, passwords, auditor);
-        views = new HeldViews(budgets.plan().bytes(MemoryPlan.Share.SPARE_STORE), requests::store);
+        views = new HeldViews(budgets.spareStore(), requests::store);
+        budgets.spareStore().onShortage(views::tick);
         Budget requestBytes = budgets.share(MemoryPlan.Share.REQUESTS);
         memory = new RequestMemory(requestBytes);
         keys = new KeyGate(guard, limits, pool, views, budgets.share(MemoryPlan.Share.SORTS));
@@ -92,8 +93,7 @@ public final class Gate implements AutoCloseable {
         if (turns != null) {
             budgets.add("held_writes", "count", new Budget(WriteTurns.HELD_MAX, turns::held));
         }
-        budgets.add(MemoryPlan.Share.SPARE_STORE.label(), "bytes", views.budget());
-        budgets.add(MemoryPlan.Share.WATCH_HISTORY.label(), "bytes", running.historyBudget());
+        budgets.add("watch_history", "bytes", running.historyBudget());
         forwardingClient = new ForwardingClient(dialer, requestBytes);
         forwarder = new Forwarder(config.id(), requests, forwardingClient, config.limits().times().proxyMillis(),
                 budgets.share(MemoryPlan.Share.FORWARDS), budgets.count("forwarding_connections", config.limits().counts().proxiedMax()));

@@ -1,9 +1,10 @@
 package dev.raftd.server.gate;
 
 import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.memory.Budget;
+import dev.raftd.server.memory.SpareStore;
 import dev.raftd.server.net.StreamedResponse;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -19,19 +20,13 @@ final class HeldViews {
     private static final int FILES_FACTOR = 3;
     private static final long FILE_BYTES_MIN = 1 << 30;
 
-    private final Budget budget;
+    private final SpareStore spare;
     private final Supplier<StoreView> currentStore;
     private final SequencedMap<StreamedResponse, StoreView> views = new LinkedHashMap<>();
-    /// As of the last tick.
-    private volatile long retainedBytes;
 
-    HeldViews(long retainedBytesMax, Supplier<StoreView> currentStore) {
-        budget = new Budget(Math.max(1, retainedBytesMax), () -> retainedBytes);
+    HeldViews(SpareStore spare, Supplier<StoreView> currentStore) {
+        this.spare = spare;
         this.currentStore = currentStore;
-    }
-
-    Budget budget() {
-        return budget;
     }
 
     /// A body that closes a view at its end, and that is aborted if it keeps too much compacted data.
@@ -71,15 +66,17 @@ final class HeldViews {
             revoke(response);
         }
         if (views.isEmpty()) {
-            retainedBytes = 0;
+            spare.recordViews(0, 0);
             return;
         }
         try (StoreView current = currentStore.get()) {
             long nowNanos = System.nanoTime();
             while (isOverLimit(current)) {
-                StreamedResponse slowest = Collections.max(views.reversed().keySet(),
-                        Comparator.comparingLong(response -> response.waitingNanos(nowNanos)));
-                revoke(slowest);
+                // revoking a view that shares all its data with the store would free nothing
+                Comparator<StreamedResponse> byCompactedData = Comparator
+                        .comparing(response -> StoreView.retainedBytes(Arrays.asList(views.get(response), current)) > 0);
+                revoke(Collections.max(views.reversed().keySet(),
+                        byCompactedData.thenComparingLong(response -> response.waitingNanos(nowNanos))));
             }
         }
     }
@@ -90,16 +87,14 @@ final class HeldViews {
 
     private void revoke(StreamedResponse response) {
         views.remove(response);
-        budget.refused();
+        spare.budget().refused();
         response.abort(StreamedResponse.AbortReason.VIEW_REVOKED);
     }
 
-    /// One whole store always fits, so that a long backup does not exceed the limit by itself.
     private boolean isOverLimit(StoreView current) {
         List<StoreView> all = new ArrayList<>(views.values());
         long largest = all.stream().mapToLong(StoreView::heldBytes).max().orElse(0);
         all.add(current);
-        retainedBytes = StoreView.retainedBytes(all);
-        return retainedBytes > Math.max(budget.max(), largest);
+        return !spare.recordViews(StoreView.retainedBytes(all), largest);
     }
 }

@@ -12,10 +12,18 @@ public final class Budgets {
     private record Named(String name, String unit, Budget budget) {}
 
     private final MemoryPlan plan;
+    private final SpareStore spareStore;
     private final List<Named> all = new CopyOnWriteArrayList<>();
 
     public Budgets(MemoryPlan plan) {
         this.plan = plan;
+        MemoryPlan.Share spare = MemoryPlan.Share.SPARE_STORE;
+        spareStore = new SpareStore(plan.bytes(spare));
+        add(spare.label(), "bytes", spareStore.budget());
+    }
+
+    public SpareStore spareStore() {
+        return spareStore;
     }
 
     public MemoryPlan plan() {

@@ -38,7 +38,7 @@ public final class MemoryPlan {
         RUNTIME,
         /// The index: keys, metadata and small values.
         STORE,
-        /// The previous store, while a snapshot from another member is loaded or streamed responses still read it.
+        /// A second index, which [SpareStore] lends.
         SPARE_STORE,
         /// Recently used values that are on disk.
         VALUE_CACHE,
@@ -163,11 +163,6 @@ public final class MemoryPlan {
 
     public long bytes(Share share) {
         return shares.getOrDefault(share, 0L);
-    }
-
-    /// The values that a watch may read from disk for one revision. Encoding them takes several copies, which must fit into the spare store.
-    public long watchedRevisionBytes() {
-        return Math.min(256 * MIB, bytes(Share.SPARE_STORE) / 8);
     }
 
     public long totalBytes() {

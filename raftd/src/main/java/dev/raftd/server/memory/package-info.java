@@ -7,8 +7,9 @@
 /// 1. With default settings and a heap of at least [MemoryPlan#HEAP_BYTES_MIN], the shares add up to no more than the heap.
 /// 2. No other package derives a limit from the size of the heap.
 /// 3. Every [Budget] of a member is known to its [Budgets], and so has metrics.
+/// 4. Each share has one owner. Parts that need the same share borrow from its [Budget], or from the [SpareStore].
 ///
-/// Threads: [MemoryPlan] is immutable; [Budget] and [Budgets] are thread-safe.
+/// Threads: [MemoryPlan] is immutable; the other classes are thread-safe.
 @NullMarked
 package dev.raftd.server.memory;
 

@@ -63,6 +63,11 @@ public final class SnapshotLoader {
         hasValuesOnDisk |= version.isOnDisk();
     }
 
+    /// The size of the index so far.
+    public long indexBytes() {
+        return usage.indexBytes();
+    }
+
     private void startKeyIfNew(KeyVersion version) {
         byte[] last = slot == null ? EMPTY_KEY : VersionHistory.newest(slot);
         int order = KeyVersion.compareKeys(last, version.array());

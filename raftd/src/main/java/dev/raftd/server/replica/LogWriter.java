@@ -47,6 +47,9 @@ final class LogWriter {
         /// Entries are durable, and their acknowledgements were sent. Called before [#durable].
         void stored(DurableBatch stored);
 
+        /// A received snapshot is about to be loaded into the heap. May block; [#installed] follows.
+        default void installing() {}
+
         /// A received snapshot has replaced the log; `store` is its content.
         void installed(KvStore store, SnapshotMetadata metadata);
 
@@ -391,6 +394,7 @@ final class LogWriter {
     private void install(SnapshotMetadata metadata) {
         // loading takes time in proportion to the store's size and must not count as a stalled write
         setBusy(false);
+        listener.installing();
         KvStore store = snapshots.load(metadata);
         setBusy(true);
         log.installSnapshot(metadata);

@@ -29,6 +29,7 @@ import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.membership.PeerProbe;
 import dev.raftd.server.lease.ExpiryCounter;
 import dev.raftd.server.memory.Budgets;
+import dev.raftd.server.memory.SpareStore;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairRequest;
 import dev.raftd.server.repair.RepairRules;
@@ -114,6 +115,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     private final ClientRequests requests;
     private final RepairRequests repairs;
     private volatile Runnable onStateDiffers = () -> {};
+    private volatile SpareStore spare = new SpareStore(Long.MAX_VALUE);
     private volatile boolean diskFull;
     /// Completed once there are no pending requests.
     private volatile @Nullable CompletableFuture<Void> allAnswered;
@@ -202,8 +204,17 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         }
 
         @Override
+        public void installing() {
+            spare.beginSnapshot();
+        }
+
+        @Override
         public void installed(KvStore store, SnapshotMetadata metadata) {
-            runOnLoop(() -> processor.installed(store, metadata));
+            runOnLoop(() -> {
+                // first, because the views of the replaced store need the share next
+                spare.endSnapshot();
+                processor.installed(store, metadata);
+            });
         }
 
         @Override
@@ -464,9 +475,11 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         return instruments;
     }
 
-    /// Adds the limits on pending requests to the member's budgets.
+    /// Adds the limits on pending requests to the member's budgets, and loads received snapshots within their spare store. Call it
+    /// before the raft loop runs.
     public void addLimitsTo(Budgets budgets) {
         limiter.addTo(budgets);
+        spare = budgets.spareStore();
     }
 
     // store comparison

@@ -121,7 +121,7 @@ final class ArchiveFiles {
             for (byte[] piece = reader.next(); piece != null; piece = reader.next()) {
                 decoder.add(piece);
                 values.append(piece);
-                values.requireRoom();
+                values.requireRoom(decoder.indexBytes());
                 advance(piece.length);
             }
             KvStore store = decoder.finish().attach(values);

@@ -16,6 +16,7 @@ import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.KeyValueScan;
 import dev.raftd.server.kv.RangeQuery;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.memory.SpareStore;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.storage.Disk;
 import java.time.Duration;
@@ -24,7 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Answers questions about the archive of a running member. Each method blocks; its `progress` may throw to cancel it. Thread-safe.
+/// Answers questions about the archive of a running member. Each method blocks; its `progress` may throw to cancel it. A replay
+/// may end with [SpareStore.PreemptedException]. Thread-safe.
 public final class MemberArchive {
     /// A working archive is a few seconds behind at most.
     public static final Duration LAG_MAX = Duration.ofSeconds(30);
@@ -34,9 +36,7 @@ public final class MemberArchive {
     private static final String OFFLINE = "use 'raftd backup verify' or 'raftd restore' on another machine";
 
     /// The member that reads.
-    ///
-    /// @param indexBytesMax the part of the heap that is set aside for a second store
-    public record ReadingMember(ArchiveSource source, Disk dataDir, long indexBytesMax) {}
+    public record ReadingMember(ArchiveSource source, Disk dataDir, SpareStore heap) {}
 
     private interface Replaying<T> {
         T run() throws RecoveryException;
@@ -96,7 +96,7 @@ public final class MemberArchive {
 
     private ScratchSpace space(ClusterPosition now) {
         // the member may write a snapshot meanwhile
-        return new ScratchSpace(member::dataDir, RESERVED_BYTES + now.bytes(), member.indexBytesMax(), OFFLINE);
+        return new ScratchSpace(member::dataDir, RESERVED_BYTES + now.bytes(), member.heap(), OFFLINE);
     }
 
     /// The cluster's own history in the archive.
@@ -130,6 +130,7 @@ public final class MemberArchive {
         try {
             return job.run();
         } finally {
+            member.heap().endReplay();
             replays.release();
         }
     }

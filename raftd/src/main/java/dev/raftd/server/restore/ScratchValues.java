@@ -57,8 +57,9 @@ final class ScratchValues implements ValueFiles, AutoCloseable {
         }
     }
 
-    /// Ends the replay before it fills a disk that a member needs.
-    void requireRoom() throws RecoveryException {
+    /// Ends the replay before it fills a disk or a heap that a member needs.
+    void requireRoom(long indexBytes) throws RecoveryException {
+        space.requireHeap(indexBytes);
         if (sizeBytes - checkedBytes < SPACE_CHECK_BYTES) {
             return;
         }
@@ -100,6 +101,7 @@ final class ScratchValues implements ValueFiles, AutoCloseable {
 
     @Override
     public void close() {
+        space.heap().endReplay();
         try {
             file.file().close();
         } catch (IOException e) {

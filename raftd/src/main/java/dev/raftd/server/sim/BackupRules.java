@@ -19,6 +19,7 @@ import dev.raftd.server.kv.Ancestry.StorePoint;
 import dev.raftd.server.kv.Ancestry.Tenure;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.memory.SpareStore;
 import dev.raftd.server.recovery.ArchiveComparison;
 import dev.raftd.server.recovery.ArchiveComparison.Newer;
 import dev.raftd.server.recovery.RecoveryException;
@@ -207,8 +208,8 @@ final class BackupRules {
     /// Reads an earlier revision as `raftctl revert` does. That may fail, but must never return the keys of another history.
     void checkRevert(RepairMember member) {
         ArchivedReplica source = member.backup().source();
-        MemberArchive archive = new MemberArchive(backup.target, new MemberArchive.ReadingMember(source, new SimDisk(), Long.MAX_VALUE),
-                Duration.ZERO);
+        MemberArchive archive = new MemberArchive(backup.target,
+                new MemberArchive.ReadingMember(source, new SimDisk(), new SpareStore(Long.MAX_VALUE)), Duration.ZERO);
         AppliedState now = source.applied();
         long revision = Math.max(1, now.revision() - world.random.scaled(1, 200));
         Set<Bytes> expected = keys(member.turns.openStore(), revision);

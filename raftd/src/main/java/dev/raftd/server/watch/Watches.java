@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ public final class Watches implements StoreListener {
     private final Supplier<StoreView> store;
     private final Executor executor;
     private final Budget historyBudget;
-    private final long revisionBytesMax;
+    private final LongSupplier revisionBytesMax;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicInteger count = new AtomicInteger();
     /// Views of the store from just before each pending compaction. Unreported changes can still be read from them.
@@ -83,7 +84,7 @@ public final class Watches implements StoreListener {
     }
 
     public Watches(Supplier<StoreView> store, Executor executor, ReportListener listener, long waitingViewsBytesMax) {
-        this(store, executor, listener, waitingViewsBytesMax, Long.MAX_VALUE);
+        this(store, executor, listener, waitingViewsBytesMax, () -> Long.MAX_VALUE);
     }
 
     /// @param store    opens a view of the most recently published state
@@ -92,12 +93,17 @@ public final class Watches implements StoreListener {
     /// @param revisionBytesMax limit on the values that one watch reads from disk for one revision; above it, the watch ends as if that
     ///                         revision was compacted, which makes its client read the keys again
     public Watches(Supplier<StoreView> store, Executor executor, ReportListener listener, long waitingViewsBytesMax,
-            long revisionBytesMax) {
-        this.revisionBytesMax = Math.max(REVISION_BYTES_MIN, revisionBytesMax);
+            LongSupplier revisionBytesMax) {
+        this.revisionBytesMax = revisionBytesMax;
         this.store = store;
         this.executor = executor;
         this.listener = listener;
         historyBudget = new Budget(waitingViewsBytesMax, () -> StoreView.retainedBytes(beforeCompactions));
+    }
+
+    private boolean isLastRevisionTooLarge(List<WatchEvent> events) {
+        long bytes = WatchEvent.diskBytesOfLastRevision(events);
+        return bytes > REVISION_BYTES_MIN && bytes > revisionBytesMax.getAsLong();
     }
 
     /// The compacted data that is kept for changes that are not reported yet.
@@ -390,7 +396,7 @@ public final class Watches implements StoreListener {
         /// Reports changes to a watch that was up to date. If the client is too slow, the watch falls behind.
         void report(List<WatchEvent> events) {
             // catching up reports the revisions before a large one, and then ends the watch
-            if (WatchEvent.diskBytesOfLastRevision(events) > revisionBytesMax) {
+            if (isLastRevisionTooLarge(events)) {
                 long first = events.getFirst().version().modRevision();
                 fallBehind();
                 next = first;
@@ -462,7 +468,7 @@ public final class Watches implements StoreListener {
                     version -> keys.contains(version.key()) ? add(view, version, events) : 0);
             view.events(next, batch::visit);
             List<WatchEvent> found = events.get(this);
-            if (found != null && WatchEvent.diskBytesOfLastRevision(found) > revisionBytesMax) {
+            if (found != null && isLastRevisionTooLarge(found)) {
                 return stopBefore(found.getLast().version().modRevision(), found);
             }
             if (found != null && !receiver.reserve(found)) {

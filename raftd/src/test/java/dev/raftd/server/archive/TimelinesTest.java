@@ -12,6 +12,7 @@ import dev.raftd.server.command.Main;
 import dev.raftd.server.kv.Ancestry.StorePoint;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.TimelineCommand;
+import dev.raftd.server.memory.SpareStore;
 import dev.raftd.server.recovery.ArchiveComparison;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.TargetDirectory;
@@ -60,7 +61,8 @@ final class TimelinesTest extends ArchiverFixture {
     private List<String> revertedKeys(FakeLeader member, long revision) throws Exception {
         List<String> keys = new ArrayList<>();
         AppliedState state = member.applied();
-        new MemberArchive(target, new MemberArchive.ReadingMember(member, RealDisk.openUnsynced(dir), Long.MAX_VALUE), Duration.ZERO).keys(
+        SpareStore heap = new SpareStore(Long.MAX_VALUE);
+        new MemberArchive(target, new MemberArchive.ReadingMember(member, RealDisk.openUnsynced(dir), heap), Duration.ZERO).keys(
                 Bytes.EMPTY, revision, new ClusterPosition(state.index(), state.revision(), state.hash(), 0), _ -> {},
                 kv -> keys.add(kv.key().asUtf8()));
         return keys;

@@ -18,6 +18,7 @@ import dev.raftd.server.grpc.PendingCall;
 import dev.raftd.server.http.FakeRequests;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.memory.MemoryPlan;
+import dev.raftd.server.memory.SpareStore;
 import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
@@ -27,6 +28,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// etcd's services in front of a member without Raft.
 @Timeout(120)
@@ -534,6 +537,41 @@ final class EtcdServicesTest {
         TestCall recent = streams.get(streams.size() - 2);
         recent.resume();
         assertThat(recent.skipToEnd()).isEqualTo(GrpcStatus.OK);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSnapshotOrAReplayEndsOnlyTheStreamsThatKeepCompactedData(boolean isSnapshot) throws InterruptedException {
+        Gate gate = requests.gate(1);
+        SpareStore spare = gate.budgets().spareStore();
+        GrpcRoute rangeStream = requests.etcd(gate, 1, false, _ -> -1).methods().get("/etcdserverpb.KV/RangeStream");
+        List<TestCall> streams = new ArrayList<>();
+        for (int round = 0; round < 2; round++) {
+            long revision = 0;
+            for (int i = 0; i < 8; i++) {
+                revision = put("k" + i, "v".repeat(1 << 20));
+            }
+            call("etcdserverpb.KV/Compact", EtcdApi.CompactionRequest.newBuilder().setRevision(revision), EtcdApi.CompactionResponse.class);
+            for (int i = 0; i < 20; i++) {
+                // a compaction advances with the writes
+                put("other", "v");
+            }
+            streams.add(new TestCall(rangeStream).pause().request(
+                    EtcdApi.RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).setRangeEnd(ByteString.copyFromUtf8("l"))));
+            streams.getLast().next(EtcdApi.RangeStreamResponse.class);
+        }
+        gate.tick();
+        assertThat(spare.budget().used()).isPositive();
+
+        if (isSnapshot) {
+            spare.beginSnapshot();
+        } else {
+            assertThat(spare.tryResizeReplay(spare.budget().max())).isTrue();
+        }
+        assertThat(spare.budget().used()).isEqualTo(spare.budget().max());
+        assertThat(streams.getFirst().skipToEnd().message()).endsWith("request it again");
+        streams.getLast().resume();
+        assertThat(streams.getLast().skipToEnd()).isEqualTo(GrpcStatus.OK);
     }
 
     private int hash() throws InterruptedException {

@@ -9,6 +9,9 @@ import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.RequestId;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.MemberChange;
+import dev.raftd.server.memory.Budget;
+import dev.raftd.server.memory.Budgets;
+import dev.raftd.server.memory.MemoryPlan;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.storage.Disk;
 import static dev.raftd.server.replica.TestCluster.ok;
@@ -80,6 +83,22 @@ class CompactionTest {
         WriteResponse again = ok(cluster.ask(reply -> cluster.replica(2).requests().write(put("a", "1"), once, reply)));
         assertThat(again).as("the snapshot contains earlier responses").isEqualTo(first);
         assertThat(ok(cluster.ask(cluster.replica(3).requests()::members)).members()).hasSize(3);
+    }
+
+    @Test
+    void aReceivedSnapshotTakesTheSpareStoreUntilItIsInstalled() {
+        long follower = cluster.follower();
+        cluster.kill(follower);
+        write(0, 300);
+        cluster.start(follower);
+        Budgets budgets = new Budgets(MemoryPlan.of(1 << 30));
+        cluster.replica(follower).addLimitsTo(budgets);
+        Budget spare = budgets.named("spare_store");
+        List<Long> used = new ArrayList<>();
+        budgets.spareStore().onShortage(() -> used.add(spare.used()));
+        cluster.converge();
+        assertThat(used).containsOnly(spare.max());
+        assertThat(spare.used()).isZero();
     }
 
     @Test

@@ -16,6 +16,7 @@ import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.Operation;
 import dev.raftd.server.kv.SecretHash;
 import dev.raftd.server.kv.Write;
+import dev.raftd.server.memory.SpareStore;
 import dev.raftd.server.recovery.Founders;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.TargetDirectory;
@@ -56,8 +57,12 @@ final class ArchiveReaderTest {
     }
 
     private MemberArchive member(TestArchive cluster, long indexBytesMax) {
+        return member(cluster, new SpareStore(indexBytesMax));
+    }
+
+    private MemberArchive member(TestArchive cluster, SpareStore heap) {
         return new MemberArchive(archive.target,
-                new MemberArchive.ReadingMember(cluster.member(), RealDisk.open(dir), indexBytesMax), Duration.ZERO);
+                new MemberArchive.ReadingMember(cluster.member(), RealDisk.open(dir), heap), Duration.ZERO);
     }
 
     private int run(String line) {
@@ -299,6 +304,33 @@ final class ArchiveReaderTest {
         TestArchive refounded = new TestArchive(dir.resolve("other")).put("c", "1").put("d", "2");
         assertThatThrownBy(() -> member(refounded, Long.MAX_VALUE).keys(Bytes.EMPTY, 2, refounded.position(), _ -> {}, _ -> {}))
                 .hasMessageContaining("only in another history");
+    }
+
+    @Test
+    void aReplayBorrowsTheSpareStoreAndYieldsToASnapshot() throws Exception {
+        writeNineRevisions();
+        SpareStore heap = new SpareStore(1 << 20);
+        MemberArchive member = member(archive, heap);
+        heap.beginSnapshot();
+        assertThatThrownBy(() -> member.verify(archive.position(), _ -> {})).isInstanceOf(SpareStore.PreemptedException.class)
+                .hasMessageEndingWith("; retry, or use another member");
+        assertThat(member.list(archive.position(), _ -> {}).faults()).isEmpty();
+        heap.endSnapshot();
+
+        List<Long> used = new ArrayList<>();
+        member.keys(Bytes.utf8("b0"), 9, archive.position(), _ -> {}, _ -> used.add(heap.budget().used()));
+        assertThat(used).singleElement().matches(bytes -> bytes > 0);
+        assertThat(heap.budget().used()).isZero();
+    }
+
+    @Test
+    void aMemberStopsLoadingAnArchivedSnapshotThatDoesNotFit() throws Exception {
+        writeNineRevisions();
+        List<Long> loadedBytes = new ArrayList<>();
+        assertThatThrownBy(
+                () -> member(archive, 100).keys(Bytes.EMPTY, 9, archive.position(), step -> loadedBytes.add(step.bytes()), _ -> {}))
+                .hasMessageContaining("on another machine");
+        assertThat(loadedBytes).containsOnly(0L);
     }
 
     @Test
