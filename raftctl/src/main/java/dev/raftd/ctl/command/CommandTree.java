@@ -123,6 +123,7 @@ public final class CommandTree implements CommandRunner {
                 add(line, name, command.apply(invocation), CommandAliases.aliases(name, named));
             }
         });
+        CommandGroup.listIn(line.getCommandSpec().usageMessage());
         root.security.addKeyOption(line);
         line.getCommandSpec().exitCodeOnInvalidInput(ExitCode.USAGE).exitCodeOnExecutionException(ExitCode.BUG);
         FailureMapper failures = new FailureMapper(session, invocation, words);

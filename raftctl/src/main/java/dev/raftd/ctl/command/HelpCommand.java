@@ -2,6 +2,7 @@ package dev.raftd.ctl.command;
 
 import java.util.List;
 import java.util.concurrent.Callable;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -33,6 +34,12 @@ final class HelpCommand implements Callable<Integer> {
                 throw new ParameterException(spec.commandLine(), "unknown command '" + name + "'");
             }
             command = subcommand;
+        }
+        if (names.isEmpty() && invocation.session().isShell() && invocation.session().isTerminal()) {
+            // the other sections are about starting raftctl, and would push the commands off the screen
+            command.setHelpSectionKeys(List.of(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, UsageMessageSpec.SECTION_KEY_OPTION_LIST_HEADING,
+                    UsageMessageSpec.SECTION_KEY_OPTION_LIST));
+            command.setUsageHelpWidth(Math.max(command.getUsageHelpWidth(), invocation.out().columns(0)));
         }
         command.usage(invocation.out().stream());
         return ExitCode.OK;

@@ -5,6 +5,7 @@ import dev.raftd.api.ReadyResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.JsonLines;
 import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.shell.Interrupts.Registration;
 import dev.raftd.ctl.view.ReadyView;
 import java.util.List;
@@ -47,7 +48,12 @@ final class ReadyCommand implements Callable<Integer> {
         if (follow) {
             return follow(cluster);
         }
-        return invocation.show(fetchLast(cluster, last == null ? DEFAULT_LAST : last), ReadyView::print);
+        return invocation.show(fetchLast(cluster, last == null ? DEFAULT_LAST : last),
+                (answer, out) -> answer.readys().forEach(trace -> print(trace, out)));
+    }
+
+    private void print(ReadyTrace trace, LineOutput out) {
+        ReadyView.print(trace, invocation.session().isTerminal(), out);
     }
 
     private ReadyResponse fetchLast(Cluster cluster, int count) throws RequestException {
@@ -69,7 +75,7 @@ final class ReadyCommand implements Callable<Integer> {
             long lastSeq = last == null || last == 0 ? 0 : show(fetchLast(cluster, last));
             for (ReadyTrace trace = stream.next(); trace != null && !invocation.out().isBroken(); trace = stream.next()) {
                 if (trace.seq() > lastSeq && isShown(trace)) {
-                    invocation.show(trace, ReadyView::print);
+                    invocation.show(trace, this::print);
                 }
             }
         }
@@ -77,7 +83,7 @@ final class ReadyCommand implements Callable<Integer> {
     }
 
     private long show(ReadyResponse answer) {
-        answer.readys().forEach(trace -> invocation.show(trace, ReadyView::print));
+        answer.readys().forEach(trace -> invocation.show(trace, this::print));
         return answer.readys().isEmpty() ? 0 : answer.readys().getLast().seq();
     }
 }

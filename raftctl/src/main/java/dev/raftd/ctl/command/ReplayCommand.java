@@ -101,7 +101,7 @@ final class ReplayCommand implements Callable<Integer> {
         if (commands.isEmpty()) {
             return interactive(invocation, player);
         }
-        ReplayLanguage language = new ReplayLanguage(player, out, invocation.session().err());
+        ReplayLanguage language = new ReplayLanguage(player, out, invocation.session().err(), invocation.session().isTerminal());
         int status = ExitCode.OK;
         for (String command : commands) {
             int result = language.ends(command) ? ExitCode.OK : language.run(command);
@@ -132,7 +132,7 @@ final class ReplayCommand implements Callable<Integer> {
 
     private static ReplayLanguage language(Invocation invocation, Player player, LineOutput out) {
         boolean terminal = invocation.session().isTerminal();
-        ReplayLanguage language = new ReplayLanguage(player, out, terminal ? out : invocation.session().err());
+        ReplayLanguage language = new ReplayLanguage(player, out, terminal ? out : invocation.session().err(), terminal);
         if (terminal) {
             out.line(Style.FAINT, player.summary() + "; 'help' lists commands, Ctrl-D exits");
         }

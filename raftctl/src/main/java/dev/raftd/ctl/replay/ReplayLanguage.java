@@ -66,12 +66,14 @@ public final class ReplayLanguage implements LineInterpreter {
     private final Player player;
     private final LineOutput out;
     private final LineOutput err;
+    private final boolean isTerminal;
     private final List<Breakpoint> breakpoints = new ArrayList<>();
 
-    public ReplayLanguage(Player player, LineOutput out, LineOutput err) {
+    public ReplayLanguage(Player player, LineOutput out, LineOutput err, boolean isTerminal) {
         this.player = player;
         this.out = out;
         this.err = err;
+        this.isTerminal = isTerminal;
     }
 
     @Override
@@ -306,7 +308,7 @@ public final class ReplayLanguage implements LineInterpreter {
         Player.ReplayedStep last = player.last();
         require(last != null, "no event has been replayed yet");
         if (last != null) {
-            ReplayText.ready(last, out);
+            ReplayText.ready(last, isTerminal, out);
         }
         return OK;
     }

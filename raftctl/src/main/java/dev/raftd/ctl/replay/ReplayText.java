@@ -8,6 +8,7 @@ import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.Style;
 import dev.raftd.ctl.output.TextTable;
 import dev.raftd.ctl.view.MessageLabel;
+import dev.raftd.ctl.view.ReadContexts;
 import dev.raftd.raft.BasicStatus;
 import dev.raftd.raft.Describe;
 import dev.raftd.raft.LogState;
@@ -180,13 +181,14 @@ final class ReplayText {
         return value ? "yes" : "";
     }
 
-    static void ready(Player.ReplayedStep replayed, LineOutput out) {
+    static void ready(Player.ReplayedStep replayed, boolean isTerminal, LineOutput out) {
         if (replayed.step().ready() == null) {
             out.line(Style.FAINT,
                     "event " + replayed.number() + " is not a Ready; it is: " + Printable.line(input(replayed.step().event().input())));
             return;
         }
-        Describe.ready(replayed.step().ready(), ReplayText::quoted).lines().forEach(line -> out.line(Printable.line(line)));
+        String text = Describe.ready(replayed.step().ready(), ReplayText::quoted);
+        (isTerminal ? ReadContexts.describe(text) : text).lines().forEach(line -> out.line(Printable.line(line)));
         if (replayed.step().difference() == null) {
             out.line(Style.GOOD, "matches the recording byte for byte");
         } else {

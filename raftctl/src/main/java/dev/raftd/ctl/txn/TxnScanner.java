@@ -23,6 +23,11 @@ public final class TxnScanner {
         return trim(line).isEmpty();
     }
 
+    /// The bytes of the string literal with which the text starts.
+    public static Bytes unquote(String text) throws TxnSyntaxException {
+        return new TxnScanner(text).quoted();
+    }
+
     /// Unlike [String#strip], Go also trims no-break spaces.
     private static String trim(String line) {
         IntPredicate isSpace = c -> Character.isSpaceChar(c) || (c >= '\t' && c <= '\r') || c == 0x85;

@@ -21,13 +21,9 @@ public final class ReadyView {
         return HEARTBEAT.matcher(trace.text()).matches();
     }
 
-    public static void print(ReadyResponse answer, LineOutput out) {
-        answer.readys().forEach(trace -> print(trace, out));
-    }
-
-    public static void print(ReadyTrace trace, LineOutput out) {
+    public static void print(ReadyTrace trace, boolean isTerminal, LineOutput out) {
         out.line(Style.HEADING,
                 Printable.line(MemberIds.member(trace.node()) + "  ready #" + trace.seq() + "  " + trace.time()));
-        out.line(Printable.lines(trace.text()).stripTrailing());
+        out.line(Printable.lines(isTerminal ? ReadContexts.describe(trace.text()) : trace.text()).stripTrailing());
     }
 }

@@ -23,6 +23,8 @@ import dev.raftd.api.WriteResponse;
 import dev.raftd.ctl.client.FakeMember;
 import dev.raftd.ctl.client.Samples;
 import dev.raftd.ctl.command.Ctl.Run;
+import dev.raftd.ctl.output.LineOutput;
+import java.io.InputStream;
 import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -454,6 +456,19 @@ class CommandsTest {
     }
 
     @Test
+    void readyDecodesTheContextOfAReadOnlyInATerminal() {
+        String raw = "ReadStates [{7 [0 0 0 0 0 0 0 2 9 9 9 9 9 9 9 9 0 0 0 0 0 0 0 5]}]";
+        String decoded = "ReadStates [{read #5 of member 2 at index 7}]";
+        member.on("GET /v1/ready?last=10", new ReadyResponse(List.of(new ReadyTrace(2, 7, "T", raw))));
+        member.text("GET /v1/ready/stream", 200, "application/x-ndjson", FakeMember.json(new ReadyTrace(2, 8, "T", raw)) + "\n");
+        Ctl terminal = Ctl.at(member.url()).onTerminal();
+        assertThat(terminal.run("ready").out()).contains(decoded);
+        assertThat(terminal.run("ready", "--follow", "--last", "10").out().lines()).filteredOn(decoded::equals).hasSize(2);
+        assertThat(terminal.run("ready", "-o", "json").out()).contains(raw);
+        assertThat(run("ready").out()).isEqualTo("member 2  ready #7  T\n" + raw + "\n");
+    }
+
+    @Test
     void readyCountsTheHeartbeatsThatItOmits() {
         String two = "Ready MustSync=true:\nEntries:\n2/8 EntryNormal\n";
         String heartbeats = "Ready MustSync=false:\nMessages:\n1->2 MsgHeartbeat Term:2 Log:0/0 Commit:8\n"
@@ -518,6 +533,18 @@ class CommandsTest {
     void completionPrintsScriptsForBothShells() {
         assertThat(Ctl.alone().run("completion", "bash").out()).contains("complete -F _complete_raftctl", "--if-revision");
         assertThat(Ctl.alone().run("completion", "zsh").out()).startsWith("#compdef raftctl\n");
+    }
+
+    @Test
+    void helpListsEachCommandInExactlyOneGroupAboveTheOptions() {
+        List<String> lines = Ctl.alone().run("--help").out().lines().dropWhile(line -> !line.isEmpty())
+                .takeWhile(line -> !line.equals("Options:")).toList();
+        assertThat(lines).filteredOn(line -> line.matches("\\S.*")).startsWith("Read and write keys:", "Inspect Raft:");
+        LineOutput unused = new LineOutput(System.out, false);
+        try (Session session = new Session(InputStream.nullInputStream(), unused, unused, false, Map.of())) {
+            assertThat(lines).filteredOn(line -> line.matches("  \\S.*")).map(line -> line.strip().split(" ")[0])
+                    .containsExactlyInAnyOrderElementsOf(new CommandTree(session).commands().subcommands().keySet());
+        }
     }
 
     @Test

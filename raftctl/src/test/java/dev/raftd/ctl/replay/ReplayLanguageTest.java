@@ -26,7 +26,7 @@ class ReplayLanguageTest {
     }
 
     private ReplayLanguage language(List<Recording> recordings) throws RecordingException {
-        return new ReplayLanguage(new Player(recordings), out(output), out(errors));
+        return new ReplayLanguage(new Player(recordings), out(output), out(errors), false);
     }
 
     private static LineOutput out(ByteArrayOutputStream bytes) {
