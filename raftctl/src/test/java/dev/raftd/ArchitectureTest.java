@@ -117,7 +117,7 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule storeIsPure = onlyDependOn(SERVER + ".kv", SERVER + ".kv", SERVER + ".mvcc", CORE, "dev.raftd.raftpb",
-            "dev.raftd.api",
+            "dev.raftd.api", "dev.raftd.confchange",
             "com.google.protobuf..", "org.pcollections..").because("all members must compute the same store from the same log");
 
     @ArchTest

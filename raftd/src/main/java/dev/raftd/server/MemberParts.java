@@ -58,7 +58,6 @@ final class MemberParts {
     private final ArchivedReplica archived;
     private final RecoveryAdvisor advisor;
     private final HttpConfig http;
-    private final Budgets budgets;
 
     /// What the components write to, apart from the data directory.
     ///
@@ -80,11 +79,12 @@ final class MemberParts {
         transport = holder.transport();
         outputs.exit.onTransportCreated(transport::peerUrls, transport::disconnect);
 
+        Budgets budgets = new Budgets(plan);
         Watches watches = new Watches(replica::store,
                 Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("watches").factory()),
-                replica.instruments().journeys()::reported, plan.bytes(MemoryPlan.Share.WATCH_HISTORY), plan.watchedRevisionBytes());
+                replica.instruments().journeys()::reported, plan.bytes(MemoryPlan.Share.WATCH_HISTORY),
+                budgets.spareStore()::watchedRevisionBytes);
         replica.listen(watches);
-        budgets = new Budgets(plan);
         replica.addLimitsTo(budgets);
         http = configs.http();
         gate = new Gate(http, config.limits().requests(), new Gate.Security(config.security().auth(), outputs.audit), replica.requests(),
@@ -115,7 +115,7 @@ final class MemberParts {
         MemberArchive archive = backup == null
                 ? null
                 : new MemberArchive(backup.target(),
-                        new MemberArchive.ReadingMember(archived, disk, configs.plan().bytes(MemoryPlan.Share.SPARE_STORE)),
+                        new MemberArchive.ReadingMember(archived, disk, gate.budgets().spareStore()),
                         MemberArchive.LAG_MAX);
         List<Route> routes = new ArrayList<>(etcd.routes());
         routes.addAll(ArchiveEndpoint.routes(gate, archive, times));
@@ -123,7 +123,7 @@ final class MemberParts {
         ClientServer clients = ClientPort.create(http, gate, etcd.methods(), etcd.jsonPaths(), routes, registry);
         transport.serve(clients);
 
-        budgets.exportTo(registry);
+        gate.budgets().exportTo(registry);
         ProcessMetrics.register(registry);
         TlsMetrics.register(tls, registry);
         replica.inspection().reportTls(tls::evidence);

@@ -117,8 +117,7 @@ public final class Raftd {
         Disk disk = config.storage().fsync()
                 ? RealDisk.open(config.storage().dataDir())
                 : RealDisk.openUnsynced(config.storage().dataDir());
-        AuditLog audit = AuditLog.open(config.security().audit());
-        atStop(audit::close);
+        AuditLog audit = started.add(AuditLog.open(config.security().audit()));
         DataDir dir = started.add(DataDir.open(disk, identity));
         String previousExit = exit.onDataDirOpened(dir);
         atStop(() -> Optional.ofNullable(stopReason).ifPresent(reason -> reason.accept(dir)));

@@ -2,7 +2,6 @@ package dev.raftd.ctl.view;
 
 import dev.raftd.MemberIds;
 import dev.raftd.api.ReadyResponse.ReadyTrace;
-import dev.raftd.api.ReadyResponse;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.output.Style;

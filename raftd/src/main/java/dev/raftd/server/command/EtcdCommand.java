@@ -3,6 +3,7 @@ package dev.raftd.server.command;
 import dev.raftd.server.admin.EtcdVersion;
 import dev.raftd.server.process.BuildVersion;
 import dev.raftd.server.settings.Dialect;
+import dev.raftd.server.settings.GivenValue;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -31,11 +32,11 @@ final class EtcdCommand extends MemberCommand {
     @Override
     Consumer<String> logStarted(Logger log) {
         LoggingEventBuilder line = log.atInfo();
-        sources().given().forEach(flag -> line.addKeyValue(flag.name(), switch (flag.name()) {
+        for (GivenValue flag : sources().given()) {
             // etcd enforces this value
-            case "v2-deprecation" -> "write-only";
-            default -> flag.shown().matches("\\d{1,18}") ? (Object) Long.valueOf(flag.shown()) : flag.shown();
-        }));
+            String value = flag.name().equals("v2-deprecation") ? "write-only" : flag.shown();
+            line = line.addKeyValue(flag.name(), value.matches("\\d{1,18}") ? (Object) Long.valueOf(value) : value);
+        }
         line.log("starting with these flags");
         return log::info;
     }

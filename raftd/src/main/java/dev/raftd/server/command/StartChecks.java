@@ -73,7 +73,8 @@ final class StartChecks {
         ArchiveSettings archive = config.backup();
         if (RealDisk.exists(dir.resolve("identity"))) {
             ClusterConfig.RepairSettings repair = config.cluster().repair();
-            if (OwnId.identity(config) instanceof Identity stored && stored.memberId() != config.id()
+            Identity stored = OwnId.identity(config);
+            if (stored != null && stored.memberId() != config.id()
                     && (repair == null || !RepairIds.isFor(repair.peerUrl().url(), stored.memberId()))) {
                 throw new UsageException("--force-new-cluster: " + dir + " belongs to member " + stored.memberId() + ", not " + config.id()
                         + "; correct --id or --data-dir");
@@ -119,7 +120,8 @@ final class StartChecks {
 
     /// Checks the settings against a directory that was restored and not started yet.
     static void requireFounders(MemberConfig config) throws RecoveryException, UsageException {
-        if (config.cluster().named() instanceof ClusterConfig.NamedMember named) {
+        ClusterConfig.NamedMember named = config.cluster().named();
+        if (named != null) {
             requireFounders(config, named.initial(), named.advertised());
             return;
         }

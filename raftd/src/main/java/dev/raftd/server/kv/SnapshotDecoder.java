@@ -66,6 +66,11 @@ public final class SnapshotDecoder {
         return format > FormatLevel.snapshotFormat(FormatLevel.NEWEST);
     }
 
+    /// The size of the index so far.
+    public long indexBytes() {
+        return loader.indexBytes();
+    }
+
     /// Adds the next bytes of the stream.
     public void add(byte[] bytes) throws CodecException {
         int offset = completePending(bytes);

@@ -19,7 +19,6 @@ import java.util.function.BooleanSupplier;
 /// A store that starts at a snapshot of an archive, and applies the entries after it. The store is readable until this is closed.
 public final class ArchiveReplay implements AutoCloseable {
     private final ArchiveFiles files;
-    private final ScratchSpace space;
     private final ScratchValues values;
     private final ArchivedSnapshot base;
     private final KvStore store;
@@ -29,7 +28,6 @@ public final class ArchiveReplay implements AutoCloseable {
 
     ArchiveReplay(ArchiveFiles files, ScratchSpace space, ArchivedSnapshot base) throws RecoveryException {
         this.files = files;
-        this.space = space;
         this.base = base;
         term = base.term();
         time = base.time();
@@ -91,11 +89,7 @@ public final class ArchiveReplay implements AutoCloseable {
         if (index() == chunk.lastIndex()) {
             requireHash(chunk.name(), chunk.hash());
         }
-        values.requireRoom();
-        if (store.publish().usage().indexBytes() > space.indexBytesMax()) {
-            throw new RecoveryException(RecoveryFault.NO_ROOM, "the index of the store at revision " + revision() + " needs more than "
-                    + (space.indexBytesMax() >> 20) + " MiB of memory; " + space.advice());
-        }
+        values.requireRoom(store.publish().usage().indexBytes());
     }
 
     /// Compares the store with the hash in the name of a file; 0 stands for an unknown hash.

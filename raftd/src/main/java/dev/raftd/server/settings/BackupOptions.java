@@ -12,6 +12,8 @@ import dev.raftd.server.recovery.MemberLaunch;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +29,7 @@ final class BackupOptions {
         if (location.isBlank()) {
             return null;
         }
-        ArchiveAccess access = new ArchiveAccess(setting -> sources.given(setting) instanceof GivenValue given ? given.value() : "");
+        ArchiveAccess access = new ArchiveAccess(setting -> Optional.ofNullable(sources.given(setting)).map(GivenValue::value).orElse(""));
         ArchiveTarget target = access.open("--backup-to", location, sources.environment());
         check(ArchiveAccess.isUrl(location) || !Path.of(target.location()).startsWith(dataDir), "--backup-to: " + target.location()
                 + " is in the data directory, and would be lost with it; use a directory on another disk, or s3://BUCKET/PREFIX");
@@ -62,8 +64,8 @@ final class BackupOptions {
             String flag = "--" + setting.name();
             if (!setting.has(Setting.Trait.SECRET)) {
                 options.add(flag + "=" + (flag.endsWith("-file") ? OptionValues.path(flag, given.value()) : given.shown()));
-            } else if (given.kind() == GivenValue.SourceKind.FILE && sources.configFile() instanceof GivenValue file) {
-                keysFile = OptionValues.path("--config-file", file.value()).toString();
+            } else if (given.kind() == GivenValue.SourceKind.FILE) {
+                keysFile = OptionValues.path("--config-file", Objects.requireNonNull(sources.configFile()).value()).toString();
             } else {
                 needsKeys = true;
             }

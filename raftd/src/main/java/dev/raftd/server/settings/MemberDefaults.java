@@ -118,7 +118,8 @@ public final class MemberDefaults implements IParameterPreprocessor {
 
     /// Replaces the setting's value under either name.
     private static void put(String name, String value, Map<String, String> settings) {
-        if (SettingTable.find(name) instanceof Setting<?> setting) {
+        Setting<?> setting = SettingTable.find(name);
+        if (setting != null) {
             setting.names(Dialect.RAFTD).forEach(settings::remove);
             settings.put(name, value);
         }

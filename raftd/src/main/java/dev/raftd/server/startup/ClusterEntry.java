@@ -8,7 +8,6 @@ import dev.raftd.server.process.RemovedException;
 import dev.raftd.server.process.UnavailableException;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.replica.Bootstrap;
-import dev.raftd.server.settings.Address;
 import dev.raftd.server.settings.DerivedIds;
 import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.storage.DataDir;
@@ -17,8 +16,9 @@ import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.transport.ClusterClient;
+import dev.raftd.server.transport.FanOut;
 import dev.raftd.server.transport.PeerDialer;
-import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -31,6 +31,8 @@ import org.slf4j.LoggerFactory;
 public record ClusterEntry(MemberConfig config, PeerDialer dialer) {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterEntry.class);
     private static final int FOUNDER_TIMEOUT_MILLIS = 500;
+    /// Also covers slow name servers.
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
 
     /// Null at the first start.
     public @Nullable Identity storedIdentity() throws RemovedException, UsageException {
@@ -55,7 +57,7 @@ public record ClusterEntry(MemberConfig config, PeerDialer dialer) {
     }
 
     /// The identity for an empty or missing data directory. The directory is created only after the identity is known.
-    public Identity initialIdentity() throws UsageException, UnavailableException, LostDataException {
+    public Identity initialIdentity() throws UsageException, UnavailableException, LostDataException, InterruptedException {
         if (!config.cluster().join().isEmpty()) {
             MembersResponse members = fetchMembersToJoin();
             LostDataException.throwIfStartedBefore(config.id(), members, config.storage().dataDir());
@@ -71,17 +73,11 @@ public record ClusterEntry(MemberConfig config, PeerDialer dialer) {
     }
 
     /// Asks the other members whether this member has run before. In a new cluster, they are not running yet or have no record of it.
-    private void requireNeverStarted(String clusterId) throws LostDataException {
-        for (Map.Entry<Long, Address> peer : config.cluster().peers().entrySet()) {
-            if (peer.getKey() != config.id()) {
-                try {
-                    MembersResponse members = ClusterClient.members(dialer, peer.getValue().url(), FOUNDER_TIMEOUT_MILLIS);
-                    if (members.clusterId().equals(clusterId)) {
-                        LostDataException.throwIfStartedBefore(config.id(), members, config.storage().dataDir());
-                    }
-                } catch (IOException e) {
-                    LOG.debug("cannot ask member {} whether this member has run before: {}", peer.getKey(), e.getMessage());
-                }
+    private void requireNeverStarted(String clusterId) throws LostDataException, InterruptedException {
+        for (var answer : FanOut.ask(config.cluster().otherPeerUrls(), LOOKUP_TIMEOUT,
+                url -> ClusterClient.members(dialer, url, FOUNDER_TIMEOUT_MILLIS))) {
+            if (answer.value() != null && answer.value().clusterId().equals(clusterId)) {
+                LostDataException.throwIfStartedBefore(config.id(), answer.value(), config.storage().dataDir());
             }
         }
     }

@@ -1,10 +1,11 @@
 package dev.raftd.server.startup;
 
 import dev.raftd.server.repair.PeerState;
+import dev.raftd.server.transport.FanOut;
 import dev.raftd.server.transport.PeerDialer;
 import dev.raftd.server.transport.RepairClient;
-import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,18 +29,14 @@ final class RepairSurvey {
     ///
     /// @param id the member that the others should look up
     Map<String, PeerState> ask(List<String> urls, long id) throws InterruptedException {
-        Map<String, PeerState> answers = new ConcurrentHashMap<>();
-        List<Thread> threads = urls.stream().map(url -> Thread.ofVirtual().name("repair-survey").start(() -> {
-            try {
-                answers.put(url, RepairClient.state(dialer, url, id, REQUEST_MILLIS));
-                failures.remove(url);
-            } catch (IOException e) {
-                failures.put(url, String.valueOf(e.getMessage()));
+        Map<String, PeerState> answers = new HashMap<>();
+        for (var answer : FanOut.ask(urls, TIMEOUT, url -> RepairClient.state(dialer, url, id, REQUEST_MILLIS))) {
+            if (answer.value() != null) {
+                answers.put(answer.member(), answer.value());
+                failures.remove(answer.member());
+            } else if (answer.failure() != null) {
+                failures.put(answer.member(), String.valueOf(answer.failure().getMessage()));
             }
-        })).toList();
-        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
-        for (Thread thread : threads) {
-            thread.join(Duration.ofNanos(Math.max(1, endNanos - System.nanoTime())));
         }
         return Map.copyOf(answers);
     }

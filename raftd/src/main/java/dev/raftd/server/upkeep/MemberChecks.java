@@ -99,7 +99,8 @@ public record MemberChecks(MemberConfig config, Replica replica, PeerDialer dial
                 NOTICE_TIMEOUT);
         schedule.everySecond(Lane.HASH_CHECK, "the incident check", () -> {
             replica.inspection().sample();
-            if (replica.inspection().shortage() instanceof Incident shortage) {
+            Incident shortage = replica.inspection().shortage();
+            if (shortage != null) {
                 notify.accept(shortage.code(), shortage.detail());
             }
             replica.inspection().sampleClients(workload.sample(), WorkloadGate::withoutKeys);
