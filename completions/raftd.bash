@@ -165,6 +165,7 @@ function _complete_raftd() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} simulate" ];    then _picocli_raftd; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} version" ];    then _picocli_raftd; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} config check" ];    then _picocli_raftd_config; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} config check etcd" ];    then _picocli_raftd_config_check; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log dump" ];    then _picocli_raftd_log; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log ls" ];    then _picocli_raftd_log; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log verify" ];    then _picocli_raftd_log; return $?; fi
@@ -187,25 +188,27 @@ function _complete_raftd() {
   local cmds8=(simulate)
   local cmds9=(version)
   local cmds10=(config check)
-  local cmds11=(log dump)
-  local cmds12=(log ls)
-  local cmds13=(log verify)
-  local cmds14=(recover apply)
-  local cmds15=(recover inspect)
-  local cmds16=(recover set-aside)
-  local cmds17=(recover start-empty)
-  local cmds18=(backup list)
-  local cmds19=(backup verify)
+  local cmds11=(config check etcd)
+  local cmds12=(log dump)
+  local cmds13=(log ls)
+  local cmds14=(log verify)
+  local cmds15=(recover apply)
+  local cmds16=(recover inspect)
+  local cmds17=(recover set-aside)
+  local cmds18=(recover start-empty)
+  local cmds19=(backup list)
+  local cmds20=(backup verify)
 
-  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftd_backup_verify; return $?; fi
-  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftd_backup_list; return $?; fi
-  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftd_recover_startempty; return $?; fi
-  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftd_recover_setaside; return $?; fi
-  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftd_recover_inspect; return $?; fi
-  if CompWordsContainsArray "${cmds14[@]}"; then _picocli_raftd_recover_apply; return $?; fi
-  if CompWordsContainsArray "${cmds13[@]}"; then _picocli_raftd_log_verify; return $?; fi
-  if CompWordsContainsArray "${cmds12[@]}"; then _picocli_raftd_log_ls; return $?; fi
-  if CompWordsContainsArray "${cmds11[@]}"; then _picocli_raftd_log_dump; return $?; fi
+  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftd_backup_verify; return $?; fi
+  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftd_backup_list; return $?; fi
+  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftd_recover_startempty; return $?; fi
+  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftd_recover_setaside; return $?; fi
+  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftd_recover_inspect; return $?; fi
+  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftd_recover_apply; return $?; fi
+  if CompWordsContainsArray "${cmds14[@]}"; then _picocli_raftd_log_verify; return $?; fi
+  if CompWordsContainsArray "${cmds13[@]}"; then _picocli_raftd_log_ls; return $?; fi
+  if CompWordsContainsArray "${cmds12[@]}"; then _picocli_raftd_log_dump; return $?; fi
+  if CompWordsContainsArray "${cmds11[@]}"; then _picocli_raftd_config_check_etcd; return $?; fi
   if CompWordsContainsArray "${cmds10[@]}"; then _picocli_raftd_config_check; return $?; fi
   if CompWordsContainsArray "${cmds9[@]}"; then _picocli_raftd_version; return $?; fi
   if CompWordsContainsArray "${cmds8[@]}"; then _picocli_raftd_simulate; return $?; fi
@@ -247,15 +250,17 @@ function _picocli_raftd_start() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--audit-writes' '--i-accept-plaintext' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--self-repair' '--self-repair-rejoin' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--config-file' '--id' '--name' '--peers' '--join' '--cluster-token' '--listen-client' '--advertise-client' '--listen-peer' '--listen-metrics' '--data-dir' '--heartbeat' '--election' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--max-format-level' '--max-connections' '--max-connections-per-address' '--host-whitelist' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--quota' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-every' '--retain' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--snapshot-rate' '--journey-entries' '--record-events' '--record' '--record-size' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--self-repair-limit' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format'"
-  local MODE_option_args=("periodic" "revision") # --auto-compaction-mode values
+  local flag_opts="'--force-new-cluster' '--self-repair' '--self-repair-rejoin' '--strict-reconfig-check' '--i-accept-plaintext' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--audit-writes' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--config-file' '--id' '--name' '--peers' '--initial-cluster' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--cluster-token' '--initial-cluster-token' '--self-repair-limit' '--max-learners' '--listen-client' '--listen-client-urls' '--listen-client-http-urls' '--advertise-client' '--advertise-client-urls' '--listen-peer' '--listen-peer-urls' '--listen-metrics' '--listen-metrics-urls' '--host-whitelist' '--cors' '--heartbeat' '--heartbeat-interval' '--election' '--election-timeout' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota' '--quota-backend-bytes' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--retain' '--snapshot-catchup-entries' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format' '--log-outputs' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size'"
 
   type compopt &>/dev/null && compopt +o default
 
   case ${prev_word} in
     '--config-file')
-      return
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--id')
       return
@@ -263,34 +268,52 @@ function _picocli_raftd_start() {
     '--name')
       return
       ;;
-    '--peers')
+    '--peers'|'--initial-cluster')
       return
       ;;
     '--join')
       return
       ;;
-    '--cluster-token')
+    '--initial-cluster-state')
       return
       ;;
-    '--listen-client')
+    '--initial-advertise-peer-urls')
       return
       ;;
-    '--advertise-client')
+    '--cluster-token'|'--initial-cluster-token')
       return
       ;;
-    '--listen-peer')
+    '--self-repair-limit')
       return
       ;;
-    '--listen-metrics')
+    '--max-learners')
       return
       ;;
-    '--data-dir')
+    '--listen-client'|'--listen-client-urls')
       return
       ;;
-    '--heartbeat')
+    '--listen-client-http-urls')
       return
       ;;
-    '--election')
+    '--advertise-client'|'--advertise-client-urls')
+      return
+      ;;
+    '--listen-peer'|'--listen-peer-urls')
+      return
+      ;;
+    '--listen-metrics'|'--listen-metrics-urls')
+      return
+      ;;
+    '--host-whitelist')
+      return
+      ;;
+    '--cors')
+      return
+      ;;
+    '--heartbeat'|'--heartbeat-interval')
+      return
+      ;;
+    '--election'|'--election-timeout')
       return
       ;;
     '--request-timeout')
@@ -302,43 +325,32 @@ function _picocli_raftd_start() {
     '--lease-checkpoint-interval')
       return
       ;;
-    '--max-format-level')
+    '--watch-progress-notify-interval')
       return
       ;;
-    '--max-connections')
+    '--wait-cluster-ready-timeout')
       return
       ;;
-    '--max-connections-per-address')
-      return
+    '--data-dir')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
-    '--host-whitelist')
-      return
+    '--wal-dir')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
-    '--auth-token')
-      return
-      ;;
-    '--auth-token-ttl')
-      return
-      ;;
-    '--bcrypt-cost')
-      return
-      ;;
-    '--audit-log')
-      return
-      ;;
-    '--audit-log-size')
-      return
-      ;;
-    '--quota')
+    '--quota'|'--quota-backend-bytes')
       return
       ;;
     '--index-limit')
       return
       ;;
     '--auto-compaction-mode')
-      local IFS=$'\n'
-      COMPREPLY=( $( compReplyArray "${MODE_option_args[@]}" ) )
-      return $?
+      return
       ;;
     '--auto-compaction-retention')
       return
@@ -346,10 +358,16 @@ function _picocli_raftd_start() {
     '--snapshot-log-size')
       return
       ;;
+    '--snapshot-count')
+      return
+      ;;
     '--snapshot-every')
       return
       ;;
-    '--retain')
+    '--snapshot-rate')
+      return
+      ;;
+    '--retain'|'--snapshot-catchup-entries')
       return
       ;;
     '--segment-size')
@@ -364,19 +382,22 @@ function _picocli_raftd_start() {
     '--scrub-rate')
       return
       ;;
-    '--snapshot-rate')
+    '--max-format-level')
       return
       ;;
-    '--journey-entries')
+    '--max-connections')
       return
       ;;
-    '--record-events')
+    '--max-connections-per-address')
       return
       ;;
-    '--record')
+    '--max-concurrent-streams')
       return
       ;;
-    '--record-size')
+    '--max-request-bytes')
+      return
+      ;;
+    '--max-txn-ops')
       return
       ;;
     '--cert-file')
@@ -463,7 +484,22 @@ function _picocli_raftd_start() {
     '--cipher-suites')
       return
       ;;
-    '--self-repair-limit')
+    '--auth-token')
+      return
+      ;;
+    '--auth-token-ttl')
+      return
+      ;;
+    '--bcrypt-cost')
+      return
+      ;;
+    '--audit-log')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--audit-log-size')
       return
       ;;
     '--backup-to')
@@ -485,15 +521,45 @@ function _picocli_raftd_start() {
       return
       ;;
     '--backup-s3-credentials-file')
-      return
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--backup-s3-ca-file')
-      return
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--log-level')
       return
       ;;
     '--log-format')
+      return
+      ;;
+    '--log-outputs')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--warning-unary-request-duration')
+      return
+      ;;
+    '--journey-entries')
+      return
+      ;;
+    '--record-events')
+      return
+      ;;
+    '--record')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--record-size')
       return
       ;;
   esac
@@ -514,100 +580,58 @@ function _picocli_raftd_etcd() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--audit-writes' '--strict-reconfig-check' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--force-new-cluster' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--self-repair' '--self-repair-rejoin' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--name' '--data-dir' '--wal-dir' '--listen-client-urls' '--listen-client-http-urls' '--listen-metrics-urls' '--advertise-client-urls' '--listen-peer-urls' '--initial-advertise-peer-urls' '--initial-cluster' '--initial-cluster-state' '--initial-cluster-token' '--heartbeat-interval' '--election-timeout' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-count' '--quota-backend-bytes' '--index-limit' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--max-txn-ops' '--max-learners' '--max-format-level' '--max-request-bytes' '--watch-progress-notify-interval' '--host-whitelist' '--cors' '--max-concurrent-streams' '--snapshot-catchup-entries' '--warning-unary-request-duration' '--wait-cluster-ready-timeout' '--config-file' '--log-level' '--log-outputs' '--log-format' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--self-repair-limit' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file'"
-  local MODE_option_args=("periodic" "revision") # --auto-compaction-mode values
+  local flag_opts="'--force-new-cluster' '--self-repair' '--self-repair-rejoin' '--strict-reconfig-check' '--i-accept-plaintext' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--audit-writes' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--config-file' '--id' '--name' '--initial-cluster' '--peers' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--initial-cluster-token' '--cluster-token' '--self-repair-limit' '--max-learners' '--listen-client-urls' '--listen-client' '--listen-client-http-urls' '--advertise-client-urls' '--advertise-client' '--listen-peer-urls' '--listen-peer' '--listen-metrics-urls' '--listen-metrics' '--host-whitelist' '--cors' '--heartbeat-interval' '--heartbeat' '--election-timeout' '--election' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota-backend-bytes' '--quota' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--snapshot-catchup-entries' '--retain' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format' '--log-outputs' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size'"
 
   type compopt &>/dev/null && compopt +o default
 
   case ${prev_word} in
+    '--config-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--id')
+      return
+      ;;
     '--name')
       return
       ;;
-    '--data-dir')
+    '--initial-cluster'|'--peers')
       return
       ;;
-    '--wal-dir')
-      return
-      ;;
-    '--listen-client-urls')
-      return
-      ;;
-    '--listen-client-http-urls')
-      return
-      ;;
-    '--listen-metrics-urls')
-      return
-      ;;
-    '--advertise-client-urls')
-      return
-      ;;
-    '--listen-peer-urls')
-      return
-      ;;
-    '--initial-advertise-peer-urls')
-      return
-      ;;
-    '--initial-cluster')
+    '--join')
       return
       ;;
     '--initial-cluster-state')
       return
       ;;
-    '--initial-cluster-token')
+    '--initial-advertise-peer-urls')
       return
       ;;
-    '--heartbeat-interval')
+    '--initial-cluster-token'|'--cluster-token')
       return
       ;;
-    '--election-timeout')
-      return
-      ;;
-    '--auto-compaction-mode')
-      local IFS=$'\n'
-      COMPREPLY=( $( compReplyArray "${MODE_option_args[@]}" ) )
-      return $?
-      ;;
-    '--auto-compaction-retention')
-      return
-      ;;
-    '--snapshot-count')
-      return
-      ;;
-    '--quota-backend-bytes')
-      return
-      ;;
-    '--index-limit')
-      return
-      ;;
-    '--auth-token')
-      return
-      ;;
-    '--auth-token-ttl')
-      return
-      ;;
-    '--bcrypt-cost')
-      return
-      ;;
-    '--audit-log')
-      return
-      ;;
-    '--audit-log-size')
-      return
-      ;;
-    '--max-txn-ops')
+    '--self-repair-limit')
       return
       ;;
     '--max-learners')
       return
       ;;
-    '--max-format-level')
+    '--listen-client-urls'|'--listen-client')
       return
       ;;
-    '--max-request-bytes')
+    '--listen-client-http-urls')
       return
       ;;
-    '--watch-progress-notify-interval')
+    '--advertise-client-urls'|'--advertise-client')
+      return
+      ;;
+    '--listen-peer-urls'|'--listen-peer')
+      return
+      ;;
+    '--listen-metrics-urls'|'--listen-metrics')
       return
       ;;
     '--host-whitelist')
@@ -616,28 +640,94 @@ function _picocli_raftd_etcd() {
     '--cors')
       return
       ;;
-    '--max-concurrent-streams')
+    '--heartbeat-interval'|'--heartbeat')
       return
       ;;
-    '--snapshot-catchup-entries')
+    '--election-timeout'|'--election')
       return
       ;;
-    '--warning-unary-request-duration')
+    '--request-timeout')
+      return
+      ;;
+    '--hash-check')
+      return
+      ;;
+    '--lease-checkpoint-interval')
+      return
+      ;;
+    '--watch-progress-notify-interval')
       return
       ;;
     '--wait-cluster-ready-timeout')
       return
       ;;
-    '--config-file')
+    '--data-dir')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--wal-dir')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--quota-backend-bytes'|'--quota')
       return
       ;;
-    '--log-level')
+    '--index-limit')
       return
       ;;
-    '--log-outputs')
+    '--auto-compaction-mode')
       return
       ;;
-    '--log-format')
+    '--auto-compaction-retention')
+      return
+      ;;
+    '--snapshot-log-size')
+      return
+      ;;
+    '--snapshot-count')
+      return
+      ;;
+    '--snapshot-every')
+      return
+      ;;
+    '--snapshot-rate')
+      return
+      ;;
+    '--snapshot-catchup-entries'|'--retain')
+      return
+      ;;
+    '--segment-size')
+      return
+      ;;
+    '--cache-size')
+      return
+      ;;
+    '--reserve-size')
+      return
+      ;;
+    '--scrub-rate')
+      return
+      ;;
+    '--max-format-level')
+      return
+      ;;
+    '--max-connections')
+      return
+      ;;
+    '--max-connections-per-address')
+      return
+      ;;
+    '--max-concurrent-streams')
+      return
+      ;;
+    '--max-request-bytes')
+      return
+      ;;
+    '--max-txn-ops')
       return
       ;;
     '--cert-file')
@@ -724,7 +814,22 @@ function _picocli_raftd_etcd() {
     '--cipher-suites')
       return
       ;;
-    '--self-repair-limit')
+    '--auth-token')
+      return
+      ;;
+    '--auth-token-ttl')
+      return
+      ;;
+    '--bcrypt-cost')
+      return
+      ;;
+    '--audit-log')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--audit-log-size')
       return
       ;;
     '--backup-to')
@@ -746,9 +851,45 @@ function _picocli_raftd_etcd() {
       return
       ;;
     '--backup-s3-credentials-file')
-      return
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--backup-s3-ca-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--log-level')
+      return
+      ;;
+    '--log-format')
+      return
+      ;;
+    '--log-outputs')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--warning-unary-request-duration')
+      return
+      ;;
+    '--journey-entries')
+      return
+      ;;
+    '--record-events')
+      return
+      ;;
+    '--record')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--record-size')
       return
       ;;
   esac
@@ -878,10 +1019,16 @@ function _picocli_raftd_restore() {
       return
       ;;
     '--backup-s3-credentials-file')
-      return
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--backup-s3-ca-file')
-      return
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--temp-dir')
       return
@@ -1032,22 +1179,19 @@ function _picocli_raftd_config_check() {
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
-  local commands=""
-  local flag_opts="'--audit-writes' '--i-accept-plaintext' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--self-repair' '--self-repair-rejoin' '-h' '--help' '-V' '--version'"
-  local arg_opts="'-o' '--output' '--config-file' '--id' '--name' '--peers' '--join' '--cluster-token' '--listen-client' '--advertise-client' '--listen-peer' '--listen-metrics' '--data-dir' '--heartbeat' '--election' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--max-format-level' '--max-connections' '--max-connections-per-address' '--host-whitelist' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--quota' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-every' '--retain' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--snapshot-rate' '--journey-entries' '--record-events' '--record' '--record-size' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--self-repair-limit' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format'"
+  local commands="etcd"
+  local flag_opts="'--force-new-cluster' '--self-repair' '--self-repair-rejoin' '--strict-reconfig-check' '--i-accept-plaintext' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--audit-writes' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--config-file' '--id' '--name' '--peers' '--initial-cluster' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--cluster-token' '--initial-cluster-token' '--self-repair-limit' '--max-learners' '--listen-client' '--listen-client-urls' '--listen-client-http-urls' '--advertise-client' '--advertise-client-urls' '--listen-peer' '--listen-peer-urls' '--listen-metrics' '--listen-metrics-urls' '--host-whitelist' '--cors' '--heartbeat' '--heartbeat-interval' '--election' '--election-timeout' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota' '--quota-backend-bytes' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--retain' '--snapshot-catchup-entries' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format' '--log-outputs' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size' '-o' '--output'"
   local FORMAT_option_args=("text" "json") # --output values
-  local MODE_option_args=("periodic" "revision") # --auto-compaction-mode values
 
   type compopt &>/dev/null && compopt +o default
 
   case ${prev_word} in
-    '-o'|'--output')
-      local IFS=$'\n'
-      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
-      return $?
-      ;;
     '--config-file')
-      return
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--id')
       return
@@ -1055,34 +1199,52 @@ function _picocli_raftd_config_check() {
     '--name')
       return
       ;;
-    '--peers')
+    '--peers'|'--initial-cluster')
       return
       ;;
     '--join')
       return
       ;;
-    '--cluster-token')
+    '--initial-cluster-state')
       return
       ;;
-    '--listen-client')
+    '--initial-advertise-peer-urls')
       return
       ;;
-    '--advertise-client')
+    '--cluster-token'|'--initial-cluster-token')
       return
       ;;
-    '--listen-peer')
+    '--self-repair-limit')
       return
       ;;
-    '--listen-metrics')
+    '--max-learners')
       return
       ;;
-    '--data-dir')
+    '--listen-client'|'--listen-client-urls')
       return
       ;;
-    '--heartbeat')
+    '--listen-client-http-urls')
       return
       ;;
-    '--election')
+    '--advertise-client'|'--advertise-client-urls')
+      return
+      ;;
+    '--listen-peer'|'--listen-peer-urls')
+      return
+      ;;
+    '--listen-metrics'|'--listen-metrics-urls')
+      return
+      ;;
+    '--host-whitelist')
+      return
+      ;;
+    '--cors')
+      return
+      ;;
+    '--heartbeat'|'--heartbeat-interval')
+      return
+      ;;
+    '--election'|'--election-timeout')
       return
       ;;
     '--request-timeout')
@@ -1094,43 +1256,32 @@ function _picocli_raftd_config_check() {
     '--lease-checkpoint-interval')
       return
       ;;
-    '--max-format-level')
+    '--watch-progress-notify-interval')
       return
       ;;
-    '--max-connections')
+    '--wait-cluster-ready-timeout')
       return
       ;;
-    '--max-connections-per-address')
-      return
+    '--data-dir')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
-    '--host-whitelist')
-      return
+    '--wal-dir')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
-    '--auth-token')
-      return
-      ;;
-    '--auth-token-ttl')
-      return
-      ;;
-    '--bcrypt-cost')
-      return
-      ;;
-    '--audit-log')
-      return
-      ;;
-    '--audit-log-size')
-      return
-      ;;
-    '--quota')
+    '--quota'|'--quota-backend-bytes')
       return
       ;;
     '--index-limit')
       return
       ;;
     '--auto-compaction-mode')
-      local IFS=$'\n'
-      COMPREPLY=( $( compReplyArray "${MODE_option_args[@]}" ) )
-      return $?
+      return
       ;;
     '--auto-compaction-retention')
       return
@@ -1138,10 +1289,16 @@ function _picocli_raftd_config_check() {
     '--snapshot-log-size')
       return
       ;;
+    '--snapshot-count')
+      return
+      ;;
     '--snapshot-every')
       return
       ;;
-    '--retain')
+    '--snapshot-rate')
+      return
+      ;;
+    '--retain'|'--snapshot-catchup-entries')
       return
       ;;
     '--segment-size')
@@ -1156,19 +1313,22 @@ function _picocli_raftd_config_check() {
     '--scrub-rate')
       return
       ;;
-    '--snapshot-rate')
+    '--max-format-level')
       return
       ;;
-    '--journey-entries')
+    '--max-connections')
       return
       ;;
-    '--record-events')
+    '--max-connections-per-address')
       return
       ;;
-    '--record')
+    '--max-concurrent-streams')
       return
       ;;
-    '--record-size')
+    '--max-request-bytes')
+      return
+      ;;
+    '--max-txn-ops')
       return
       ;;
     '--cert-file')
@@ -1255,7 +1415,22 @@ function _picocli_raftd_config_check() {
     '--cipher-suites')
       return
       ;;
-    '--self-repair-limit')
+    '--auth-token')
+      return
+      ;;
+    '--auth-token-ttl')
+      return
+      ;;
+    '--bcrypt-cost')
+      return
+      ;;
+    '--audit-log')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--audit-log-size')
       return
       ;;
     '--backup-to')
@@ -1277,16 +1452,387 @@ function _picocli_raftd_config_check() {
       return
       ;;
     '--backup-s3-credentials-file')
-      return
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--backup-s3-ca-file')
-      return
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--log-level')
       return
       ;;
     '--log-format')
       return
+      ;;
+    '--log-outputs')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--warning-unary-request-duration')
+      return
+      ;;
+    '--journey-entries')
+      return
+      ;;
+    '--record-events')
+      return
+      ;;
+    '--record')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--record-size')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `etcd` subcommand.
+function _picocli_raftd_config_check_etcd() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--force-new-cluster' '--self-repair' '--self-repair-rejoin' '--strict-reconfig-check' '--i-accept-plaintext' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--audit-writes' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--config-file' '--id' '--name' '--initial-cluster' '--peers' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--initial-cluster-token' '--cluster-token' '--self-repair-limit' '--max-learners' '--listen-client-urls' '--listen-client' '--listen-client-http-urls' '--advertise-client-urls' '--advertise-client' '--listen-peer-urls' '--listen-peer' '--listen-metrics-urls' '--listen-metrics' '--host-whitelist' '--cors' '--heartbeat-interval' '--heartbeat' '--election-timeout' '--election' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota-backend-bytes' '--quota' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--snapshot-catchup-entries' '--retain' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format' '--log-outputs' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size' '-o' '--output'"
+  local FORMAT_option_args=("text" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--config-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--id')
+      return
+      ;;
+    '--name')
+      return
+      ;;
+    '--initial-cluster'|'--peers')
+      return
+      ;;
+    '--join')
+      return
+      ;;
+    '--initial-cluster-state')
+      return
+      ;;
+    '--initial-advertise-peer-urls')
+      return
+      ;;
+    '--initial-cluster-token'|'--cluster-token')
+      return
+      ;;
+    '--self-repair-limit')
+      return
+      ;;
+    '--max-learners')
+      return
+      ;;
+    '--listen-client-urls'|'--listen-client')
+      return
+      ;;
+    '--listen-client-http-urls')
+      return
+      ;;
+    '--advertise-client-urls'|'--advertise-client')
+      return
+      ;;
+    '--listen-peer-urls'|'--listen-peer')
+      return
+      ;;
+    '--listen-metrics-urls'|'--listen-metrics')
+      return
+      ;;
+    '--host-whitelist')
+      return
+      ;;
+    '--cors')
+      return
+      ;;
+    '--heartbeat-interval'|'--heartbeat')
+      return
+      ;;
+    '--election-timeout'|'--election')
+      return
+      ;;
+    '--request-timeout')
+      return
+      ;;
+    '--hash-check')
+      return
+      ;;
+    '--lease-checkpoint-interval')
+      return
+      ;;
+    '--watch-progress-notify-interval')
+      return
+      ;;
+    '--wait-cluster-ready-timeout')
+      return
+      ;;
+    '--data-dir')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--wal-dir')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--quota-backend-bytes'|'--quota')
+      return
+      ;;
+    '--index-limit')
+      return
+      ;;
+    '--auto-compaction-mode')
+      return
+      ;;
+    '--auto-compaction-retention')
+      return
+      ;;
+    '--snapshot-log-size')
+      return
+      ;;
+    '--snapshot-count')
+      return
+      ;;
+    '--snapshot-every')
+      return
+      ;;
+    '--snapshot-rate')
+      return
+      ;;
+    '--snapshot-catchup-entries'|'--retain')
+      return
+      ;;
+    '--segment-size')
+      return
+      ;;
+    '--cache-size')
+      return
+      ;;
+    '--reserve-size')
+      return
+      ;;
+    '--scrub-rate')
+      return
+      ;;
+    '--max-format-level')
+      return
+      ;;
+    '--max-connections')
+      return
+      ;;
+    '--max-connections-per-address')
+      return
+      ;;
+    '--max-concurrent-streams')
+      return
+      ;;
+    '--max-request-bytes')
+      return
+      ;;
+    '--max-txn-ops')
+      return
+      ;;
+    '--cert-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--key-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--trusted-ca-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--client-crl-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--client-cert-allowed-cn')
+      return
+      ;;
+    '--client-cert-allowed-hostname')
+      return
+      ;;
+    '--peer-cert-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--peer-key-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--peer-client-cert-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--peer-client-key-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--peer-trusted-ca-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--peer-crl-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--peer-cert-allowed-cn')
+      return
+      ;;
+    '--peer-cert-allowed-hostname')
+      return
+      ;;
+    '--self-signed-cert-validity')
+      return
+      ;;
+    '--tls-min-version')
+      return
+      ;;
+    '--tls-max-version')
+      return
+      ;;
+    '--cipher-suites')
+      return
+      ;;
+    '--auth-token')
+      return
+      ;;
+    '--auth-token-ttl')
+      return
+      ;;
+    '--bcrypt-cost')
+      return
+      ;;
+    '--audit-log')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--audit-log-size')
+      return
+      ;;
+    '--backup-to')
+      return
+      ;;
+    '--backup-retention')
+      return
+      ;;
+    '--backup-s3-endpoint')
+      return
+      ;;
+    '--backup-s3-region')
+      return
+      ;;
+    '--backup-s3-access-key')
+      return
+      ;;
+    '--backup-s3-secret-key')
+      return
+      ;;
+    '--backup-s3-credentials-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--backup-s3-ca-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--log-level')
+      return
+      ;;
+    '--log-format')
+      return
+      ;;
+    '--log-outputs')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--warning-unary-request-duration')
+      return
+      ;;
+    '--journey-entries')
+      return
+      ;;
+    '--record-events')
+      return
+      ;;
+    '--record')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--record-size')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
       ;;
   esac
 
@@ -1439,10 +1985,16 @@ function _picocli_raftd_recover_apply() {
       return
       ;;
     '--backup-s3-credentials-file')
-      return
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--backup-s3-ca-file')
-      return
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--bump-revision')
       return
@@ -1502,10 +2054,16 @@ function _picocli_raftd_recover_inspect() {
       return
       ;;
     '--backup-s3-credentials-file')
-      return
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--backup-s3-ca-file')
-      return
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
   esac
 
@@ -1589,10 +2147,16 @@ function _picocli_raftd_backup_list() {
       return
       ;;
     '--backup-s3-credentials-file')
-      return
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--backup-s3-ca-file')
-      return
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
   esac
 
@@ -1640,10 +2204,16 @@ function _picocli_raftd_backup_verify() {
       return
       ;;
     '--backup-s3-credentials-file')
-      return
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--backup-s3-ca-file')
-      return
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--temp-dir')
       return

@@ -27,11 +27,7 @@ final class PeerSurvey<T> {
     private final Function<ForwardingClient.PeerResponse, @Nullable T> parser;
 
     PeerSurvey(HttpConfig config, Gate gate, Class<T> type) {
-        this(config, gate, ApiJson.lenient().readerFor(type));
-    }
-
-    private PeerSurvey(HttpConfig config, Gate gate, ObjectReader reader) {
-        this(config, gate, response -> document(response, reader));
+        this(config, gate, parser(ApiJson.lenient().readerFor(type)));
     }
 
     PeerSurvey(HttpConfig config, Gate gate, Function<ForwardingClient.PeerResponse, @Nullable T> parser) {
@@ -64,12 +60,14 @@ final class PeerSurvey<T> {
                         : new PeerAnswer<>(member, null, Objects.requireNonNullElse(failure.getCause(), failure)));
     }
 
-    private static <T> @Nullable T document(ForwardingClient.PeerResponse response, ObjectReader reader) {
-        try {
-            return response.status() == 200 ? reader.readValue(response.body()) : null;
-        } catch (IOException notTheDocument) {
-            return null;
-        }
+    private static <T> Function<ForwardingClient.PeerResponse, @Nullable T> parser(ObjectReader reader) {
+        return response -> {
+            try {
+                return response.status() == 200 ? reader.readValue(response.body()) : null;
+            } catch (IOException notTheDocument) {
+                return null;
+            }
+        };
     }
 
     static <T> List<T> documents(List<PeerAnswer<Member, T>> answers) {

@@ -11,6 +11,7 @@ import dev.raftd.server.restore.ArchiveReader;
 import dev.raftd.server.restore.ArchiveVerifier;
 import dev.raftd.server.restore.ScratchSpace;
 import dev.raftd.server.settings.MemberDefaults;
+import dev.raftd.server.settings.OptionValues;
 import dev.raftd.server.storage.RealDisk;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -95,7 +96,7 @@ final class ArchiveCommand {
 
     /// @param option the value of `--temp-dir`
     static ScratchSpace scratch(@Nullable String option, Path fallback) throws UsageException {
-        Path directory = option == null ? fallback : NewClusterOptions.path("--temp-dir", option);
+        Path directory = option == null ? fallback : OptionValues.path("--temp-dir", option);
         if (option != null && !RealDisk.isDirectory(directory)) {
             throw new UsageException("--temp-dir: " + directory + " is not a directory; use an existing one");
         }

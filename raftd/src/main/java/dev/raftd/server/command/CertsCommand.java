@@ -2,6 +2,7 @@ package dev.raftd.server.command;
 
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.settings.OptionValues;
 import dev.raftd.tls.CertificateRequest;
 import dev.raftd.tls.Certificates;
 import dev.raftd.tls.Credentials;
@@ -77,7 +78,7 @@ final class CertsCommand implements Callable<Integer> {
         if (days < 1 || days > DAYS_MAX) {
             throw new UsageException("--days: " + days + " is out of range; use 1 to " + DAYS_MAX);
         }
-        CertificateDirectory directory = new CertificateDirectory(NewClusterOptions.path("--dir", dir));
+        CertificateDirectory directory = new CertificateDirectory(OptionValues.path("--dir", dir));
         Map<String, CertificateRequest> requests = requests(directory);
         PrintWriter out = spec.commandLine().getOut();
         Credentials authority = directory.authority();

@@ -4,11 +4,10 @@ import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.Founders;
 import dev.raftd.server.recovery.FoundersOrigin;
 import dev.raftd.server.recovery.RecoveryException;
-import dev.raftd.server.recovery.TargetDirectory.RevisionBump;
 import dev.raftd.server.recovery.TargetDirectory;
+import dev.raftd.server.recovery.TargetDirectory.RevisionBump;
 import dev.raftd.server.storage.DataDirRewrite;
 import dev.raftd.server.storage.RealDisk;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -79,17 +78,6 @@ final class NewClusterOptions {
                         .exists("--data-dir: " + path + " is not empty: it contains '" + name + "'; use a new path or an empty directory");
             }
         }
-    }
-
-    static Path path(String option, String text) throws UsageException {
-        try {
-            if (!text.isEmpty()) {
-                return Path.of(text).toAbsolutePath().normalize();
-            }
-        } catch (InvalidPathException e) {
-            // reported below
-        }
-        throw new UsageException(option + ": '" + text + "' is not a path");
     }
 
     /// The current time, for a report.

@@ -18,6 +18,7 @@ import dev.raftd.server.recovery.TargetDirectory;
 import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.repair.SelfRepair;
 import dev.raftd.server.settings.MemberDefaults;
+import dev.raftd.server.settings.OptionValues;
 import dev.raftd.server.storage.DataDirRewrite;
 import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.storage.StorageException;
@@ -91,7 +92,7 @@ final class RecoverCommand {
     private static List<Survivor> open(ResourceStack opened, List<String> dirs) throws UsageException, RecoveryException {
         Map<Path, Path> paths = new LinkedHashMap<>();
         for (String dir : dirs) {
-            Path path = NewClusterOptions.path("DIR", dir);
+            Path path = OptionValues.path("DIR", dir);
             paths.putIfAbsent(RealDisk.resolve(path), path);
         }
         List<Survivor> survivors = new ArrayList<>();
@@ -125,13 +126,13 @@ final class RecoverCommand {
         if (!members.namesMember()) {
             throw new UsageException("Missing required option: '--id=ID'; name the member with --id, --name or --config-file");
         }
-        Path reportPath = report == null ? null : NewClusterOptions.path("--report", report);
+        Path reportPath = report == null ? null : OptionValues.path("--report", report);
         try (ResourceStack opened = new ResourceStack()) {
             List<String> dirs = new ArrayList<>(List.of(from));
             dirs.addAll(others == null ? List.of() : others);
             List<Survivor> survivors = open(opened, dirs);
             Founders founders = selfRepair ? members.founders().withoutOthers(NewClusterOptions.newClusterId()) : members.founders();
-            TargetDirectory target = newCluster.target(NewClusterOptions.path("--data-dir", dataDir), founders,
+            TargetDirectory target = newCluster.target(OptionValues.path("--data-dir", dataDir), founders,
                     survivors.stream().map(s -> RealDisk.resolve(Path.of(s.directory()))).toList(), EtcdDataDir.RestoreOptions.UNKNOWN);
             ClusterRecovery.Consent consent = new ClusterRecovery.Consent(committedOnly, acceptLosingWrites, acceptTwoClusters);
             ArchiveComparison comparison = acceptLosingWrites ? null : archive.compare(survivors.getFirst(), committedOnly);
@@ -177,7 +178,7 @@ final class RecoverCommand {
     }
 
     private static Path existingDirectory(String dir) throws UsageException, RecoveryException {
-        Path path = NewClusterOptions.path("DIR", dir);
+        Path path = OptionValues.path("DIR", dir);
         if (!RealDisk.isDirectory(path)) {
             throw new UsageException("DIR: " + path + " is not a directory; use the member's --data-dir");
         }

@@ -14,6 +14,7 @@ import dev.raftd.server.restore.ArchiveRestore;
 import dev.raftd.server.restore.RestoreTarget;
 import dev.raftd.server.settings.ArchiveAccess;
 import dev.raftd.server.settings.MemberDefaults;
+import dev.raftd.server.settings.OptionValues;
 import dev.raftd.server.storage.RealDisk;
 import java.nio.file.Path;
 import java.util.List;
@@ -105,7 +106,7 @@ final class RestoreCommand implements Callable<Integer> {
         if (ArchiveAccess.isUrl(file)) {
             return true;
         }
-        Path path = NewClusterOptions.path("FILE", file);
+        Path path = OptionValues.path("FILE", file);
         boolean isFile = RealDisk.exists(path) && !RealDisk.isDirectory(path);
         if (isFile && moment.isGiven()) {
             throw new UsageException("--timeline, --to-revision and --to-time need an archive, but " + path
@@ -118,7 +119,7 @@ final class RestoreCommand implements Callable<Integer> {
         RestoreTarget to = moment.target();
         Path directory = directory();
         // a URL is no part of the data directory
-        Path source = ArchiveAccess.isUrl(file) ? directory.getRoot() : RealDisk.resolve(NewClusterOptions.path("FILE", file));
+        Path source = ArchiveAccess.isUrl(file) ? directory.getRoot() : RealDisk.resolve(OptionValues.path("FILE", file));
         TargetDirectory target = newCluster.target(directory, members.founders(), List.of(source), members.options());
         Path existing = directory;
         while (!RealDisk.isDirectory(existing) && existing.getParent() != null) {
@@ -131,7 +132,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private List<String> restoreFile(TerminalProgress progress) throws UsageException, RecoveryException {
-        Path given = NewClusterOptions.path("FILE", file);
+        Path given = OptionValues.path("FILE", file);
         Path path = RealDisk.resolve(given);
         Path parent = path.getParent();
         if (parent == null || RealDisk.isDirectory(path)) {
@@ -144,7 +145,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private Path directory() throws UsageException {
-        return NewClusterOptions.path("--data-dir", dataDir == null ? members.defaultDataDir() : dataDir);
+        return OptionValues.path("--data-dir", dataDir == null ? members.defaultDataDir() : dataDir);
     }
 
     private EtcdChecks checks(Path path) throws UsageException {
@@ -155,7 +156,7 @@ final class RestoreCommand implements Callable<Integer> {
         if (!path.endsWith(Path.of("snap", "db"))) {
             return new EtcdChecks(hash, null);
         }
-        Path wal = walDir.isEmpty() ? path.getParent().resolveSibling("wal") : NewClusterOptions.path("--wal-dir", walDir);
+        Path wal = walDir.isEmpty() ? path.getParent().resolveSibling("wal") : OptionValues.path("--wal-dir", walDir);
         return new EtcdChecks(hash, RealDisk.isDirectory(wal) ? RealDisk.openReadOnly(wal) : null);
     }
 }

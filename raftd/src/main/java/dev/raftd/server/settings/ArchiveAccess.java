@@ -1,11 +1,6 @@
 package dev.raftd.server.settings;
 
-import static dev.raftd.server.settings.SettingTable.BACKUP_S3_ACCESS_KEY;
-import static dev.raftd.server.settings.SettingTable.BACKUP_S3_CA_FILE;
-import static dev.raftd.server.settings.SettingTable.BACKUP_S3_CREDENTIALS_FILE;
-import static dev.raftd.server.settings.SettingTable.BACKUP_S3_ENDPOINT;
-import static dev.raftd.server.settings.SettingTable.BACKUP_S3_REGION;
-import static dev.raftd.server.settings.SettingTable.BACKUP_S3_SECRET_KEY;
+import static dev.raftd.server.settings.SettingTable.*;
 
 import dev.raftd.server.archive.ArchiveTarget;
 import dev.raftd.server.archive.DirectoryTarget;

@@ -1,12 +1,7 @@
 package dev.raftd.server.settings;
 
 import static dev.raftd.server.settings.OptionValues.check;
-import static dev.raftd.server.settings.SettingTable.AUDIT_LOG;
-import static dev.raftd.server.settings.SettingTable.AUDIT_LOG_SIZE;
-import static dev.raftd.server.settings.SettingTable.AUDIT_WRITES;
-import static dev.raftd.server.settings.SettingTable.AUTH_TOKEN;
-import static dev.raftd.server.settings.SettingTable.AUTH_TOKEN_TTL;
-import static dev.raftd.server.settings.SettingTable.BCRYPT_COST;
+import static dev.raftd.server.settings.SettingTable.*;
 
 import dev.raftd.server.audit.AuditConfig;
 import dev.raftd.server.auth.AuthConfig;

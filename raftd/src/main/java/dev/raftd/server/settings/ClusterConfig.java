@@ -1,16 +1,7 @@
 package dev.raftd.server.settings;
 
 import static dev.raftd.server.settings.OptionValues.check;
-import static dev.raftd.server.settings.SettingTable.CLUSTER_TOKEN;
-import static dev.raftd.server.settings.SettingTable.ID;
-import static dev.raftd.server.settings.SettingTable.INITIAL_ADVERTISE_PEER_URLS;
-import static dev.raftd.server.settings.SettingTable.INITIAL_CLUSTER_STATE;
-import static dev.raftd.server.settings.SettingTable.JOIN;
-import static dev.raftd.server.settings.SettingTable.NAME;
-import static dev.raftd.server.settings.SettingTable.PEERS;
-import static dev.raftd.server.settings.SettingTable.SELF_REPAIR;
-import static dev.raftd.server.settings.SettingTable.SELF_REPAIR_LIMIT;
-import static dev.raftd.server.settings.SettingTable.SELF_REPAIR_REJOIN;
+import static dev.raftd.server.settings.SettingTable.*;
 
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.MemberLaunch;

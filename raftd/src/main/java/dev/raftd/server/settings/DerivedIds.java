@@ -1,9 +1,8 @@
 package dev.raftd.server.settings;
 
+import dev.raftd.server.auth.Digests;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Map;
 import java.util.SortedMap;
 
@@ -32,15 +31,7 @@ public final class DerivedIds {
     }
 
     private static long hash(String text) {
-        long hash = ByteBuffer.wrap(sha256(text)).getLong();
+        long hash = ByteBuffer.wrap(Digests.sha256(text.getBytes(StandardCharsets.UTF_8))).getLong();
         return hash == 0 ? 1 : hash;
-    }
-
-    private static byte[] sha256(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
-        }
     }
 }

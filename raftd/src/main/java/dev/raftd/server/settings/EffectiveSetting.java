@@ -1,15 +1,6 @@
 package dev.raftd.server.settings;
 
-import static dev.raftd.server.settings.SettingTable.ADVERTISE_CLIENT;
-import static dev.raftd.server.settings.SettingTable.AUTO_COMPACTION_RETENTION;
-import static dev.raftd.server.settings.SettingTable.CLUSTER_TOKEN;
-import static dev.raftd.server.settings.SettingTable.DATA_DIR;
-import static dev.raftd.server.settings.SettingTable.INDEX_LIMIT;
-import static dev.raftd.server.settings.SettingTable.LISTEN_PEER;
-import static dev.raftd.server.settings.SettingTable.MAX_CONNECTIONS;
-import static dev.raftd.server.settings.SettingTable.NAME;
-import static dev.raftd.server.settings.SettingTable.QUOTA;
-import static dev.raftd.server.settings.SettingTable.REQUEST_TIMEOUT;
+import static dev.raftd.server.settings.SettingTable.*;
 
 import dev.raftd.server.process.UsageException;
 import java.time.Duration;

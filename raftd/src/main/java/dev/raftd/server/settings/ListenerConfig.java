@@ -1,15 +1,7 @@
 package dev.raftd.server.settings;
 
 import static dev.raftd.server.settings.OptionValues.check;
-import static dev.raftd.server.settings.SettingTable.ADVERTISE_CLIENT;
-import static dev.raftd.server.settings.SettingTable.CORS;
-import static dev.raftd.server.settings.SettingTable.HOST_WHITELIST;
-import static dev.raftd.server.settings.SettingTable.ID;
-import static dev.raftd.server.settings.SettingTable.I_ACCEPT_PLAINTEXT;
-import static dev.raftd.server.settings.SettingTable.LISTEN_CLIENT;
-import static dev.raftd.server.settings.SettingTable.LISTEN_CLIENT_HTTP_URLS;
-import static dev.raftd.server.settings.SettingTable.LISTEN_METRICS;
-import static dev.raftd.server.settings.SettingTable.LISTEN_PEER;
+import static dev.raftd.server.settings.SettingTable.*;
 
 import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.process.UsageException;

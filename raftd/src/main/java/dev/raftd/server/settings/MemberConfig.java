@@ -1,23 +1,7 @@
 package dev.raftd.server.settings;
 
 import static dev.raftd.server.settings.OptionValues.check;
-import static dev.raftd.server.settings.SettingTable.ELECTION;
-import static dev.raftd.server.settings.SettingTable.HASH_CHECK;
-import static dev.raftd.server.settings.SettingTable.HEARTBEAT;
-import static dev.raftd.server.settings.SettingTable.MAX_CONCURRENT_STREAMS;
-import static dev.raftd.server.settings.SettingTable.MAX_CONNECTIONS;
-import static dev.raftd.server.settings.SettingTable.MAX_CONNECTIONS_PER_ADDRESS;
-import static dev.raftd.server.settings.SettingTable.MAX_LEARNERS;
-import static dev.raftd.server.settings.SettingTable.MAX_REQUEST_BYTES;
-import static dev.raftd.server.settings.SettingTable.MAX_TXN_OPS;
-import static dev.raftd.server.settings.SettingTable.RECORD;
-import static dev.raftd.server.settings.SettingTable.RECORD_EVENTS;
-import static dev.raftd.server.settings.SettingTable.RECORD_SIZE;
-import static dev.raftd.server.settings.SettingTable.REQUEST_TIMEOUT;
-import static dev.raftd.server.settings.SettingTable.STRICT_RECONFIG_CHECK;
-import static dev.raftd.server.settings.SettingTable.WAIT_CLUSTER_READY_TIMEOUT;
-import static dev.raftd.server.settings.SettingTable.WARNING_UNARY_REQUEST_DURATION;
-import static dev.raftd.server.settings.SettingTable.WATCH_PROGRESS_NOTIFY_INTERVAL;
+import static dev.raftd.server.settings.SettingTable.*;
 
 import dev.raftd.server.archive.ArchiveSettings;
 import dev.raftd.server.audit.AuditConfig;

@@ -42,7 +42,7 @@ public final class OptionValues {
     }
 
     static Path pathAsGiven(String flag, String text) throws UsageException {
-        check(!text.isEmpty(), flag + ": is empty");
+        check(!text.isEmpty(), flag + ": is empty; specify a path");
         try {
             return Path.of(text);
         } catch (InvalidPathException e) {

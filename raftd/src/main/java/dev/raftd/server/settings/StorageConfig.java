@@ -1,26 +1,7 @@
 package dev.raftd.server.settings;
 
 import static dev.raftd.server.settings.OptionValues.check;
-import static dev.raftd.server.settings.SettingTable.AUTO_COMPACTION_MODE;
-import static dev.raftd.server.settings.SettingTable.AUTO_COMPACTION_RETENTION;
-import static dev.raftd.server.settings.SettingTable.CACHE_SIZE;
-import static dev.raftd.server.settings.SettingTable.DATA_DIR;
-import static dev.raftd.server.settings.SettingTable.ENABLE_LEASE_CHECKPOINT;
-import static dev.raftd.server.settings.SettingTable.INDEX_LIMIT;
-import static dev.raftd.server.settings.SettingTable.JOURNEY_ENTRIES;
-import static dev.raftd.server.settings.SettingTable.LEASE_CHECKPOINT_INTERVAL;
-import static dev.raftd.server.settings.SettingTable.MAX_FORMAT_LEVEL;
-import static dev.raftd.server.settings.SettingTable.QUOTA;
-import static dev.raftd.server.settings.SettingTable.RESERVE_SIZE;
-import static dev.raftd.server.settings.SettingTable.RETAIN;
-import static dev.raftd.server.settings.SettingTable.SCRUB_RATE;
-import static dev.raftd.server.settings.SettingTable.SEGMENT_SIZE;
-import static dev.raftd.server.settings.SettingTable.SNAPSHOT_COUNT;
-import static dev.raftd.server.settings.SettingTable.SNAPSHOT_EVERY;
-import static dev.raftd.server.settings.SettingTable.SNAPSHOT_LOG_SIZE;
-import static dev.raftd.server.settings.SettingTable.SNAPSHOT_RATE;
-import static dev.raftd.server.settings.SettingTable.UNSAFE_NO_FSYNC;
-import static dev.raftd.server.settings.SettingTable.WAL_DIR;
+import static dev.raftd.server.settings.SettingTable.*;
 
 import dev.raftd.server.memory.MemoryPlan;
 import dev.raftd.server.process.UsageException;

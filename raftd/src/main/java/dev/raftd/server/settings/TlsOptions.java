@@ -1,29 +1,7 @@
 package dev.raftd.server.settings;
 
 import static dev.raftd.server.settings.OptionValues.check;
-import static dev.raftd.server.settings.SettingTable.AUTO_TLS;
-import static dev.raftd.server.settings.SettingTable.CERT_FILE;
-import static dev.raftd.server.settings.SettingTable.CIPHER_SUITES;
-import static dev.raftd.server.settings.SettingTable.CLIENT_CERT_ALLOWED_CN;
-import static dev.raftd.server.settings.SettingTable.CLIENT_CERT_ALLOWED_HOSTNAME;
-import static dev.raftd.server.settings.SettingTable.CLIENT_CERT_AUTH;
-import static dev.raftd.server.settings.SettingTable.CLIENT_CRL_FILE;
-import static dev.raftd.server.settings.SettingTable.KEY_FILE;
-import static dev.raftd.server.settings.SettingTable.PEER_AUTO_TLS;
-import static dev.raftd.server.settings.SettingTable.PEER_CERT_ALLOWED_CN;
-import static dev.raftd.server.settings.SettingTable.PEER_CERT_ALLOWED_HOSTNAME;
-import static dev.raftd.server.settings.SettingTable.PEER_CERT_FILE;
-import static dev.raftd.server.settings.SettingTable.PEER_CLIENT_CERT_AUTH;
-import static dev.raftd.server.settings.SettingTable.PEER_CLIENT_CERT_FILE;
-import static dev.raftd.server.settings.SettingTable.PEER_CLIENT_KEY_FILE;
-import static dev.raftd.server.settings.SettingTable.PEER_CRL_FILE;
-import static dev.raftd.server.settings.SettingTable.PEER_KEY_FILE;
-import static dev.raftd.server.settings.SettingTable.PEER_SKIP_CLIENT_SAN_VERIFICATION;
-import static dev.raftd.server.settings.SettingTable.PEER_TRUSTED_CA_FILE;
-import static dev.raftd.server.settings.SettingTable.SELF_SIGNED_CERT_VALIDITY;
-import static dev.raftd.server.settings.SettingTable.TLS_MAX_VERSION;
-import static dev.raftd.server.settings.SettingTable.TLS_MIN_VERSION;
-import static dev.raftd.server.settings.SettingTable.TRUSTED_CA_FILE;
+import static dev.raftd.server.settings.SettingTable.*;
 
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.tls.TlsProtocols;

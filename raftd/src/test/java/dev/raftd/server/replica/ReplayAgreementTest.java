@@ -104,7 +104,7 @@ final class ReplayAgreementTest {
     void everyReplayAgreesOnRandomChanges(long seed) throws Exception {
         Random random = new Random(seed);
         commit(Stream.generate(() -> {
-            ConfChangeType type = ConfChangeType.values()[random.nextInt(ConfChangeType.values().length)];
+            ConfChangeType type = List.of(ConfChangeType.values()).get(random.nextInt(ConfChangeType.values().length));
             return switch (random.nextInt(3)) {
                 case 0 -> simple(type, random.nextInt(5));
                 case 1 -> joint(type, random.nextInt(5), random.nextInt(5));
