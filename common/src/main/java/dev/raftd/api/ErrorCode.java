@@ -53,7 +53,7 @@ public enum ErrorCode {
     // Errors caused by the state of the member or the cluster.
     INTERNAL(500, "look for the request id in the member's log, and report the bug"),
     OVERLOADED(503, "retry with back-off"),
-    TOO_MANY_CONNECTIONS(503, "close unused connections, or start the member with higher limits: see 'raftd start --help'"),
+    TOO_MANY_CONNECTIONS(503, "close unused connections, or raise the member's --max-connections or --max-connections-per-address"),
     NO_LEADER(503, "retry; 'raftctl why' shows what blocks the election"),
     LEADER_URL_UNKNOWN(503, "retry, or send the request to the leader; 'raftctl status' shows its id"),
     LEADER_UNREACHABLE(503, "send the request to the leader that 'raftctl status' shows; check the network between the members"),

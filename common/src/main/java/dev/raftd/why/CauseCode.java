@@ -89,7 +89,7 @@ public enum CauseCode {
     LEADER_UNSTABLE(
             "run 'raftctl why --since 10m' to see why each leader was lost; "
                     + "stop any program that kills leaders or transfers the leadership"),
-    SNAPSHOT_PENDING("wait until the snapshot is installed; 'raftd start --snapshot-rate' limits its speed"),
+    SNAPSHOT_PENDING("wait until the snapshot is installed; the sender's --snapshot-rate limits its speed"),
     PROBING("wait for the next response; if it persists, compare 'raftctl log' of both members"),
     WINDOW_FULL("find out why that member does not acknowledge: check its disk and its network to the leader"),
     SEND_QUEUE_FULL("check the network to that member"),

@@ -47,7 +47,7 @@ public record WatchReport(List<MemberWatches> members) {
         if (compacted > 0) {
             out.line(
                     "next      after a compaction ends a watch, the client must read its keys again and watch from the revision"
-                            + " of that read; keep more history with 'raftd start --auto-compaction-retention'");
+                            + " of that read; keep more history with the members' --auto-compaction-retention");
         }
     }
 }
