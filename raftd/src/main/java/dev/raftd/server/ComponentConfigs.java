@@ -68,10 +68,11 @@ record ComponentConfigs(MemberConfig config, MemoryPlan plan, long clusterId) {
 
     private ReplicaConfig.StoreLimits storeLimits() {
         StorageConfig.RetentionConfig history = config.storage().history();
+        StorageConfig.StoreSize size = config.storage().size();
         return new ReplicaConfig.StoreLimits(history.time().toMillis(), history.revisions(), history.oldBytesMax(),
-                history.quotaBytes(),
-                history.raisesAlarm() ? ReplicaConfig.FullStore.ALARM : ReplicaConfig.FullStore.COMPACT,
-                ReplicaConfig.ValueSettings.of(history.indexBytesMax(), plan.bytes(MemoryPlan.Share.VALUE_CACHE)));
+                size.quotaBytes(),
+                size.raisesAlarm() ? ReplicaConfig.FullStore.ALARM : ReplicaConfig.FullStore.COMPACT,
+                ReplicaConfig.ValueSettings.of(size.indexBytesMax(), plan.bytes(MemoryPlan.Share.VALUE_CACHE)));
     }
 
     HttpConfig http() {

@@ -18,6 +18,7 @@ import picocli.CommandLine.IVersionProvider;
                 "Flags can be written as --flag=value, --flag value or -flag=value. The default",
                 "of a flag is its environment variable, such as ETCD_DATA_DIR. Other flags of",
                 "etcd are accepted with a warning, but those for discovery are rejected.",
+                "--id, --peers, --join and --cluster-token have no variable under these names.",
                 "'raftd config check etcd' shows the result."})
 final class EtcdCommand extends MemberCommand {
     EtcdCommand() {

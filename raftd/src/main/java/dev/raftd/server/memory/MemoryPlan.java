@@ -98,7 +98,7 @@ public final class MemoryPlan {
     private final long heapBytes;
     private final Map<Share, Long> shares = new EnumMap<>(Share.class);
 
-    private MemoryPlan(long heapBytes, MemorySettings settings) {
+    private MemoryPlan(long heapBytes, MemorySettings settings, long unreservedBytes) {
         this.heapBytes = heapBytes;
         for (Share share : Share.values()) {
             shares.put(share, share.bytesMin);
@@ -118,7 +118,7 @@ public final class MemoryPlan {
         if (settings.cacheBytes > 0) {
             shares.put(Share.ENTRY_CACHE, settings.cacheBytes);
         }
-        long left = Math.max(0, heapBytes - totalBytes());
+        long left = Math.max(0, heapBytes - totalBytes() + 2 * unreservedBytes);
         for (Share share : Share.values()) {
             if (share.percent > 0 && (share != Share.ENTRY_CACHE || settings.cacheBytes == 0)) {
                 shares.put(share, Math.min(share.bytesMax, bytes(share) + left / 100 * share.percent));
@@ -127,7 +127,12 @@ public final class MemoryPlan {
     }
 
     public static MemoryPlan of(long heapBytes, MemorySettings settings) {
-        return new MemoryPlan(heapBytes, settings);
+        return of(heapBytes, settings, 0);
+    }
+
+    /// @param unreservedBytes the part of the index for which the other shares do not shrink, even if the plan then does not fit
+    public static MemoryPlan of(long heapBytes, MemorySettings settings, long unreservedBytes) {
+        return new MemoryPlan(heapBytes, settings, unreservedBytes);
     }
 
     /// The plan for the default settings.

@@ -40,14 +40,17 @@ public record ClusterConfig(long id, String name, SortedMap<Long, Address> peers
         String name = sources.get(NAME, givenId == null ? "default" : "member-" + givenId);
         String token = sources.get(CLUSTER_TOKEN, givenId == null ? "etcd-cluster" : TOKEN_WITH_IDS);
         Address advertised = InitialCluster.advertised(sources.list(INITIAL_ADVERTISE_PEER_URLS));
+        List<Address> join = ListenerConfig.addresses(sources, JOIN, false);
         SortedMap<Long, Address> members = new TreeMap<>();
         Map<String, String> keysByUrl = new HashMap<>();
         NamedMember named = null;
         long id;
         if (givenId == null) {
-            check(sources.dialect() == Dialect.ETCD || sources.hasEtcdSpelling(PEERS),
-                    "Missing required option: '--id=ID'; add the flag, the variable RAFTD_ID, or the key 'id' of --config-file");
             InitialCluster initial = InitialCluster.parse(sources.list(PEERS), name, advertised, token);
+            check(sources.dialect() == Dialect.ETCD || (initial.isListed() ? sources.hasEtcdSpelling(PEERS) : advertised != null && !join.isEmpty()),
+                    "Missing required option: '--id=ID'; add the flag, the variable RAFTD_ID, or the key 'id' of --config-file");
+            check(initial.isListed() || !join.isEmpty() || sources.given(JOIN) == null,
+                    "--join: is empty; list members of the cluster, or remove it to start a new one");
             initial.urls().forEach((each, url) -> members.put(initial.id(each), url));
             initial.urls().forEach((each, url) -> keysByUrl.put(url.url(), each));
             named = new NamedMember(initial, advertised);
@@ -63,7 +66,6 @@ public record ClusterConfig(long id, String name, SortedMap<Long, Address> peers
                     "--id: " + id + " is not in --peers; with --self-repair, list every member, including this one");
         }
         RepairSettings repair = repair(sources, members.getOrDefault(id, advertised));
-        List<Address> join = ListenerConfig.addresses(sources, JOIN, false);
         check(join.isEmpty() || sources.list(PEERS).isEmpty(),
                 "--join and --peers are mutually exclusive; use --join for an existing cluster and --peers for a new one");
         boolean isJoining = !join.isEmpty() || sources.get(INITIAL_CLUSTER_STATE).equals("existing");
@@ -83,6 +85,7 @@ public record ClusterConfig(long id, String name, SortedMap<Long, Address> peers
         for (String peer : sources.list(PEERS)) {
             int equals = peer.indexOf('=');
             check(equals > 0, "--peers: '" + peer + "' is not of the form ID=URL");
+            check(peer.matches("(?s)\\P{L}+=.*"), "--peers: '" + peer.substring(0, equals) + "' is not a valid id; use whole numbers of 1 or more, or list names without --id");
             long member = OptionValues.id("--peers", peer.substring(0, equals));
             Address address = Address.parse("--peers", peer.substring(equals + 1));
             check(!members.containsValue(address), "--peers: " + address.url() + " occurs twice; each member needs its own URL");

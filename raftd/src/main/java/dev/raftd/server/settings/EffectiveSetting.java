@@ -41,11 +41,12 @@ public record EffectiveSetting(String name, @Nullable String value, String sourc
     /// The defaults that depend on other settings or on the machine.
     private static Map<Setting<?>, String> derivedDefaults(MemberConfig config) {
         StorageConfig.RetentionConfig history = config.storage().history();
+        StorageConfig.StoreSize size = config.storage().size();
         return Map.of(NAME, config.name(), CLUSTER_TOKEN, config.cluster().token(), DATA_DIR, config.storage().dataDir().toString(),
                 LISTEN_PEER, config.listeners().peers().getFirst().url(),
                 ADVERTISE_CLIENT, config.listeners().advertised().getFirst().url(),
                 REQUEST_TIMEOUT, text(config.timing().requestTimeout()), AUTO_COMPACTION_RETENTION, text(history.time()),
-                QUOTA, (history.quotaBytes() >> 20) + "MiB", INDEX_LIMIT, (history.indexBytesMax() >> 20) + "MiB",
+                QUOTA, (size.quotaBytes() >> 20) + "MiB", INDEX_LIMIT, (size.indexBytesMax() >> 20) + "MiB",
                 MAX_CONNECTIONS, Integer.toString(config.limits().connections().max()));
     }
 

@@ -137,7 +137,7 @@ final class EtcdFlags implements Dialect.Syntax {
         } else {
             for (GivenValue other : into.putVariables()) {
                 requireSupported(other);
-                into.warn(notice(other.name(), other.source()));
+                into.warn(notice(other.name(), other.source()) + (NO_VARIABLE.contains(other.name()) ? "; use the flag --" + other.name() : ""));
             }
         }
         for (GivenValue given : into.given()) {

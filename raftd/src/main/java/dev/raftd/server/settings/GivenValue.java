@@ -31,7 +31,7 @@ public record GivenValue(String name, String value, SourceKind kind, String sour
     /// The value without secrets. The flags of etcd that have no effect may carry some, too.
     public String shown() {
         Setting<?> setting = SettingTable.find(name);
-        boolean isSecret = setting == null ? name.matches(".*-(password|key|token)") : setting.has(Setting.Trait.SECRET);
+        boolean isSecret = setting == null ? name.matches(".*-(password|user|key|token)") : setting.has(Setting.Trait.SECRET);
         return isSecret ? HIDDEN : URL_USER.matcher(value).replaceAll(HIDDEN);
     }
 }

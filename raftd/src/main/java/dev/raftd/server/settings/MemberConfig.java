@@ -131,11 +131,11 @@ public record MemberConfig(ClusterConfig cluster, ListenerConfig listeners, Timi
 
     /// How this member divides the heap of the current process.
     public MemoryPlan memoryPlan() {
-        StorageConfig.RetentionConfig history = storage.history();
-        // a quota with etcd's alarm may be too small to size anything by
-        long indexBytes = history.raisesAlarm() ? history.indexBytesMax() : Math.min(history.quotaBytes(), history.indexBytesMax());
+        StorageConfig.StoreSize size = storage.size();
+        long indexBytes = Math.max(size.reservedBytes(), Math.min(size.quotaBytes(), size.indexBytesMax()));
         return MemoryPlan.of(MemoryPlan.processHeapBytes(), new MemoryPlan.MemorySettings(indexBytes, storage.tuning().log().cache(),
-                storage.tuning().journeyEntries(), limits.connections.max(), Route.jsonBytesMax(limits.requests.requestBytesMax())));
+                storage.tuning().journeyEntries(), limits.connections.max(), Route.jsonBytesMax(limits.requests.requestBytesMax())),
+                indexBytes - size.reservedBytes());
     }
 
     /// Why the heap or the disk is too small for these settings.

@@ -96,15 +96,20 @@ public final class MemberDefaults implements IParameterPreprocessor {
         if (!flags.containsKey("id") && (!start.containsKey("id") || flags.containsKey("name"))) {
             Map<String, String> etcdVariables = variables(Dialect.ETCD);
             Map<String, String> file = file(flags, etcdVariables);
-            Map<String, String> etcd = file.isEmpty() ? etcdVariables : file;
-            member = start.containsKey("initial-cluster") && !etcd.containsKey("name") ? start : etcd;
+            boolean usesStartVariables = (start.containsKey("initial-cluster") || start.containsKey("initial-advertise-peer-urls"))
+                    && startVariables.keySet().stream().anyMatch(name -> !isOfArchive(name))
+                    && Collections.disjoint(etcdVariables.keySet(), Set.of("name", CONFIG_FILE.name()));
+            member = usesStartVariables ? start : file.isEmpty() ? etcdVariables : file;
         }
         boolean byId = flags.containsKey("id") || (member.containsKey("id") && !flags.containsKey("name"));
         // a list by ids is useless for a member with a name, and the other way round
-        boolean listsIds = member.containsKey("id") || !member.containsKey("name");
+        String list = member.getOrDefault("peers", member.getOrDefault("initial-cluster", ""));
+        boolean fits = byId ? list.matches("(?s)|\\s*\\d+=.*")
+                : !member.containsKey("id") && ("," + list).replaceAll("\\s", "").contains(
+                        "," + flags.getOrDefault("name", member.getOrDefault("name", "default")) + "=");
         for (Setting<?> setting : List.of(PEERS, CLUSTER_TOKEN)) {
             List<String> names = setting.names(byId ? Dialect.RAFTD : Dialect.ETCD);
-            if (byId == listsIds && member.containsKey(names.getLast())) {
+            if (fits && member.containsKey(names.getLast())) {
                 member.putIfAbsent(names.getFirst(), member.get(names.getLast()));
             }
         }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param fsync           whether files are synced to disk
 /// @param snapshotEntries see [ReplicaConfig.Compaction]
-public record StorageConfig(Path dataDir, boolean fsync, Tuning tuning, long snapshotEntries, RetentionConfig history,
+public record StorageConfig(Path dataDir, boolean fsync, Tuning tuning, long snapshotEntries, RetentionConfig history, StoreSize size,
         ReplicaConfig.Features features) {
     private static final Duration DEFAULT_RETENTION = Duration.ofMinutes(10);
     /// Without this limit, memory would depend on the write rate: ten minutes of 5,000 small puts per second take 1 GiB.
@@ -31,14 +31,18 @@ public record StorageConfig(Path dataDir, boolean fsync, Tuning tuning, long sna
     /// @param cache 0 to let the memory plan choose it
     public record LogSizes(long segment, long cache, long reserve) {}
 
-    /// How much history the store keeps, and its maximum size.
+    /// How much history the store keeps.
     ///
     /// @param time        how long to keep old versions; zero for no time limit
     /// @param revisions   how many revisions to keep; 0 for no revision limit
     /// @param oldBytesMax total size of old versions that triggers early compaction; 0 for no limit except the quota
-    /// @param raisesAlarm whether a full store raises a NOSPACE alarm, instead of compacting early
-    public record RetentionConfig(Duration time, long revisions, long oldBytesMax, long quotaBytes, boolean raisesAlarm,
-            long indexBytesMax) {}
+    public record RetentionConfig(Duration time, long revisions, long oldBytesMax) {}
+
+    /// The maximum size of the store.
+    ///
+    /// @param raisesAlarm   whether a full store raises a NOSPACE alarm, instead of compacting early
+    /// @param reservedBytes the size of the index for which the memory plan makes room
+    public record StoreSize(long quotaBytes, boolean raisesAlarm, long indexBytesMax, long reservedBytes) {}
 
     static StorageConfig of(Sources sources, String defaultDataDir) throws UsageException {
         Path given = sources.find(DATA_DIR);
@@ -53,23 +57,28 @@ public record StorageConfig(Path dataDir, boolean fsync, Tuning tuning, long sna
         Tuning tuning = new Tuning(sources.get(SNAPSHOT_LOG_SIZE), sources.get(RETAIN), log, sources.get(SCRUB_RATE),
                 sources.get(SNAPSHOT_RATE), sources.get(JOURNEY_ENTRIES), sources.get(SNAPSHOT_EVERY, 0L));
         long checkpointMillis = sources.get(LEASE_CHECKPOINT_INTERVAL).toMillis();
-        return new StorageConfig(dir, !sources.get(UNSAFE_NO_FSYNC), tuning, sources.get(SNAPSHOT_COUNT), retention(sources, dir),
+        return new StorageConfig(dir, !sources.get(UNSAFE_NO_FSYNC), tuning, sources.get(SNAPSHOT_COUNT), retention(sources), size(sources, dir),
                 new ReplicaConfig.Features(sources.get(MAX_FORMAT_LEVEL), sources.get(ENABLE_LEASE_CHECKPOINT) ? checkpointMillis : 0));
     }
 
-    private static RetentionConfig retention(Sources sources, Path dir) throws UsageException {
+    private static StoreSize size(Sources sources, Path dir) throws UsageException {
         long heap = MemoryPlan.processHeapBytes();
         long quota = sources.get(QUOTA, MemoryPlan.defaultQuotaBytes(heap, RealDisk.totalBytes(dir)));
         long index = sources.get(INDEX_LIMIT, MemoryPlan.defaultIndexBytes(heap, sources.get(QUOTA, 0L)));
         // an operator who adds --quota to raise the limit keeps the behaviour at the limit
         boolean raisesAlarm = sources.hasEtcdSpelling(QUOTA);
         check(quota >= (raisesAlarm ? 1 : 1 << 20), "--quota: must be 1MiB or more");
+        // etcd's quota is chosen for the disk, so it must not take heap from requests and watches
+        long reserved = raisesAlarm ? sources.get(INDEX_LIMIT, MemoryPlan.defaultIndexBytes(heap)) : Math.min(quota, index);
+        return new StoreSize(quota, raisesAlarm, index, reserved);
+    }
 
+    private static RetentionConfig retention(Sources sources) throws UsageException {
         boolean isEtcd = sources.dialect() == Dialect.ETCD;
         boolean byRevision = sources.get(AUTO_COMPACTION_MODE).equals("revision");
         if (sources.find(AUTO_COMPACTION_RETENTION) == null && !isEtcd) {
             check(!byRevision, "--auto-compaction-mode: 'revision' needs a number of revisions; add --auto-compaction-retention N");
-            return new RetentionConfig(DEFAULT_RETENTION, 0, DEFAULT_OLD_BYTES_MAX, quota, raisesAlarm, index);
+            return new RetentionConfig(DEFAULT_RETENTION, 0, DEFAULT_OLD_BYTES_MAX);
         }
         String flag = "--" + AUTO_COMPACTION_RETENTION.name();
         String text = sources.get(AUTO_COMPACTION_RETENTION, "0");
@@ -79,21 +88,24 @@ public record StorageConfig(Path dataDir, boolean fsync, Tuning tuning, long sna
                 flag + ": '" + text + "' is not a number of revisions");
         Duration time = OptionValues.duration(flag, text + (!isNumber ? "" : byRevision ? "ns" : "h"));
         check(!time.isNegative(), flag + ": '" + text + "' is negative; use 0 to keep all versions");
+        if (isNumber && !byRevision && !isEtcd && !time.isZero()) {
+            sources.warn(flag + " is " + text + " hours; add a unit, or --auto-compaction-mode revision");
+        }
         return byRevision || time.isZero()
-                ? new RetentionConfig(Duration.ZERO, time.toNanos(), 0, quota, raisesAlarm, index)
-                : new RetentionConfig(Duration.ofMillis(Math.max(1, time.toMillis())), 0, 0, quota, raisesAlarm, index);
+                ? new RetentionConfig(Duration.ZERO, time.toNanos(), 0)
+                : new RetentionConfig(Duration.ofMillis(Math.max(1, time.toMillis())), 0, 0);
     }
 
     /// Why the disk is too small for a quota that the operator has set, with the next step; null if it is large enough.
     ///
     /// @param diskBytes size of the data directory's file system, 0 if it is unknown
     public @Nullable String quotaWarning(long diskBytes) {
-        long quota = history.quotaBytes;
+        long quota = size.quotaBytes;
         long quotaMax = diskBytes / MemoryPlan.DISK_FACTOR;
         if (diskBytes == 0 || quota <= quotaMax || quota == MemoryPlan.defaultQuotaBytes(MemoryPlan.processHeapBytes(), diskBytes)) {
             return null;
         }
-        return (history.raisesAlarm ? "--quota-backend-bytes" : "--quota") + " is " + (quota >> 20) + " MiB, but the disk has only "
+        return (size.raisesAlarm ? "--quota-backend-bytes" : "--quota") + " is " + (quota >> 20) + " MiB, but the disk has only "
                 + (diskBytes >> 20) + " MiB and may fill up first, because the files need up to " + MemoryPlan.DISK_FACTOR
                 + " times the size of the store; lower the quota to " + (quotaMax >> 20) + " MiB, or use a larger disk";
     }

@@ -88,7 +88,7 @@ public record MemberChecks(MemberConfig config, Replica replica, PeerDialer dial
     }
 
     public void sampleSpace(SpaceTracker tracker, PrometheusRegistry registry) {
-        SpaceSampler space = new SpaceSampler(replica, tracker, config.storage().history().raisesAlarm());
+        SpaceSampler space = new SpaceSampler(replica, tracker, config.storage().size().raisesAlarm());
         space.exportTo(registry);
         schedule.every(Schedule.SECOND, Duration.ZERO, Lane.HASH_CHECK, "the check of the store's size", space);
     }
@@ -111,11 +111,11 @@ public record MemberChecks(MemberConfig config, Replica replica, PeerDialer dial
 
     public void warnAboutTheMachine() {
         long indexBytes = indexBytes();
-        if (indexBytes > config.storage().history().indexBytesMax()) {
+        if (indexBytes > config.storage().size().indexBytesMax()) {
             LOG.warn(
                     "the index of the store has {} bytes, but the limit in this member's heap is {}, so puts are rejected; delete keys and "
                             + "compact, or set a larger heap with RAFTD_JAVA_OPTS=-Xmx..., and a larger --index-limit if it is set",
-                    indexBytes, config.storage().history().indexBytesMax());
+                    indexBytes, config.storage().size().indexBytesMax());
         }
         config.machineWarnings().forEach(warning -> LOG.warn("{}", warning));
         String notNative = EventLoops.whyNotNative();

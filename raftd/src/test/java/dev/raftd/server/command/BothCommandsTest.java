@@ -117,4 +117,20 @@ final class BothCommandsTest {
         assertThatThrownBy(start::prepare).isInstanceOf(UsageException.class).hasMessageContaining("belongs to member 7, not 1");
         assertThat(DataDir.identityOf(RealDisk.openReadOnly(dir))).isEqualTo(new Identity(7, 42));
     }
+
+    @Test
+    void etcdsQuotaTakesNoHeapFromWatches() throws Exception {
+        MemoryPlan usual = config(new EtcdCommand(Map.of()), "--name=a").memoryPlan();
+        MemoryPlan raised = config(new EtcdCommand(Map.of()), "--quota-backend-bytes=" + MemoryPlan.processHeapBytes() / 2).memoryPlan();
+        assertThat(raised.bytes(MemoryPlan.Share.WATCHES)).isEqualTo(usual.bytes(MemoryPlan.Share.WATCHES));
+        assertThat(raised.warning()).contains("lower --index-limit");
+    }
+
+    @Test
+    void aNamedMemberJoinsAndAnEmptyListFoundsNoCluster() throws Exception {
+        assertThat(inBoth(COMMON.replace("--id=1", "--name=a --join=http://127.0.0.1:1 --initial-advertise-peer-urls=http://127.0.0.1:2")))
+                .contains("join = [http://127.0.0.1:1]", "peers = []");
+        assertThatThrownBy(() -> config(new EtcdCommand(Map.of()), "--join=")).hasMessageStartingWith("--join: is empty");
+        assertThatThrownBy(() -> config(new StartCommand(Map.of()), "--initial-cluster=,")).hasMessageContaining("--id");
+    }
 }

@@ -53,7 +53,7 @@ class EtcdCommandTest {
         assertThat(config.listeners().peers().getFirst()).isEqualTo(new Address("localhost", 2380));
         assertThat(config.cluster().peers()).containsExactly(Map.entry(config.id(), new Address("localhost", 2380)));
         assertThat(config.storage().history().time()).isZero();
-        assertThat(config.storage().history().indexBytesMax()).isEqualTo(MemoryPlan.defaultIndexBytes(Runtime.getRuntime().maxMemory()));
+        assertThat(config.storage().size().indexBytesMax()).isEqualTo(MemoryPlan.defaultIndexBytes(Runtime.getRuntime().maxMemory()));
         assertThat(config.limits().connections().max()).isEqualTo(MemoryPlan.defaultConnectionsMax(Runtime.getRuntime().maxMemory()));
     }
 
@@ -120,7 +120,7 @@ class EtcdCommandTest {
 
     @Test
     void theIndexLimitIsAFlag() throws Exception {
-        assertThat(config("--index-limit=64MiB").storage().history().indexBytesMax()).isEqualTo(64 << 20);
+        assertThat(config("--index-limit=64MiB").storage().size().indexBytesMax()).isEqualTo(64 << 20);
         assertThatThrownBy(() -> config("--index-limit=1KiB")).hasMessageContaining("--index-limit: must be 1MiB or more");
         assertThatThrownBy(() -> config("--index-limit=much")).hasMessageContaining("'much' is not a size");
     }
@@ -202,9 +202,9 @@ class EtcdCommandTest {
 
     @Test
     void aQuotaOfAnySizeIsAccepted() throws Exception {
-        assertThat(config("--quota-backend-bytes=53248").storage().history().quotaBytes()).isEqualTo(53_248);
-        assertThat(config().storage().history().raisesAlarm()).as("raftd's own quota").isFalse();
-        assertThat(config("--quota-backend-bytes=1000000000000").storage().history().quotaBytes()).as("more than the heap")
+        assertThat(config("--quota-backend-bytes=53248").storage().size().quotaBytes()).isEqualTo(53_248);
+        assertThat(config().storage().size().raisesAlarm()).as("raftd's own quota").isFalse();
+        assertThat(config("--quota-backend-bytes=1000000000000").storage().size().quotaBytes()).as("more than the heap")
                 .isEqualTo(1_000_000_000_000L);
     }
 

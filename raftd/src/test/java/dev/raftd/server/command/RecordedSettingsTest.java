@@ -7,6 +7,7 @@ import dev.raftd.server.memory.MemoryPlan;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.settings.Address;
 import dev.raftd.server.settings.MemberConfig;
+import dev.raftd.server.settings.StorageConfig;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.LogConfig;
@@ -102,6 +103,7 @@ final class RecordedSettingsTest {
     private static Map<String, Object> parts(MemberConfig config) {
         long heap = MemoryPlan.processHeapBytes();
         var history = config.storage().history();
+        StorageConfig.StoreSize size = config.storage().size();
         ArchiveSettings backup = config.backup();
         Map<String, Object> parts = new TreeMap<>();
         parts.put("id", config.id());
@@ -127,10 +129,10 @@ final class RecordedSettingsTest {
         parts.put("snapshotEntries", config.storage().snapshotEntries());
         parts.put("features", config.storage().features());
         parts.put("history", List.of(history.time(), history.revisions(), history.oldBytesMax()));
-        parts.put("quota", orMachine(history.quotaBytes(),
+        parts.put("quota", orMachine(size.quotaBytes(),
                 MemoryPlan.defaultQuotaBytes(heap, RealDisk.totalBytes(config.storage().dataDir()))));
-        parts.put("raisesAlarm", history.raisesAlarm());
-        parts.put("index", orMachine(history.indexBytesMax(), MemoryPlan.defaultIndexBytes(heap)));
+        parts.put("raisesAlarm", size.raisesAlarm());
+        parts.put("index", orMachine(size.indexBytesMax(), MemoryPlan.defaultIndexBytes(heap)));
         parts.put("connections", List.of(orMachine(config.limits().connections().max(), MemoryPlan.defaultConnectionsMax(heap)),
                 config.limits().connections().perAddressMax()));
         parts.put("requests", config.limits().requests());

@@ -196,6 +196,12 @@ final class RestoreCommandTest {
         Files.writeString(dir.resolve("m.yml"), "name: a\npeers: a=u\ncluster-token: t");
         assertThat(completed("file", Map.of("ETCD_CONFIG_FILE", dir + "/m.yml")))
                 .containsExactlyInAnyOrder("--name=a", "--initial-cluster=a=u", "--initial-cluster-token=t");
+        assertThat(completed("file --config-file @m.yml", Map.of("RAFTD_INITIAL_CLUSTER", "a=v", "RAFTD_DATA_DIR", "d")))
+                .contains("--name=a", "--initial-cluster=a=v", "--initial-cluster-token=t", "--data-dir=d");
+        Files.writeString(dir.resolve("m.yml"), "name: a\ninitial-cluster: 1=u,2=v");
+        assertThat(completed("file --id 1 --config-file @m.yml", Map.of())).contains("--initial-cluster=1=u,2=v");
+        Files.writeString(dir.resolve("m.yml"), "peers: a=u,b=v");
+        assertThat(completed("file --name b --config-file @m.yml", Map.of())).contains("--initial-cluster=a=u,b=v");
         assertThat(completed("file", Map.of("ETCD_NAME", "a", "ETCD_ID", "1", "ETCD_PEERS", "x"))).containsExactly("--name=a");
     }
 

@@ -251,8 +251,8 @@ final class StartSettingsTest {
         assertThat(check("--backup-s3-endpoint=s3://me:hun/ter2@vault").row("backup-s3-endpoint")).startsWith("s3://(hidden)@vault ");
         assertThat(check("--cluster-token=blue").row("cluster-token")).startsWith("blue ");
         EtcdCommand etcd = new EtcdCommand(Map.of());
-        new CommandLine(etcd).parseArgs("--discovery-password=hunter2");
-        assertThat(etcd.sources().summary()).isEqualTo("--discovery-password=(hidden)");
+        new CommandLine(etcd).parseArgs("--discovery-password=hunter2", "--discovery-user=me:hunter2");
+        assertThat(etcd.sources().summary()).isEqualTo("--discovery-password=(hidden) --discovery-user=(hidden)");
     }
 
     @Test
