@@ -140,6 +140,8 @@ final class EtcdFlags implements Dialect.Syntax {
                 into.warn(notice(other.name(), other.source()) + (NO_VARIABLE.contains(other.name()) ? "; use the flag --" + other.name() : ""));
             }
         }
+        Dialect.RAFTD.variables(into.environment()).stream().filter(other -> SettingTable.find(other.name()) != null)
+                .forEach(other -> into.warn(other.source() + " has no effect in 'raftd etcd'; use --" + other.name()));
         for (GivenValue given : into.given()) {
             requireSupported(given);
         }

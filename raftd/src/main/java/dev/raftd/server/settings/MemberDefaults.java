@@ -8,6 +8,7 @@ import dev.raftd.server.process.UsageException;
 import dev.raftd.server.settings.ConfigFile.FileSetting;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,6 +37,7 @@ public final class MemberDefaults implements IParameterPreprocessor {
     private static final Set<String> S3_KEYS = Set.of("backup-s3-access-key", "backup-s3-secret-key", "backup-s3-credentials-file");
 
     private final Map<String, String> environment;
+    private final Set<String> warnings = new LinkedHashSet<>();
 
     public MemberDefaults() {
         this(System.getenv());
@@ -55,6 +57,7 @@ public final class MemberDefaults implements IParameterPreprocessor {
             // scripts that name the member must not depend on the variables around them
             boolean isExplicit = !flags.containsKey(CONFIG_FILE.name()) && !Collections.disjoint(flags.keySet(), MEMBER_FLAGS);
             Map<String, String> settings = isExplicit ? s3Variables() : settings(flags);
+            warnings.forEach(warning -> command.commandLine().getErr().println("raftd: warning: " + warning));
             if (settings.containsKey("join") && !flags.containsKey("peers") && command.optionsMap().containsKey("--peers")) {
                 throw new UsageException("the member's settings have --join instead of a list of members; add --peers with all members");
             }
@@ -155,12 +158,16 @@ public final class MemberDefaults implements IParameterPreprocessor {
         return new HashMap<>(sources.given().stream().collect(Collectors.toMap(GivenValue::name, GivenValue::value)));
     }
 
-    private static Map<String, String> file(Map<String, String> flags, Map<String, String> variables) throws UsageException {
+    private Map<String, String> file(Map<String, String> flags, Map<String, String> variables) throws UsageException {
         String path = flags.getOrDefault(CONFIG_FILE.name(), variables.getOrDefault(CONFIG_FILE.name(), ""));
         Map<String, String> settings = new HashMap<>();
         if (!path.isEmpty()) {
             for (FileSetting entry : ConfigFile.read(path, "--config-file", Dialect.ETCD).settings()) {
                 String name = entry.flag();
+                String similar = SettingTable.find(name) == null ? SimilarNames.closest(name) : null;
+                if (similar != null && (START.contains(similar) || ETCD.contains(similar) || isOfArchive(similar))) {
+                    warnings.add(entry.position() + " has an unknown key, which is ignored; did you mean '" + similar + "'?");
+                }
                 if (!entry.isEmpty() && (START.contains(name) || ETCD.contains(name) || isOfArchive(name))) {
                     String value = entry.pairs().stripTrailing();
                     // as for the member, empty text stands for the default, except in a token

@@ -159,7 +159,7 @@ public final class Sources {
         if (text.isEmpty() && dialect == Dialect.RAFTD && !isLiteral(value)) {
             return text;
         }
-        boolean hasUnit = text.matches("(?!0[xX]).*[a-zB]");
+        boolean hasUnit = text.matches("(?!0[xX]).*[a-zA-Z]");
         return switch (setting.takesEtcdNumber(value.name()) && !hasUnit ? ValueType.Shape.LONG : setting.type().shape()) {
             case SWITCH -> Boolean.toString(dialect.syntax.bool(value));
             case INT -> Long.toString(dialect.syntax.number(value, Integer.MAX_VALUE));

@@ -90,6 +90,8 @@ public record StorageConfig(Path dataDir, boolean fsync, Tuning tuning, long sna
         check(!time.isNegative(), flag + ": '" + text + "' is negative; use 0 to keep all versions");
         if (isNumber && !byRevision && !isEtcd && !time.isZero()) {
             sources.warn(flag + " is " + text + " hours; add a unit, or --auto-compaction-mode revision");
+        } else if (!isNumber && byRevision && !time.isZero()) {
+            sources.warn(flag + " is " + time.toNanos() + " revisions, as in etcd; use a number, or --auto-compaction-mode periodic");
         }
         return byRevision || time.isZero()
                 ? new RetentionConfig(Duration.ZERO, time.toNanos(), 0)
