@@ -2,16 +2,14 @@ package dev.raftd.ctl.command;
 
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
+import dev.raftd.ctl.output.Glyphs;
 import dev.raftd.ctl.shell.Interrupts.Registration;
 import dev.raftd.ctl.top.StatusPoller;
 import dev.raftd.ctl.top.Top;
 import dev.raftd.ctl.top.TopView;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jline.terminal.Terminal;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -92,7 +90,7 @@ final class TopCommand implements Callable<Integer> {
         Cluster cluster = invocation.cluster();
         Duration timeout = interval.compareTo(TIMEOUT_MIN) < 0 ? TIMEOUT_MIN : interval;
         timeout = timeout.compareTo(cluster.timeout()) < 0 ? timeout : cluster.timeout();
-        boolean asciiOnly = ascii || !isUtf8(invocation.session().environment());
+        boolean asciiOnly = ascii || !Glyphs.isUtf8(invocation.session().environment());
         Top top = new Top(new StatusPoller(cluster, timeout), cluster, interval, invocation.out().colour(), asciiOnly);
         top.select(view == null ? TopView.MEMBERS : view);
         return top;
@@ -101,13 +99,5 @@ final class TopCommand implements Callable<Integer> {
     private static CommandException noTerminal() {
         return CommandException.usage("no_terminal", "'top' needs a terminal with cursor control",
                 "use 'raftctl top --once' or 'raftctl status'");
-    }
-
-    /// Determines the locale as the C library does: the first non-empty variable wins.
-    private static boolean isUtf8(Map<String, String> environment) {
-        String locale = Stream.of("LC_ALL", "LC_CTYPE", "LANG").map(name -> environment.getOrDefault(name, ""))
-                .filter(value -> !value.isEmpty()).findFirst().orElse("");
-        String lower = locale.toLowerCase(Locale.ROOT);
-        return lower.contains("utf-8") || lower.contains("utf8");
     }
 }

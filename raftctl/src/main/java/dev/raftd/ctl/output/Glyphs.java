@@ -1,8 +1,8 @@
 package dev.raftd.ctl.output;
 
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// Characters for drawing: block characters if the terminal can show them, otherwise ASCII.
 public enum Glyphs {
@@ -11,10 +11,15 @@ public enum Glyphs {
 
     /// Returns [#BLOCKS] if the locale is UTF-8 and the terminal type is not `dumb`.
     public static Glyphs of(Map<String, String> environment) {
-        String locale = List.of("LC_ALL", "LC_CTYPE", "LANG").stream().map(name -> environment.getOrDefault(name, ""))
-                .filter(value -> !value.isEmpty()).findFirst().orElse("").toLowerCase(Locale.ROOT);
-        boolean utf8 = locale.contains("utf-8") || locale.contains("utf8");
-        return utf8 && !"dumb".equals(environment.get("TERM")) ? BLOCKS : ASCII;
+        return isUtf8(environment) && !"dumb".equals(environment.get("TERM")) ? BLOCKS : ASCII;
+    }
+
+    /// Determines the locale as the C library does: the first non-empty variable wins.
+    public static boolean isUtf8(Map<String, String> environment) {
+        String locale = Stream.of("LC_ALL", "LC_CTYPE", "LANG").map(name -> environment.getOrDefault(name, ""))
+                .filter(value -> !value.isEmpty()).findFirst().orElse("");
+        String lower = locale.toLowerCase(Locale.ROOT);
+        return lower.contains("utf-8") || lower.contains("utf8");
     }
 
     public String full() {

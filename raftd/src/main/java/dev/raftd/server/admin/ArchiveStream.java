@@ -8,7 +8,6 @@ import dev.raftd.server.http.JsonBodies;
 import dev.raftd.server.http.StreamOutput;
 import dev.raftd.server.http.Streaming;
 import java.io.ByteArrayOutputStream;
-import java.util.Arrays;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CancellationException;
@@ -53,7 +52,7 @@ final class ArchiveStream implements Streaming {
     /// @param check runs first, and once a second while the client does not read; it may throw to give up
     void send(ArchiveFrame frame, Runnable check) {
         check.run();
-        enqueue(line(frame), check);
+        enqueue(JsonBodies.line(FRAMES, frame), check);
     }
 
     /// @throws CancellationException if the client is gone
@@ -106,7 +105,7 @@ final class ArchiveStream implements Streaming {
     @Override
     public void ticked() {
         if (out.isWritable() && !isEnding) {
-            out.write(line(ArchiveFrame.of(progress)));
+            out.write(JsonBodies.line(FRAMES, ArchiveFrame.of(progress)));
             out.flush();
         }
     }
@@ -114,16 +113,9 @@ final class ArchiveStream implements Streaming {
     /// The whole response for a result that needs no job.
     static byte[] completeResponse(ArchiveFrame result) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        body.writeBytes(line(result));
-        body.writeBytes(line(ArchiveFrame.DONE));
+        body.writeBytes(JsonBodies.line(FRAMES, result));
+        body.writeBytes(JsonBodies.line(FRAMES, ArchiveFrame.DONE));
         return body.toByteArray();
-    }
-
-    private static byte[] line(ArchiveFrame frame) {
-        byte[] json = JsonBodies.bytes(FRAMES, frame);
-        byte[] line = Arrays.copyOf(json, json.length + 1);
-        line[json.length] = '\n';
-        return line;
     }
 
     @Override

@@ -8,7 +8,6 @@ import dev.raftd.server.http.JsonBodies;
 import dev.raftd.server.http.StreamOutput;
 import dev.raftd.server.http.Streaming;
 import dev.raftd.server.inspect.Inspection;
-import java.util.Arrays;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -74,7 +73,7 @@ final class ReadyStream implements Streaming {
         while (out.isWritable() && !queue.isEmpty()) {
             ReadyTrace trace = queue.remove();
             queuedChars.addAndGet(-trace.text().length());
-            out.write(line(trace));
+            out.write(JsonBodies.line(TRACES, trace));
             wrote = true;
         }
         if (wrote) {
@@ -94,13 +93,6 @@ final class ReadyStream implements Streaming {
             out.write(BLANK_LINE);
             flush();
         }
-    }
-
-    private static byte[] line(ReadyTrace trace) {
-        byte[] json = JsonBodies.bytes(TRACES, trace);
-        byte[] line = Arrays.copyOf(json, json.length + 1);
-        line[json.length] = '\n';
-        return line;
     }
 
     @Override

@@ -56,13 +56,7 @@ final class LogReplay extends IndexReplay {
     }
 
     private static long index(Effect effect) {
-        return switch (effect.expectedOutcome()) {
-            case OperationOutcome.WriteOutcome result -> result.index();
-            case OperationOutcome.CompareFailed result -> result.index();
-            case OperationOutcome.GetOutcome result -> result.index();
-            case OperationOutcome.RangeOutcome result -> result.index();
-            case OperationOutcome.NotApplied _,OperationOutcome.Unknown _ -> OperationOutcome.NO_INDEX;
-        };
+        return effect.expectedOutcome().index();
     }
 
     private void record(Effect effect) {

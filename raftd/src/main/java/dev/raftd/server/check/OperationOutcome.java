@@ -11,6 +11,10 @@ public sealed interface OperationOutcome {
     /// Used when the response contained no revision.
     long NO_REVISION = -1;
 
+    default long index() {
+        return NO_INDEX;
+    }
+
     /// @param revision the store's revision after the write
     /// @param existed  whether the key existed before
     record WriteOutcome(long index, long term, long revision, boolean existed) implements OperationOutcome {

@@ -41,13 +41,7 @@ public record RecordedOperation(long process, OperationRequest request, long cal
 
     /// [OperationOutcome#NO_INDEX] if the response has none.
     long index() {
-        return switch (outcome) {
-            case OperationOutcome.WriteOutcome o -> o.index();
-            case OperationOutcome.CompareFailed o -> o.index();
-            case OperationOutcome.GetOutcome o -> o.index();
-            case OperationOutcome.RangeOutcome o -> o.index();
-            case OperationOutcome.NotApplied _,OperationOutcome.Unknown _ -> OperationOutcome.NO_INDEX;
-        };
+        return outcome.index();
     }
 
     @Override

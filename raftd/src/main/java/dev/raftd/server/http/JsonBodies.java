@@ -17,6 +17,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the API's records. Each endpoint creates its readers and writers once and reuses them.
@@ -56,6 +57,13 @@ public final class JsonBodies {
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    public static byte[] line(ObjectWriter writer, Object value) {
+        byte[] json = bytes(writer, value);
+        byte[] line = Arrays.copyOf(json, json.length + 1);
+        line[json.length] = '\n';
+        return line;
     }
 
     public static <T> T read(ObjectReader reader, byte[] body) throws BadRequestException {

@@ -199,16 +199,7 @@ final class LogRules {
     }
 
     private boolean isQuorum(ConfState conf, long index, long term) {
-        return isMajority(conf.voters(), index, term)
-                && (conf.votersOutgoing().isEmpty() || isMajority(conf.votersOutgoing(), index, term));
-    }
-
-    private boolean isMajority(List<Long> voters, long index, long term) {
-        int count = 0;
-        for (long id : voters) {
-            count += durable(id).holds(index, term) ? 1 : 0;
-        }
-        return 2 * count > voters.size();
+        return Quorums.isQuorum(conf, id -> durable(id).holds(index, term));
     }
 
     private void checkLeadership(SimProcess process, ObservedProcess observed, BasicStatus status) {

@@ -40,14 +40,7 @@ final class SnapshotInspection {
     }
 
     private List<Disk.FileSize> files() throws IOException {
-        try {
-            return disk.list().stream().filter(f -> f.name().endsWith(SnapshotFormat.SUFFIX)).toList();
-        } catch (DiskException e) {
-            if (e.kind() == DiskException.DiskFaultKind.MISSING) {
-                return List.of();
-            }
-            throw e;
-        }
+        return DiskIo.listIfExists(disk).stream().filter(f -> f.name().endsWith(SnapshotFormat.SUFFIX)).toList();
     }
 
     /// Returns null if the file was deleted meanwhile.

@@ -581,7 +581,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         ctx.executor().schedule(() -> ctx.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private static FullHttpResponse response(HttpResponseStatus status, String mediaType, ByteBuf body) {
+    static FullHttpResponse response(HttpResponseStatus status, String mediaType, ByteBuf body) {
         FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, body);
         response.headers()
                 .set(HttpHeaderNames.CONTENT_TYPE, mediaType)
