@@ -124,10 +124,6 @@ public final class Cluster {
         return send(ApiRequest.read((serializable ? target.parameter("serializable", true) : target).toString(), GetResponse.class));
     }
 
-    public WriteResponse put(Bytes key, Bytes value, @Nullable Long ifRevision) throws RequestException {
-        return put(key, value, ifRevision, null);
-    }
-
     /// @param lease lease to attach the key to, null for none
     public WriteResponse put(Bytes key, Bytes value, @Nullable Long ifRevision, @Nullable String lease) throws RequestException {
         RequestTarget target = writeTarget(key, ifRevision);

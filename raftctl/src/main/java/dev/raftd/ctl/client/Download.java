@@ -39,10 +39,6 @@ public final class Download implements AutoCloseable {
         this.call = call;
     }
 
-    public Endpoint endpoint() {
-        return endpoint;
-    }
-
     /// File offset at which this download starts.
     public long fromBytes() {
         return fromBytes;

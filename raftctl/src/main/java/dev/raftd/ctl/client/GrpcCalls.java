@@ -76,10 +76,6 @@ public final class GrpcCalls implements AutoCloseable {
     }
 
     /// @param timeout timeout of one call
-    public GrpcCalls(Duration timeout) {
-        this(timeout, ClientSecurity.NONE);
-    }
-
     public GrpcCalls(Duration timeout, ClientSecurity security) {
         this.timeout = timeout;
         this.security = security;

@@ -92,7 +92,7 @@ class ClusterTest {
     void retriesAWriteWithALostResponseUnderTheSameNumber() throws RequestException {
         one.hangUp(PUT);
         two.on(PUT, Samples.WRITTEN);
-        WriteResponse written = cluster(one, two).put(KEY, VALUE, null);
+        WriteResponse written = cluster(one, two).put(KEY, VALUE, null, null);
         assertThat(written).isEqualTo(Samples.WRITTEN);
         assertThat(requestId(one.requests().getFirst())).isEqualTo("7/1").isEqualTo(requestId(two.requests().getFirst()));
     }
@@ -102,7 +102,7 @@ class ClusterTest {
     void escapesDoNotInflateALargeValue(String part) throws Exception {
         Bytes value = Bytes.utf8(part.repeat(30_000));
         one.on(PUT, Samples.WRITTEN);
-        cluster(one).put(KEY, value, null);
+        cluster(one).put(KEY, value, null, null);
         byte[] body = one.requests().getFirst().getBody().toByteArray();
         assertThat(body.length).isLessThan(value.array().length * 4 / 3 + 100);
         assertThat(ApiJson.strict().readValue(body, PutRequest.class).value()).isEqualTo(value);
@@ -112,8 +112,8 @@ class ClusterTest {
     void numbersEachWrite() throws RequestException {
         one.on(PUT, Samples.WRITTEN);
         Cluster cluster = cluster(one);
-        cluster.put(KEY, VALUE, null);
-        cluster.put(KEY, VALUE, null);
+        cluster.put(KEY, VALUE, null, null);
+        cluster.put(KEY, VALUE, null, null);
         assertThat(one.requests()).extracting(ClusterTest::requestId).containsExactly("7/1", "7/2");
     }
 
@@ -122,8 +122,8 @@ class ClusterTest {
         one.on("POST " + Paths.SESSIONS, new SessionResponse(7)).on("POST " + Paths.SESSIONS, new SessionResponse(8));
         one.on(PUT, Samples.WRITTEN).refuse(PUT, ErrorCode.SESSION_EXPIRED, Outcome.NOT_APPLIED).on(PUT, Samples.WRITTEN);
         Cluster cluster = cluster(one);
-        cluster.put(KEY, VALUE, null);
-        assertThat(cluster.put(KEY, VALUE, null)).isEqualTo(Samples.WRITTEN);
+        cluster.put(KEY, VALUE, null, null);
+        assertThat(cluster.put(KEY, VALUE, null, null)).isEqualTo(Samples.WRITTEN);
         assertThat(one.requests()).extracting(ClusterTest::requestId).containsExactly("null", "7/1", "7/2", "null", "8/1");
     }
 
@@ -131,7 +131,7 @@ class ClusterTest {
     void expiredSessionLeavesTheOutcomeOfALostWriteUnknown() {
         one.hangUp(PUT);
         two.refuse(PUT, ErrorCode.SESSION_EXPIRED, Outcome.NOT_APPLIED);
-        assertThat(failure(() -> cluster(one, two).put(KEY, VALUE, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        assertThat(failure(() -> cluster(one, two).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 
     /// A new session would not recognize the write, so it could be applied twice.
@@ -139,15 +139,15 @@ class ClusterTest {
     void doesNotRepeatAWriteInANewSessionIfItMayHaveBeenApplied() throws RequestException {
         one.on(PUT, Samples.WRITTEN).refuse(PUT, ErrorCode.SESSION_EXPIRED, Outcome.UNKNOWN).on(PUT, Samples.WRITTEN);
         Cluster cluster = cluster(one);
-        cluster.put(KEY, VALUE, null);
-        assertThat(failure(() -> cluster.put(KEY, VALUE, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        cluster.put(KEY, VALUE, null, null);
+        assertThat(failure(() -> cluster.put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
         assertThat(one.requests()).extracting(ClusterTest::requestId).containsExactly("7/1", "7/2");
     }
 
     @Test
     void lostResponseLeavesTheOutcomeUnknown() {
         one.hangUp(PUT);
-        RequestException failure = failure(() -> cluster(one).put(KEY, VALUE, null));
+        RequestException failure = failure(() -> cluster(one).put(KEY, VALUE, null, null));
         assertThat(failure.kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
         assertThat(failure.problem().outcome()).isEqualTo(Outcome.UNKNOWN);
         assertThat(failure.problem().detail()).contains(one.url() + ": the connection was closed");
@@ -157,14 +157,14 @@ class ClusterTest {
     void rejectionByAnotherMemberLeavesTheOutcomeOfALostWriteUnknown() {
         one.hangUp(PUT);
         two.refuse(PUT, ErrorCode.NO_LEADER, Outcome.NOT_APPLIED);
-        assertThat(failure(() -> cluster(one, two).put(KEY, VALUE, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        assertThat(failure(() -> cluster(one, two).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 
     @Test
     void overloadOfAnotherMemberLeavesTheOutcomeOfALostWriteUnknown() {
         one.hangUp(PUT);
         two.refuse(PUT, ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
-        RequestException failure = failure(() -> cluster(one, two).put(KEY, VALUE, null));
+        RequestException failure = failure(() -> cluster(one, two).put(KEY, VALUE, null, null));
         assertThat(failure.kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
         assertThat(failure.problem().detail()).contains(one.url() + ": the connection was closed", two.url() + ": overloaded");
     }
@@ -173,7 +173,7 @@ class ClusterTest {
     void failedComparisonSettlesTheOutcomeOfALostWrite() {
         one.hangUp(PUT);
         two.refuse(PUT, ErrorCode.COMPARE_FAILED, Outcome.NOT_APPLIED);
-        RequestException failure = failure(() -> cluster(one, two).put(KEY, VALUE, null));
+        RequestException failure = failure(() -> cluster(one, two).put(KEY, VALUE, null, null));
         assertThat(failure.kind()).isEqualTo(RequestFailure.REFUSED);
         assertThat(failure.problem().code()).isEqualTo("compare_failed");
     }
@@ -213,14 +213,14 @@ class ClusterTest {
     void triesTheNextMemberIfThisOneCannotServe(ErrorCode code) throws RequestException {
         one.refuse(PUT, code, Outcome.NOT_APPLIED);
         two.on(PUT, Samples.WRITTEN);
-        assertThat(cluster(one, two).put(KEY, VALUE, null)).isEqualTo(Samples.WRITTEN);
+        assertThat(cluster(one, two).put(KEY, VALUE, null, null)).isEqualTo(Samples.WRITTEN);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"COMPARE_FAILED", "VALUE_TOO_LARGE", "OVERLOADED", "KEY_NOT_FOUND"})
     void acceptsErrorsThatEveryMemberWouldReport(ErrorCode code) {
         one.refuse(PUT, code, Outcome.NOT_APPLIED);
-        RequestException failure = failure(() -> cluster(one, two).put(KEY, VALUE, null));
+        RequestException failure = failure(() -> cluster(one, two).put(KEY, VALUE, null, null));
         assertThat(failure.kind()).isEqualTo(RequestFailure.REFUSED);
         assertThat(failure.problem().code()).isEqualTo(code.toString());
         assertThat(two.requests()).isEmpty();
@@ -229,7 +229,7 @@ class ClusterTest {
     @Test
     void reportsAnUnknownOutcome() {
         one.refuse(PUT, ErrorCode.TIMEOUT, Outcome.UNKNOWN);
-        RequestException failure = failure(() -> cluster(one).put(KEY, VALUE, null));
+        RequestException failure = failure(() -> cluster(one).put(KEY, VALUE, null, null));
         assertThat(failure.kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
         assertThat(failure.problem().code()).isEqualTo("timeout");
     }
@@ -238,7 +238,7 @@ class ClusterTest {
     void outcomeStaysUnknownWhenTheNextMemberRejectsTheRetry() {
         one.refuse(PUT, ErrorCode.TIMEOUT, Outcome.UNKNOWN);
         two.refuse(PUT, ErrorCode.NO_LEADER, Outcome.NOT_APPLIED);
-        assertThat(failure(() -> cluster(one, two).put(KEY, VALUE, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        assertThat(failure(() -> cluster(one, two).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 
     /// These errors say nothing about the first attempt, which may still be applied.
@@ -247,7 +247,7 @@ class ClusterTest {
     void outcomeStaysUnknownWhenTheRetryIsRejectedBeforeItIsCompared(ErrorCode code) {
         one.refuse(PUT, ErrorCode.LEADER_CHANGED, Outcome.UNKNOWN);
         two.refuse(PUT, code, Outcome.NOT_APPLIED);
-        RequestException failure = failure(() -> cluster(one, two).put(KEY, VALUE, null));
+        RequestException failure = failure(() -> cluster(one, two).put(KEY, VALUE, null, null));
         assertThat(failure.kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
         assertThat(failure.problem().detail()).isEqualTo("the request was sent, but its outcome is unknown: " + one.url()
                 + ": leader_changed, " + two.url() + ": " + code);
@@ -258,8 +258,8 @@ class ClusterTest {
     void retriesOnceIfAPooledConnectionIsClosed() throws RequestException {
         one.on(PUT, Samples.WRITTEN).hangUp(PUT).on(PUT, Samples.WRITTEN);
         Cluster cluster = cluster(one);
-        cluster.put(KEY, VALUE, null);
-        assertThat(cluster.put(KEY, VALUE, null)).isEqualTo(Samples.WRITTEN);
+        cluster.put(KEY, VALUE, null, null);
+        assertThat(cluster.put(KEY, VALUE, null, null)).isEqualTo(Samples.WRITTEN);
         assertThat(requestId(one.requests().get(1))).isEqualTo(requestId(one.requests().get(2)));
     }
 
@@ -267,9 +267,9 @@ class ClusterTest {
     void outcomeIsUnknownIfTheMemberCrashesWhileItHandlesAWriteOnAPooledConnection() throws RequestException {
         one.on(PUT, Samples.WRITTEN).stall(PUT);
         Cluster cluster = cluster(one);
-        cluster.put(KEY, VALUE, null);
+        cluster.put(KEY, VALUE, null, null);
         one.when("/v1/kv/k", () -> Thread.ofVirtual().start(one::close));
-        assertThat(failure(() -> cluster.put(KEY, VALUE, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        assertThat(failure(() -> cluster.put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 
     @ParameterizedTest
@@ -277,8 +277,8 @@ class ClusterTest {
     void outcomeIsUnknownIfAPooledConnectionIsClosedAndTheRetryIsRejected(ErrorCode code) throws RequestException {
         one.on(PUT, Samples.WRITTEN).hangUp(PUT).refuse(PUT, code, Outcome.NOT_APPLIED);
         Cluster cluster = cluster(one);
-        cluster.put(KEY, VALUE, null);
-        assertThat(failure(() -> cluster.put(KEY, VALUE, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        cluster.put(KEY, VALUE, null, null);
+        assertThat(failure(() -> cluster.put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 
     @Test
@@ -315,7 +315,7 @@ class ClusterTest {
     void outcomeOfAWriteIsUnknownAtTheDeadline() {
         one.stall(PUT);
         Cluster cluster = new Cluster(transport, List.of(one.endpoint()), Duration.ofSeconds(15));
-        assertThat(failure(() -> cluster.put(KEY, VALUE, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        assertThat(failure(() -> cluster.put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 
     @ParameterizedTest
@@ -332,7 +332,7 @@ class ClusterTest {
     @CsvSource({"301, text/html", "404, text/html", "500, application/json", "502, text/plain"})
     void errorOfAProxyLeavesTheOutcomeUnknown(int status, String type) {
         one.text(PUT, status, type, "{\"oops\":1}");
-        assertThat(failure(() -> cluster(one).put(KEY, VALUE, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        assertThat(failure(() -> cluster(one).put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 
     /// A response that takes longer than the request deadline, but is never silent for long.
@@ -496,6 +496,6 @@ class ClusterTest {
         one.stall(PUT);
         two.refuse(PUT, ErrorCode.OVERLOADED, Outcome.NOT_APPLIED);
         Cluster cluster = new Cluster(transport, List.of(one.endpoint(), two.endpoint()), Duration.ofSeconds(15));
-        assertThat(failure(() -> cluster.put(KEY, VALUE, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
+        assertThat(failure(() -> cluster.put(KEY, VALUE, null, null)).kind()).isEqualTo(RequestFailure.OUTCOME_UNKNOWN);
     }
 }

@@ -26,7 +26,7 @@ class GrpcCallsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final MockWebServer server = new MockWebServer();
-    private final GrpcCalls calls = new GrpcCalls(TIMEOUT);
+    private final GrpcCalls calls = new GrpcCalls(TIMEOUT, ClientSecurity.NONE);
 
     @BeforeEach
     void start() throws IOException {
@@ -107,7 +107,7 @@ class GrpcCallsTest {
 
     @Test
     void aCallWithoutAResponseHasAnUnknownOutcome() {
-        try (GrpcCalls impatient = new GrpcCalls(Duration.ofMillis(100))) {
+        try (GrpcCalls impatient = new GrpcCalls(Duration.ofMillis(100), ClientSecurity.NONE)) {
             assertThat(impatient.delete(endpoint(), Bytes.utf8("k")).join()).isEqualTo(CallOutcome.UNKNOWN);
         }
     }
@@ -117,7 +117,7 @@ class GrpcCallsTest {
     void eachCallGetsItsFullTimeout() {
         Duration timeout = Duration.ofMillis(300);
         answer("0");
-        try (GrpcCalls impatient = new GrpcCalls(timeout)) {
+        try (GrpcCalls impatient = new GrpcCalls(timeout, ClientSecurity.NONE)) {
             impatient.delete(endpoint(), Bytes.utf8("k")).join();
             long startNanos = System.nanoTime();
             assertThat(impatient.delete(endpoint(), Bytes.utf8("k"))).succeedsWithin(TIMEOUT).isEqualTo(CallOutcome.UNKNOWN);

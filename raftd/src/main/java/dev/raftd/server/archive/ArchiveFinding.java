@@ -36,10 +36,6 @@ public sealed interface ArchiveFinding {
     /// @param restoreOptions the options with which `raftd restore` selects it
     /// @param tenure         the id of the tenure of its term; 0 if that leader has not written to the archive
     record RestorableEnd(long index, long term, long revision, long millis, List<String> restoreOptions, long tenure) {
-        public RestorableEnd(long index, long term, long revision, long millis, List<String> restoreOptions) {
-            this(index, term, revision, millis, restoreOptions, 0);
-        }
-
         public RestorableEnd {
             restoreOptions = List.copyOf(restoreOptions);
         }

@@ -40,11 +40,6 @@ public record Caller(String address, ListenerRole listener, boolean isForwarded,
         this(address, listener, isForwarded, credential, "", 0);
     }
 
-    /// A caller without a credential.
-    public Caller(String address, ListenerRole listener, boolean isForwarded) {
-        this(address, listener, isForwarded, Credential.ABSENT);
-    }
-
     /// The other end of a connection.
     public static Caller of(@Nullable SocketAddress remote, ListenerRole listener) {
         return new Caller(remote instanceof InetSocketAddress inet ? text(inet) : UNIX, listener, listener == ListenerRole.PEERS,

@@ -126,14 +126,6 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         return (host, port, tls) -> listeners.bind(host, port, listeners.secured(tls, channel -> serve(channel, role)));
     }
 
-    /// Binds a Unix domain socket, like [#bind]. Replaces a socket that an earlier process left behind.
-    ///
-    /// @return 0, because it has no port
-    public int bindSocket(String path, ListenerRole role) throws IOException {
-        bind(path, Listeners.UNIX_PORT, role);
-        return 0;
-    }
-
     /// Starts serving clients on all bound addresses.
     public void accept() {
         listeners.accept();

@@ -208,11 +208,6 @@ public final class Exchange {
         ok(JsonBodies.MEDIA_TYPE, JsonBodies.bytes(writer, value));
     }
 
-    /// Sends the value as JSON; a large one is created and encoded outside the event loop.
-    public void json(ObjectWriter writer, long estimatedBytes, Supplier<?> value) {
-        respond(JsonBodies.MEDIA_TYPE, estimatedBytes, () -> JsonBodies.bytes(writer, value.get()));
-    }
-
     /// Creates the body, outside the event loop if it is large. For bodies of at most a few megabytes.
     public void respond(String mediaType, long estimatedBytes, Supplier<byte[]> body) {
         if (estimatedBytes < LargeResponses.LARGE_BYTES) {

@@ -8,7 +8,6 @@ import dev.raftd.api.Evidence.Loop;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.StatusResponse.DiskStatus;
 import dev.raftd.api.StatusResponse.WatchStatus;
-import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.storage.SegmentedLog;
@@ -49,9 +48,5 @@ public record Observation(MemberView view, @Nullable ErrorCode notServingReason,
     /// The other members.
     ///
     /// @param announcedLevel the highest format level that this member announces to them
-    public record PeersView(List<LastHeard> heard, List<Link> links, int announcedLevel) {
-        public PeersView(List<LastHeard> heard, List<Link> links) {
-            this(heard, links, FormatLevel.NEWEST);
-        }
-    }
+    public record PeersView(List<LastHeard> heard, List<Link> links, int announcedLevel) {}
 }

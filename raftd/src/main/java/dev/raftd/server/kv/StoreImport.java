@@ -51,10 +51,6 @@ public final class StoreImport {
         reached = Math.max(reached, revision);
     }
 
-    public void lease(long id, long ttlSeconds) {
-        lease(id, ttlSeconds, 0);
-    }
-
     /// @param remainingSeconds the lease's checkpoint, 0 for none
     public void lease(long id, long ttlSeconds, long remainingSeconds) {
         leases.add(new Lease(id, ttlSeconds, 1));

@@ -32,11 +32,7 @@ public sealed interface WriteResult {
     ///
     /// @param before the store's revision before the write
     /// @param isSmall whether the result is small enough to copy into memory, and only needs the disk
-    record DeferredRead(long revision, Write write, long before, boolean isSmall) implements WriteResult {
-        public DeferredRead(long revision, Write write, long before) {
-            this(revision, write, before, false);
-        }
-    }
+    record DeferredRead(long revision, Write write, long before, boolean isSmall) implements WriteResult {}
 
     /// The command changed nothing.
     ///

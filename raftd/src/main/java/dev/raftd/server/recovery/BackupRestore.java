@@ -42,11 +42,6 @@ public final class BackupRestore {
 
     private BackupRestore() {}
 
-    /// Restores a backup with all checks.
-    public static List<String> run(Disk disk, String name, TargetDirectory target) throws RecoveryException {
-        return run(disk, name, new EtcdChecks(HashPolicy.REQUIRE, null), target, _ -> {});
-    }
-
     /// @param disk the directory that contains the backup
     /// @param name the file name of the backup
     /// @return the report, which is also written to the new directory

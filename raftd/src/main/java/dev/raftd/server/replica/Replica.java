@@ -86,11 +86,6 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
                 PeerProbe probe, Runnable removed) {
             this(transport, background, fatal, nanoTime, probe, removed, FlightRecording.OFF);
         }
-
-        /// An environment without URL checks, in which a removed member keeps running.
-        public ReplicaEnvironment(Function<Replica, Transport> transport, Executor background, FatalHandler fatal, LongSupplier nanoTime) {
-            this(transport, background, fatal, nanoTime, PeerProbe.NONE, () -> {});
-        }
     }
 
     final ReplicaConfig config;

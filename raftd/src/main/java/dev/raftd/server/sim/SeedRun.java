@@ -31,13 +31,9 @@ public final class SeedRun {
     /// An error in the simulation itself, as opposed to a violation.
     private volatile @Nullable Throwable failure;
 
+    /// @param scenario    runs one seed
     /// @param keepRunning called before each seed; returns false to stop
     /// @param progress    called after each seed, by one thread at a time
-    public SeedRun(long first, long count, SimOptions options, BooleanSupplier keepRunning, Consumer<Summary> progress) {
-        this(first, count, seed -> Simulation.run(seed, options), keepRunning, progress);
-    }
-
-    /// @param scenario runs one seed
     public SeedRun(long first, long count, LongFunction<SimulationResult> scenario, BooleanSupplier keepRunning,
             Consumer<Summary> progress) {
         this.scenario = scenario;

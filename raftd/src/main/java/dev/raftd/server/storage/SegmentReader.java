@@ -61,8 +61,7 @@ final class SegmentReader {
     ///
     /// @param durable     the highest durable position that any of them records
     /// @param beforeIndex the last log index before the first of them
-    /// @param end         the end of the last of them, including its body
-    record LaterBatches(LogPosition durable, long beforeIndex, long end) {}
+    record LaterBatches(LogPosition durable, long beforeIndex) {}
 
     private final SegmentHeader header;
     private final FileWindow window;
@@ -167,8 +166,8 @@ final class SegmentReader {
             BatchHeader found = BatchHeader.decode(window.buffer(), start, checksum, header.sequence(), at);
             if (found != null) {
                 later = later == null
-                        ? new LaterBatches(found.durable(), found.beforeIndex(), found.end(at))
-                        : new LaterBatches(max(later.durable(), found.durable()), later.beforeIndex(), found.end(at));
+                        ? new LaterBatches(found.durable(), found.beforeIndex())
+                        : new LaterBatches(max(later.durable(), found.durable()), later.beforeIndex());
             }
         }
         return later;

@@ -342,12 +342,6 @@ public final class SnapshotStore {
         return disk.path(file);
     }
 
-    /// The newest snapshot, null if there is none. It may be a received snapshot that is not installed yet.
-    public @Nullable SnapshotMetadata newest() {
-        List<Info> current = infos;
-        return current.isEmpty() ? null : current.getFirst().metadata();
-    }
-
     private synchronized void add(Info info) {
         unreadable.remove(info.file());
         infos = Stream.concat(without(info.file()), Stream.of(info))

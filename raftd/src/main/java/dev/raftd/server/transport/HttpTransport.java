@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Exchanges messages with the other members over HTTP. Thread-safe; only [#start] and [#close] block.
+/// Exchanges messages with the other members over HTTP. Thread-safe; only [#listen] and [#close] block.
 public final class HttpTransport implements Transport, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
 
@@ -65,19 +65,12 @@ public final class HttpTransport implements Transport, AutoCloseable {
                                 new UnknownPeerLookup(config, dialer, this::addReported))));
     }
 
-    /// Starts listening for peers. Messages can be sent before that.
-    ///
-    /// @return the bound port
-    public int start() throws IOException {
-        return listen(config.listenHost(), config.listenPort(), null);
-    }
-
-    /// Listens for peers on an additional address; see [SecurablePort#bind].
+    /// Listens for peers on an address; see [SecurablePort#bind]. Messages can be sent before that.
     public synchronized int listen(String host, int port, @Nullable ListenerTls tls) throws IOException {
         return server.listen(host, port, tls);
     }
 
-    /// Serves requests that followers forward to this member. Call it before [#start].
+    /// Serves requests that followers forward to this member. Call it before [#listen].
     public void serve(ForwardedConnections connections) {
         server.serve(connections);
     }

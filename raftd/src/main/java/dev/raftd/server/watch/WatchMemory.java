@@ -1,6 +1,5 @@
 package dev.raftd.server.watch;
 
-import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.memory.Budget;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -17,11 +16,6 @@ public final class WatchMemory {
 
     public WatchMemory(Budget bytes) {
         this.bytes = bytes;
-    }
-
-    /// @return null if the limit is reached
-    public @Nullable WatchReservation reserve(KeyRange keys) {
-        return reserve((long) keys.from().size() + keys.to().size());
     }
 
     /// @param keyBytes size of the keys and values that the watch keeps in memory

@@ -11,6 +11,7 @@ import dev.raftd.raftpb.EntryType;
 import dev.raftd.server.etcd.EtcdApi.WatchCreateRequest;
 import dev.raftd.server.etcd.EtcdApi.WatchResponse;
 import dev.raftd.server.gate.Caller;
+import dev.raftd.server.gate.Credential;
 import dev.raftd.server.gate.Gate;
 import dev.raftd.server.gate.RequestLimits;
 import dev.raftd.server.gate.RequestMemory;
@@ -94,7 +95,7 @@ final class WatchStreamTest {
 
         @Override
         public Caller caller() {
-            return new Caller("127.0.0.1:1", ListenerRole.CLIENTS, false);
+            return new Caller("127.0.0.1:1", ListenerRole.CLIENTS, false, Credential.ABSENT);
         }
 
         @Override

@@ -293,13 +293,13 @@ final class AccessTest extends UsersServerTest {
         assertThat(RawClient
                 .ask(port, withHeader(withHeader(request(null, "GET /v1/kv/a", ""), headers[0], headers[1]), headers[4], headers[5]))
                 .status()).isEqualTo(401);
-        assertThat(new Caller("127.0.0.1:5", ListenerRole.CLIENTS, false).forRequest(byName::get, Credential.ABSENT))
-                .isEqualTo(new Caller("127.0.0.1:5", ListenerRole.CLIENTS, true));
+        assertThat(new Caller("127.0.0.1:5", ListenerRole.CLIENTS, false, Credential.ABSENT).forRequest(byName::get, Credential.ABSENT))
+                .isEqualTo(new Caller("127.0.0.1:5", ListenerRole.CLIENTS, true, Credential.ABSENT));
     }
 
     @Test
     void aPeerNamesTheCallerAndNeverActsAsItsOwnCertificate() {
-        Caller peer = new Caller("127.0.0.1:5", ListenerRole.PEERS, true);
+        Caller peer = new Caller("127.0.0.1:5", ListenerRole.PEERS, true, Credential.ABSENT);
 
         assertThat(peer.forRequest(Map.of("raftd-caller-address", "192.0.2.1:1")::get, Credential.ofAuthorization(null, "root")))
                 .isEqualTo(new Caller("192.0.2.1:1", ListenerRole.PEERS, true, Credential.ABSENT));

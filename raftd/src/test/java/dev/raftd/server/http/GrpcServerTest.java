@@ -17,6 +17,7 @@ import dev.raftd.server.grpc.GrpcMethod;
 import dev.raftd.server.grpc.GrpcStatus;
 import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.net.ListenerRole;
+import dev.raftd.server.net.Listeners;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -150,7 +151,7 @@ final class GrpcServerTest {
         assumeTrue(Epoll.isAvailable(), "needs Linux");
         Path socket = dir.resolve("left-behind");
         ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket)).close();
-        server.bindSocket(socket.toString(), ListenerRole.CLIENTS);
+        server.bind(socket.toString(), Listeners.UNIX_PORT, ListenerRole.CLIENTS);
         server.accept();
         EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
         ManagedChannel client = NettyChannelBuilder.forAddress(new DomainSocketAddress(socket.toString())).usePlaintext()
@@ -168,12 +169,13 @@ final class GrpcServerTest {
     void aUnixDomainSocketReplacesNeitherAServerNorAFile(@TempDir Path dir) throws IOException {
         assumeTrue(Epoll.isAvailable(), "needs Linux");
         Path socket = dir.resolve("socket");
-        server.bindSocket(socket.toString(), ListenerRole.CLIENTS);
-        assertThatThrownBy(() -> server.bindSocket(socket.toString(), ListenerRole.CLIENTS))
+        server.bind(socket.toString(), Listeners.UNIX_PORT, ListenerRole.CLIENTS);
+        assertThatThrownBy(() -> server.bind(socket.toString(), Listeners.UNIX_PORT, ListenerRole.CLIENTS))
                 .hasMessage("another process serves this socket");
         assertThat(socket).exists();
         Path file = Files.createFile(dir.resolve("empty"));
-        assertThatThrownBy(() -> server.bindSocket(file.toString(), ListenerRole.CLIENTS)).hasMessageContaining("not a socket");
+        assertThatThrownBy(() -> server.bind(file.toString(), Listeners.UNIX_PORT, ListenerRole.CLIENTS))
+                .hasMessageContaining("not a socket");
         assertThat(file).exists();
     }
 

@@ -11,6 +11,7 @@ import dev.raftd.api.Evidence.PacketLoss;
 import dev.raftd.api.StatusResponse.MemberIdentity;
 import dev.raftd.api.StatusResponse.Urls;
 import dev.raftd.raft.StateType;
+import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.membership.MemberView;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,8 @@ class IncidentWatchTest {
         nowMillis += 1_000;
         int before = log.since(Long.MIN_VALUE).size();
         MemberView view = new MemberView(null, null, null, leader, 5, StateType.FOLLOWER, false, Map.of());
-        watch.sample(new Observation(view, null, 0, null, loop, cpu, null, new Observation.PeersView(List.of(), List.of(link))), List.of(),
+        watch.sample(new Observation(view, null, 0, null, loop, cpu, null,
+                new Observation.PeersView(List.of(), List.of(link), FormatLevel.NEWEST)), List.of(),
                 syncMillis, nowMillis);
         return log.since(Long.MIN_VALUE).stream().skip(before)
                 .map(incident -> incident.code() + " " + incident.member() + ": " + incident.detail()).toList();

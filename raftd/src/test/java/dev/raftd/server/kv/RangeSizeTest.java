@@ -53,7 +53,7 @@ final class RangeSizeTest {
     }
 
     private static void assertScanMatchesRange(StoreView view, RangeQuery query) {
-        LargeResult large = view.open(new WriteResult.DeferredRead(view.revision(), Write.of(query), view.revision()));
+        LargeResult large = view.open(new WriteResult.DeferredRead(view.revision(), Write.of(query), view.revision(), false));
         assertThat(large.collect().results().getFirst().equals(view.range(query))).as("%s", query).isTrue();
     }
 

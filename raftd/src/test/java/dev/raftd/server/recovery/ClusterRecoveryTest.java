@@ -50,6 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ClusterRecoveryTest {
+    private static final BackupRestore.EtcdChecks ALL_CHECKS = new BackupRestore.EtcdChecks(BackupRestore.HashPolicy.REQUIRE, null);
     private static final Identity NEW = new Identity(9, 77);
     private static final ClusterRecovery.Consent NONE = new ClusterRecovery.Consent(false, false, false);
 
@@ -330,7 +331,7 @@ final class ClusterRecoveryTest {
 
     @Test
     void aRestoredBackupHasAnAdvancedRevisionAndUnchangedKeys() throws Exception {
-        List<String> report = BackupRestore.run(diskWith(backup()), "b", target(parent, 1_000_000));
+        List<String> report = BackupRestore.run(diskWith(backup()), "b", ALL_CHECKS, target(parent, 1_000_000), _ -> {});
         KvStore store = store(parent.subdirectory("new"));
         assertThat(store.publish().revision()).isEqualTo(1_000_004);
         assertThat(store.view().compactedRevision()).isEqualTo(1_000_004);
@@ -343,7 +344,7 @@ final class ClusterRecoveryTest {
 
     @Test
     void aRestoredBackupKeepsTransactionsLeasesAndTheCompaction() throws Exception {
-        BackupRestore.run(diskWith(backup(survivorWithAllCommands())), "b", target(parent, 0));
+        BackupRestore.run(diskWith(backup(survivorWithAllCommands())), "b", ALL_CHECKS, target(parent, 0), _ -> {});
         KvStore store = store(parent.subdirectory("new"));
         store.publish();
         Bytes leased = Bytes.utf8("leased");
@@ -396,14 +397,16 @@ final class ClusterRecoveryTest {
     }
 
     private void assertRejected(byte[] bytes) {
-        assertThatThrownBy(() -> BackupRestore.run(diskWith(bytes), "b", target(parent, 0))).isInstanceOf(RecoveryException.class)
+        assertThatThrownBy(() -> BackupRestore.run(diskWith(bytes), "b", ALL_CHECKS, target(parent, 0), _ -> {}))
+                .isInstanceOf(RecoveryException.class)
                 .hasMessageStartingWith("/sim/b")
                 .hasMessageMatching(".*(damaged at offset \\d+: |does not start with a snapshot header).*");
     }
 
     @Test
     void aMissingFileIsReported() {
-        assertThatThrownBy(() -> BackupRestore.run(new SimDisk(), "b", target(parent, 0))).isInstanceOf(RecoveryException.class)
+        assertThatThrownBy(() -> BackupRestore.run(new SimDisk(), "b", ALL_CHECKS, target(parent, 0), _ -> {}))
+                .isInstanceOf(RecoveryException.class)
                 .hasMessageContaining("/sim/b");
     }
 

@@ -30,7 +30,7 @@ class DisasterRulesTest {
 
     private static ArchiveFinding archive(long clusterId, long directoryId) {
         return new ArchiveFinding.Present("/backup", clusterId, Set.of(directoryId),
-                new ArchiveFinding.RestorableEnd(100, 3, 90, 0, List.of("--to-revision", "90")));
+                new ArchiveFinding.RestorableEnd(100, 3, 90, 0, List.of("--to-revision", "90"), 0));
     }
 
     private static PeerState running(String key, long index, long term) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /// The offline commands leave large values in their source.
 final class SourceValuesTest {
+    private static final BackupRestore.EtcdChecks ALL_CHECKS = new BackupRestore.EtcdChecks(BackupRestore.HashPolicy.REQUIRE, null);
     private static final Identity NEW = new Identity(9, 77);
     /// The last one spans three chunks of a snapshot.
     private static final List<Bytes> VALUES = List.of(value(257), value(3_000), value(600_000));
@@ -75,7 +76,7 @@ final class SourceValuesTest {
     @Test
     void aRestoredBackupHasTheValues() throws Exception {
         SimDisk parent = new SimDisk();
-        BackupRestore.run(backup(), "backup", new TargetDirectory(parent, "new", NEW, null, 0, "now"));
+        BackupRestore.run(backup(), "backup", ALL_CHECKS, new TargetDirectory(parent, "new", NEW, null, 0, "now"), _ -> {});
         assertValuesStayOnDisk(parent.subdirectory("new"));
     }
 
@@ -90,7 +91,8 @@ final class SourceValuesTest {
             return data;
         }, Founders.alone(NEW, null), TargetDirectory.RevisionBump.DEFAULT, "now");
 
-        assertThatThrownBy(() -> BackupRestore.run(source, "backup", target)).isInstanceOfSatisfying(StorageException.class, e -> {
+        assertThatThrownBy(() -> BackupRestore.run(source, "backup", ALL_CHECKS, target, _ -> {}))
+                .isInstanceOfSatisfying(StorageException.class, e -> {
             assertThat(e.code()).isEqualTo(StorageException.StorageFault.CORRUPT);
             assertThat(e).hasMessageContainingAll("/sim/backup changed at offset", "600000 bytes does not match its checksum");
         });

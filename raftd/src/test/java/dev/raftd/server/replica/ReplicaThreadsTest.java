@@ -8,6 +8,7 @@ import dev.raftd.raft.Logger;
 import dev.raftd.raftpb.Message;
 import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.membership.PeerProbe;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
 import dev.raftd.server.storage.DataDir;
@@ -100,7 +101,8 @@ class ReplicaThreadsTest {
             ReplicaConfig config = new ReplicaConfig(self, new ReplicaConfig.ReplicaTiming(TICK_MILLIS, 10, ticks -> ticks), limits, 1,
                     Logger.SILENT);
             Replica replica = new Replica(config, stored, Bootstrap.founding(new TreeMap<>(Map.of(1L, "http://peer"))),
-                    new Replica.ReplicaEnvironment(receiver -> new NoPeers(), Runnable::run, fatal::complete, this::nanoTime));
+                    new Replica.ReplicaEnvironment(receiver -> new NoPeers(), Runnable::run, fatal::complete, this::nanoTime,
+                            PeerProbe.NONE, () -> {}));
             try (ReplicaThreads threads = new ReplicaThreads(replica, stored.log(), fatal::complete, 1_000)) {
                 threads.start();
                 use.with(replica);

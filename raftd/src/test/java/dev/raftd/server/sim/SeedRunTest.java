@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class SeedRunTest {
     @Test
     void anErrorInTheSimulationIsReported() {
-        SeedRun run = new SeedRun(1, 10, SimOptions.DEFAULT, () -> {
+        SeedRun run = new SeedRun(1, 10, seed -> Simulation.run(seed, SimOptions.DEFAULT), () -> {
             throw new InvariantError("thrown by the test");
         }, summary -> {});
         assertThatThrownBy(() -> run.run(1)).hasRootCauseMessage("thrown by the test");

@@ -47,7 +47,7 @@ class SimulationTest {
     @Test
     @Tag("random")
     void noSeedViolatesAnInvariantAndAllFaultsOccur() throws InterruptedException {
-        SeedRun run = new SeedRun(1, SEEDS, SimOptions.DEFAULT, () -> true, summary -> {});
+        SeedRun run = new SeedRun(1, SEEDS, seed -> Simulation.run(seed, SimOptions.DEFAULT), () -> true, summary -> {});
         SeedRun.Summary summary = run.run(Runtime.getRuntime().availableProcessors());
         assertThat(violations(summary)).isEmpty();
         assertThat(summary.seeds()).isEqualTo(SEEDS);

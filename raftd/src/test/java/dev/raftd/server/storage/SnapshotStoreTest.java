@@ -113,7 +113,7 @@ class SnapshotStoreTest {
             write(store, ++index, bytes(length));
             assertThat(read(store, index)).isEqualTo(bytes(length));
             assertThat(read(open(disk), index)).isEqualTo(bytes(length));
-            assertThat(store.newest()).isEqualTo(metadata(index));
+            assertThat(store.list().getFirst().metadata()).isEqualTo(metadata(index));
         }
     }
 
@@ -137,7 +137,7 @@ class SnapshotStoreTest {
             writer.write(bytes(1000), 0, 1000);
             receiver.write(ByteBuffer.wrap(bytes(10)));
         }
-        assertThat(store.newest()).isNull();
+        assertThat(store.list()).isEmpty();
         assertThat(disk.contents()).isEmpty();
         assertThat(catchThrowableOfType(StorageException.class, () -> store.open(metadata(1))).code()).isEqualTo(StorageFault.MISSING);
     }

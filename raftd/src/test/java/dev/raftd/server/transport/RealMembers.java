@@ -14,6 +14,7 @@ import dev.raftd.server.incarnation.IncarnationHistory;
 import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.membership.MemberChange;
+import dev.raftd.server.membership.PeerProbe;
 import dev.raftd.server.replica.Bootstrap;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.ReplicaConfig;
@@ -107,9 +108,9 @@ final class RealMembers implements AutoCloseable {
                     Logger.SILENT);
             Replica created = new Replica(config, stored, Bootstrap.founding(new TreeMap<>(urls)), new Replica.ReplicaEnvironment(
                     receiver -> transport(receiver, stored, knownPeers), task -> Thread.ofVirtual().start(task), failures::add,
-                    System::nanoTime));
+                    System::nanoTime, PeerProbe.NONE, () -> {}));
             replica = created;
-            Objects.requireNonNull(transport).start();
+            Objects.requireNonNull(transport).listen("127.0.0.1", port, null);
             threads = new ReplicaThreads(created, stored.log(), failures::add, 100);
             threads.start();
         }

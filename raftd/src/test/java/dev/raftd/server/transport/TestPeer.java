@@ -117,7 +117,7 @@ public final class TestPeer implements AutoCloseable, Transport.MessageReceiver,
                 knownPeers,
                 registry);
         transport.serve(clients);
-        this.port = transport.start();
+        this.port = transport.listen("127.0.0.1", port, null);
         urls = Map.of(id, url());
     }
 
