@@ -79,9 +79,8 @@ record ComponentConfigs(MemberConfig config, MemoryPlan plan, long clusterId) {
         HttpConfig.HttpLimits d = HttpConfig.HttpLimits.DEFAULT;
         Set<String> hosts = new HashSet<>(config.listeners().hosts());
         hosts.add(config.listeners().advertised().getFirst().host());
-        return new HttpConfig(config.id(), config.listeners().clients().getFirst().host(),
-                Math.max(0, config.listeners().clients().getFirst().port()),
-                hosts, config.listeners().origins(), config.limits().streamsMax(),
+        return new HttpConfig(config.id(), config.listeners().clients().getFirst().host(), hosts, config.listeners().origins(),
+                config.limits().streamsMax(),
                 new HttpConfig.HttpLimits(connections(), d.sizes().withBodyBytes(config.limits().requests().requestBytesMax()),
                         d.times().withSlowRequest(config.process().slowRequest()),
                         d.counts()));
@@ -103,7 +102,6 @@ record ComponentConfigs(MemberConfig config, MemoryPlan plan, long clusterId) {
 
     TransportConfig transport() {
         return new TransportConfig(config.id(), Identity.hex(clusterId), config.listeners().peers().getFirst().host(),
-                Math.max(0, config.listeners().peers().getFirst().port()),
                 TransportConfig.TransportLimits.DEFAULT.withSnapshotRate(config.storage().tuning().snapshotBytesPerSecond())
                         .withRoomFor(storeLimits().quotaBytes()));
     }

@@ -16,6 +16,7 @@ import dev.raftd.server.statecheck.HashResponse;
 import dev.raftd.server.transport.ClusterView;
 import dev.raftd.server.transport.HttpTransport;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -29,8 +30,8 @@ final class TransportHolder implements ClusterView {
     private final ProcessExit exit;
     private final BiFunction<Transport.MessageReceiver, ClusterView, HttpTransport> factory;
     private @Nullable HttpTransport created;
-    private volatile @Nullable Replica replica;
-    private volatile @Nullable Supplier<MemberSite> site;
+    private volatile Optional<Replica> replica = Optional.empty();
+    private volatile Supplier<@Nullable MemberSite> site = () -> null;
 
     TransportHolder(MemberConfig config, ProcessExit exit, BiFunction<Transport.MessageReceiver, ClusterView, HttpTransport> factory) {
         this.config = config;
@@ -44,7 +45,7 @@ final class TransportHolder implements ClusterView {
     }
 
     void connect(Replica started) {
-        replica = started;
+        replica = Optional.of(started);
     }
 
     /// @param current must not block
@@ -54,8 +55,7 @@ final class TransportHolder implements ClusterView {
 
     @Override
     public @Nullable MemberSite site() {
-        Supplier<MemberSite> current = site;
-        return current == null ? null : current.get();
+        return site.get();
     }
 
     HttpTransport transport() {
@@ -64,34 +64,27 @@ final class TransportHolder implements ClusterView {
 
     @Override
     public @Nullable MembersResponse members() {
-        Replica r = replica;
-        return r == null ? null : r.membersNow();
+        return replica.map(Replica::membersNow).orElse(null);
     }
 
     @Override
     public @Nullable HashResponse hashes(HashRequest request) {
-        Replica r = replica;
-        return r == null ? null : r.answer(request);
+        return replica.map(r -> r.answer(request)).orElse(null);
     }
 
     @Override
     public boolean isRemoved(long id) {
-        Replica r = replica;
-        return r != null && r.isRemoved(id);
+        return replica.filter(r -> r.isRemoved(id)).isPresent();
     }
 
     @Override
     public boolean isRemovedDurably(long id) {
-        Replica r = replica;
-        return r != null && r.isRemovedDurably(id);
+        return replica.filter(r -> r.isRemovedDurably(id)).isPresent();
     }
 
     @Override
     public void removed(long reportedBy) {
-        Replica r = replica;
-        if (r != null) {
-            r.removalConfirmedBy(reportedBy);
-        }
+        replica.ifPresent(r -> r.removalConfirmedBy(reportedBy));
     }
 
     @Override
@@ -106,17 +99,12 @@ final class TransportHolder implements ClusterView {
 
     @Override
     public void acknowledgedIndex(long member, LongConsumer reply) {
-        Replica r = replica;
-        if (r == null) {
-            reply.accept(0);
-        } else {
-            r.acknowledgedIndex(member, reply);
-        }
+        replica.ifPresentOrElse(r -> r.acknowledgedIndex(member, reply), () -> reply.accept(0));
     }
 
     @Override
     public void repair(RepairRequest request, Consumer<RepairAnswer> reply) {
-        Replica r = replica;
+        Replica r = replica.orElse(null);
         ClusterConfig.RepairSettings settings = config.cluster().repair();
         if (r == null || settings == null) {
             reply.accept(RepairAnswer.waiting("the leader runs without --self-repair; set that option on all members"));

@@ -5,6 +5,8 @@ import dev.raftd.server.process.UsageException;
 import dev.raftd.server.settings.ArchiveAccess;
 import dev.raftd.server.settings.Dialect;
 import dev.raftd.server.settings.Setting;
+import dev.raftd.server.storage.RealDisk;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -27,7 +29,14 @@ final class ArchiveOptions {
 
     /// @param option the option or parameter that gave the location, for errors
     ArchiveTarget open(String option, String location) throws UsageException {
-        return new ArchiveAccess(setting -> String.join("", Objects.requireNonNull(options.get(setting)).stringValues())).open(option,
-                location);
+        ArchiveTarget target = new ArchiveAccess(setting -> String.join("", Objects.requireNonNull(options.get(setting)).stringValues()),
+                System.getenv()).withMemberVariables().open(option, location);
+        Path directory = ArchiveAccess.isUrl(location) ? null : Path.of(target.location());
+        for (Path path = directory; path != null && !RealDisk.isDirectory(path); path = path.getParent()) {
+            if (RealDisk.exists(path) && !RealDisk.isSymbolicLink(RealDisk.resolve(path))) {
+                throw new UsageException(option + ": " + path + " is not a directory; use a directory or s3://BUCKET/PREFIX");
+            }
+        }
+        return target;
     }
 }

@@ -9,7 +9,6 @@ import dev.raftd.server.settings.Dialect;
 import dev.raftd.server.settings.EffectiveSetting;
 import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.settings.Sources;
-import dev.raftd.server.startup.ConfigCheck;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -68,7 +67,7 @@ final class ConfigCommand {
                 var _ = EtcdLog.level(sources.get(LOG_LEVEL));
                 MemberConfig config = command.config();
                 settings = EffectiveSetting.all(sources, config);
-                ConfigCheck.run(config).forEach(sources::warn);
+                StartChecks.dryRun(config).forEach(sources::warn);
             } finally {
                 // a misspelled variable may be the cause of the error
                 sources.warnings().forEach(warning -> spec.commandLine().getErr().println("raftd: warning: " + printable(warning)));

@@ -16,7 +16,6 @@ import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.settings.Dialect;
 import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.settings.Sources;
-import dev.raftd.server.startup.ConfigCheck;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -57,7 +56,7 @@ abstract class MemberCommand extends SettingsCommand {
         MemberConfig config = OwnId.storedOrAssigned(given);
         if (sources().get(FORCE_NEW_CLUSTER)) {
             // An invalid setting must fail before the cluster is replaced. The member keeps its id, so the configuration stays valid.
-            var _ = ConfigCheck.run(config);
+            var _ = StartChecks.dryRun(config);
             StartChecks.forceNewCluster(config);
         } else {
             StartChecks.requireFounders(config);

@@ -6,7 +6,7 @@ import dev.raftd.server.process.UsageException;
 import dev.raftd.server.settings.Address;
 import dev.raftd.server.settings.ClusterConfig;
 import dev.raftd.server.settings.MemberConfig;
-import dev.raftd.server.startup.RunningCluster;
+import dev.raftd.server.startup.ClusterEntry;
 import dev.raftd.server.storage.DataDir;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.Identity;
@@ -51,7 +51,7 @@ final class OwnId {
         }
         Address ownUrl = named.initial().requireOwnUrl(config.name(), named.advertised());
         Map<Address, Long> ids = new LinkedHashMap<>();
-        for (Member member : RunningCluster.fetchMembers(new PeerDialer(config.security().openTls().peer()), cluster.join()).members()) {
+        for (Member member : new ClusterEntry(config, new PeerDialer(config.security().openTls().peer())).fetchMembers().members()) {
             ids.put(Address.parse("peer URL of member " + member.id(), member.peerUrl()), member.id());
         }
         // a name may resolve to the addresses of several members

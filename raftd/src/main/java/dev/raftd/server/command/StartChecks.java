@@ -16,6 +16,7 @@ import dev.raftd.server.settings.Address;
 import dev.raftd.server.settings.ClusterConfig;
 import dev.raftd.server.settings.InitialCluster;
 import dev.raftd.server.settings.MemberConfig;
+import dev.raftd.server.startup.ListenAddresses;
 import dev.raftd.server.storage.DataDirRewrite;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.RealDisk;
@@ -31,6 +32,24 @@ import org.slf4j.LoggerFactory;
 /// What `raftd start` and `raftd etcd` do with the data directory before the member opens it.
 final class StartChecks {
     private StartChecks() {}
+
+    /// The checks that change no file and need no port. Throws for the first error, and returns the warnings.
+    static List<String> dryRun(MemberConfig config) throws UsageException {
+        new ListenAddresses(config, config.security().openTls()).requireCertificates();
+        Path data = config.storage().dataDir();
+        if (RealDisk.exists(data) && !RealDisk.isDirectory(data)) {
+            throw new UsageException("--data-dir: " + data + " is not a directory; use the path of a directory");
+        }
+        List<String> warnings = new ArrayList<>();
+        if (!RealDisk.exists(data.resolve("identity"))) {
+            config.cluster().requireSelfInPeers();
+            if (config.cluster().peers().isEmpty() && config.cluster().join().isEmpty()) {
+                warnings.add("found no member's data in " + data + "; a first start needs --peers or --join");
+            }
+        }
+        warnings.addAll(config.machineWarnings());
+        return warnings;
+    }
 
     /// Refuses etcd's data, and completes an interrupted `--force-new-cluster`.
     static void prepare(MemberConfig config, @Nullable Path walDir) throws RecoveryException {

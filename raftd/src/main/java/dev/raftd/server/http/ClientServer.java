@@ -19,7 +19,6 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -104,24 +103,7 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
         }
     }
 
-    /// Listens for clients at the configured address.
-    ///
-    /// @return the bound port
-    public int start() throws IOException {
-        int port = bind(context.config().listenHost(), context.config().listenPort(), ListenerRole.CLIENTS);
-        accept();
-        return port;
-    }
-
-    /// Binds an address. Clients can connect, but are not served before [#accept] is called.
-    ///
-    /// @param port 0 for any free port
-    /// @return the bound port
-    public int bind(String host, int port, ListenerRole role) throws IOException {
-        return port(role).bind(host, port, null);
-    }
-
-    /// Binds addresses like [#bind], also with TLS.
+    /// Binds addresses. Clients can connect, but are not served before [#accept] is called.
     public SecurablePort port(ListenerRole role) {
         return (host, port, tls) -> listeners.bind(host, port, listeners.secured(tls, channel -> serve(channel, role)));
     }

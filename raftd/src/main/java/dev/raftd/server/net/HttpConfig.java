@@ -9,12 +9,11 @@ import java.util.stream.Collectors;
 /// The configuration of the client port.
 ///
 /// @param id         this member's id
-/// @param listenHost the address to bind
-/// @param listenPort the port to bind, 0 for any free port
+/// @param listenHost a host name that requests may use
 /// @param hosts      advertised host names to accept in the Host header, in addition to loopback names and the local address
 /// @param origins    origins of the web pages that may use etcd's API
 /// @param streamsMax maximum number of concurrent gRPC calls on one connection
-public record HttpConfig(long id, String listenHost, int listenPort, Set<String> hosts, Set<String> origins, long streamsMax,
+public record HttpConfig(long id, String listenHost, Set<String> hosts, Set<String> origins, long streamsMax,
         HttpLimits limits) {
     /// Stands for every host or origin.
     public static final String ANY = "*";
@@ -24,20 +23,17 @@ public record HttpConfig(long id, String listenHost, int listenPort, Set<String>
         if (id == 0) {
             throw new IllegalArgumentException("the member id must not be 0");
         }
-        if (listenPort < 0 || listenPort > 65_535) {
-            throw new IllegalArgumentException("the port must be between 0 and 65535");
-        }
         hosts = hosts.stream().map(h -> h.toLowerCase(Locale.ROOT).replaceAll("[\\[\\]]", "")).collect(Collectors.toUnmodifiableSet());
     }
 
     /// Rejects all web pages.
-    public HttpConfig(long id, String listenHost, int listenPort, Set<String> hosts, HttpLimits limits) {
-        this(id, listenHost, listenPort, hosts, Set.of(), STREAMS_DEFAULT, limits);
+    public HttpConfig(long id, String listenHost, Set<String> hosts, HttpLimits limits) {
+        this(id, listenHost, hosts, Set.of(), STREAMS_DEFAULT, limits);
     }
 
     /// Uses the default limits.
-    public HttpConfig(long id, String listenHost, int listenPort, Set<String> hosts) {
-        this(id, listenHost, listenPort, hosts, HttpLimits.DEFAULT);
+    public HttpConfig(long id, String listenHost, Set<String> hosts) {
+        this(id, listenHost, hosts, HttpLimits.DEFAULT);
     }
 
     /// The limits of the client port.

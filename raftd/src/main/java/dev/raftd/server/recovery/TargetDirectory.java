@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// The data directory to create.
 ///
@@ -29,15 +28,6 @@ public record TargetDirectory(String path, DirectoryOpener opener, Founders foun
     /// @param markCompacted whether to compact the store at the new revision, so that watchers must read their keys again
     public record RevisionBump(long revisions, boolean markCompacted) {
         public static final RevisionBump DEFAULT = new RevisionBump(1_000_000, true);
-    }
-
-    /// A subdirectory for a cluster with one member.
-    public TargetDirectory(Disk parent, String name, Identity identity, @Nullable String peerUrl, long revisions, String time) {
-        this(parent.path(name), () -> {
-            Disk directory = parent.directory(name);
-            parent.sync();
-            return directory;
-        }, Founders.alone(identity, peerUrl), new RevisionBump(revisions, revisions > 0), time);
     }
 
     /// The complete report, with `details` between the common header and footer.

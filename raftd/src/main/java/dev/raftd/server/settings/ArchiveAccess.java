@@ -40,21 +40,13 @@ public final class ArchiveAccess {
     private static final String ROLE = "AWS_ROLE_ARN";
     private static final String TOKEN_FILE = "AWS_WEB_IDENTITY_TOKEN_FILE";
 
-    private String endpoint;
-    private String region;
-    private String accessKey;
-    private String secretKey;
-    private String credentialsFile;
-    private String caFile;
+    private final Function<Setting<?>, String> given;
+    private final Map<String, String> variables;
 
-    /// @param values gives the text of each of the [#SETTINGS], empty if it has none
-    public ArchiveAccess(Function<Setting<String>, String> values) {
-        endpoint = values.apply(BACKUP_S3_ENDPOINT);
-        region = values.apply(BACKUP_S3_REGION);
-        accessKey = values.apply(BACKUP_S3_ACCESS_KEY);
-        secretKey = values.apply(BACKUP_S3_SECRET_KEY);
-        credentialsFile = values.apply(BACKUP_S3_CREDENTIALS_FILE);
-        caFile = values.apply(BACKUP_S3_CA_FILE);
+    /// @param given the text of each of the [#SETTINGS], empty if it has none
+    public ArchiveAccess(Function<Setting<?>, String> given, Map<String, String> variables) {
+        this.given = given;
+        this.variables = variables;
     }
 
     /// The variables of Amazon's tools that stand in for a setting, in the order of priority.
@@ -67,43 +59,35 @@ public final class ArchiveAccess {
         return location.matches("(?is)(s3:|[a-z][a-z0-9+.-]*:/).*");
     }
 
-    /// Checks the location and the options. Does not contact the server.
+    /// Takes missing options from the variables of `raftd start`, so that a command in a member's environment reaches the same server.
+    public ArchiveAccess withMemberVariables() {
+        boolean hasKey = has(BACKUP_S3_ACCESS_KEY) || has(BACKUP_S3_SECRET_KEY);
+        return new ArchiveAccess(setting -> {
+            boolean conflicts = setting.has(Setting.Trait.SECRET)
+                    ? has(BACKUP_S3_CREDENTIALS_FILE)
+                    : hasKey && setting.equals(BACKUP_S3_CREDENTIALS_FILE);
+            return has(setting) || conflicts ? given.apply(setting) : variable(Dialect.RAFTD.variable(setting.name()));
+        }, variables);
+    }
+
+    private boolean has(Setting<?> setting) {
+        return isSet(given.apply(setting));
+    }
+
+    /// The given value, or else that of Amazon's variable, or else an empty text.
+    private String value(Setting<?> setting) {
+        return has(setting) ? given.apply(setting) : variable(awsVariables(setting).toArray(String[]::new));
+    }
+
+    /// The value of the first variable that is set, or else an empty text.
+    private String variable(String... names) {
+        return Stream.of(names).map(name -> variables.getOrDefault(name, "")).filter(ArchiveAccess::isSet).findFirst().orElse("");
+    }
+
+    /// Checks the location and the options. Accesses neither a server nor a directory.
     ///
     /// @param option the option or parameter that gave the location, for errors
     public ArchiveTarget open(String option, String location) throws UsageException {
-        useMemberVariables(System.getenv());
-        ArchiveTarget target = open(option, location, System.getenv());
-        if (!isUrl(location)) {
-            requireDirectory(option, Path.of(target.location()));
-        }
-        return target;
-    }
-
-    /// Takes missing options from the variables of `raftd start`, so that a command in a member's environment reaches the same server.
-    void useMemberVariables(Map<String, String> variables) {
-        endpoint = valueOr(endpoint, variables, "RAFTD_BACKUP_S3_ENDPOINT");
-        region = valueOr(region, variables, "RAFTD_BACKUP_S3_REGION");
-        caFile = valueOr(caFile, variables, "RAFTD_BACKUP_S3_CA_FILE");
-        if (!isSet(credentialsFile)) {
-            boolean hasKey = isSet(accessKey) || isSet(secretKey);
-            credentialsFile = hasKey ? "" : valueOr("", variables, "RAFTD_BACKUP_S3_CREDENTIALS_FILE");
-            accessKey = valueOr(accessKey, variables, "RAFTD_BACKUP_S3_ACCESS_KEY");
-            secretKey = valueOr(secretKey, variables, "RAFTD_BACKUP_S3_SECRET_KEY");
-        }
-    }
-
-    /// The value of an option if it is set, or else that of the first variable that is set, or else an empty text.
-    private static String valueOr(String value, Map<String, String> variables, String... names) {
-        return Stream.concat(Stream.of(value), Stream.of(names).map(name -> variables.getOrDefault(name, "")))
-                .filter(ArchiveAccess::isSet).findFirst().orElse("");
-    }
-
-    private static String valueOr(String value, Map<String, String> variables, Setting<?> setting) {
-        return valueOr(value, variables, awsVariables(setting).toArray(String[]::new));
-    }
-
-    /// Like [#open(String, String)], but does not access a directory either.
-    ArchiveTarget open(String option, String location, Map<String, String> variables) throws UsageException {
         if (!isUrl(location)) {
             return new DirectoryTarget(OptionValues.path(option, location));
         }
@@ -125,24 +109,16 @@ public final class ArchiveAccess {
             throw new UsageException(option + ": the prefix '" + prefix + "' contains '//', '.', '..', '?', a backslash or a control "
                     + "character; use names separated by single slashes");
         }
-        URI server = endpoint(variables);
-        return new S3Target(new S3Settings(server, region(server, variables), bucket, prefix, keys(variables), authorities()));
+        URI server = endpoint();
+        return new S3Target(new S3Settings(server, region(server), bucket, prefix, keys(), authorities()));
     }
 
-    private static void requireDirectory(String option, Path directory) throws UsageException {
-        for (Path path = directory; path != null && !RealDisk.isDirectory(path); path = path.getParent()) {
-            if (RealDisk.exists(path) && !RealDisk.isSymbolicLink(RealDisk.resolve(path))) {
-                throw new UsageException(option + ": " + path + " is not a directory; use a directory or s3://BUCKET/PREFIX");
-            }
-        }
-    }
-
-    private URI endpoint(Map<String, String> variables) throws UsageException {
-        String text = valueOr(endpoint, variables, BACKUP_S3_ENDPOINT);
+    private URI endpoint() throws UsageException {
+        String text = value(BACKUP_S3_ENDPOINT);
         if (!isSet(text)) {
             return URI.create(AMAZON);
         }
-        return parseEndpoint(isSet(endpoint) ? "--backup-s3-endpoint" : "AWS_ENDPOINT_URL", text);
+        return parseEndpoint(has(BACKUP_S3_ENDPOINT) ? "--backup-s3-endpoint" : "AWS_ENDPOINT_URL", text);
     }
 
     private static URI parseEndpoint(String source, String text) throws UsageException {
@@ -163,12 +139,12 @@ public final class ArchiveAccess {
         }
     }
 
-    private @Nullable String region(URI server, Map<String, String> variables) throws UsageException {
-        String name = valueOr(region, variables, BACKUP_S3_REGION);
+    private @Nullable String region(URI server) throws UsageException {
+        String name = value(BACKUP_S3_REGION);
         if (!isSet(name)) {
             return server.toString().contains(".amazonaws.com") ? null : DEFAULT_REGION;
         }
-        return parseRegion(isSet(region) ? "--backup-s3-region" : "AWS_REGION", name);
+        return parseRegion(has(BACKUP_S3_REGION) ? "--backup-s3-region" : "AWS_REGION", name);
     }
 
     private static String parseRegion(String source, String name) throws UsageException {
@@ -178,12 +154,12 @@ public final class ArchiveAccess {
         return name;
     }
 
-    private S3Credentials.KeySource keys(Map<String, String> variables) throws UsageException {
-        if (isSet(credentialsFile)) {
-            if (isSet(accessKey) || isSet(secretKey)) {
+    private S3Credentials.KeySource keys() throws UsageException {
+        if (has(BACKUP_S3_CREDENTIALS_FILE)) {
+            if (has(BACKUP_S3_ACCESS_KEY) || has(BACKUP_S3_SECRET_KEY)) {
                 throw new UsageException("--backup-s3-credentials-file: the keys are also given as options; use one of the two");
             }
-            Path file = OptionValues.path("--backup-s3-credentials-file", credentialsFile);
+            Path file = OptionValues.path("--backup-s3-credentials-file", value(BACKUP_S3_CREDENTIALS_FILE));
             try {
                 S3Credentials.read(file);
             } catch (IOException e) {
@@ -191,10 +167,10 @@ public final class ArchiveAccess {
             }
             return () -> S3Credentials.read(file);
         }
-        String access = valueOr(accessKey, variables, BACKUP_S3_ACCESS_KEY);
-        String secret = valueOr(secretKey, variables, BACKUP_S3_SECRET_KEY);
-        if (!isSet(access) && !isSet(secret) && isSet(valueOr("", variables, ROLE, TOKEN_FILE))) {
-            return new S3WebIdentity(role(variables), InstantSource.system());
+        String access = value(BACKUP_S3_ACCESS_KEY);
+        String secret = value(BACKUP_S3_SECRET_KEY);
+        if (!isSet(access) && !isSet(secret) && isSet(variable(ROLE, TOKEN_FILE))) {
+            return new S3WebIdentity(role(), InstantSource.system());
         }
         if (!isSet(access) || !isSet(secret)) {
             throw new UsageException("the " + (isSet(access) ? "secret" : "access") + " key for S3 is missing; set AWS_ACCESS_KEY_ID and "
@@ -202,7 +178,7 @@ public final class ArchiveAccess {
                     + "for a role, set only " + ROLE + " and " + TOKEN_FILE);
         }
         // a session token belongs to the access key in the same environment
-        String token = isSet(accessKey) ? "" : variables.getOrDefault("AWS_SESSION_TOKEN", "");
+        String token = has(BACKUP_S3_ACCESS_KEY) ? "" : variables.getOrDefault("AWS_SESSION_TOKEN", "");
         S3Credentials credentials = new S3Credentials(access.strip(), secret.strip(), isSet(token) ? token.strip() : null);
         if (!credentials.isPrintable()) {
             throw new UsageException("a key for S3 contains a space or a character that is not ASCII; copy it again");
@@ -211,45 +187,45 @@ public final class ArchiveAccess {
     }
 
     /// Does not read the token, which another program may write after the member has started.
-    S3WebIdentity.Role role(Map<String, String> variables) throws UsageException {
-        String arn = valueOr("", variables, ROLE).strip();
-        String file = valueOr("", variables, TOKEN_FILE);
+    S3WebIdentity.Role role() throws UsageException {
+        String arn = variable(ROLE).strip();
+        String file = variable(TOKEN_FILE);
         if (!isSet(arn) || !isSet(file)) {
             throw new UsageException((isSet(arn) ? TOKEN_FILE : ROLE) + " is missing; a role needs both " + ROLE + " and " + TOKEN_FILE);
         }
         if (!arn.matches("arn:\\p{Graph}+")) {
             throw new UsageException(ROLE + ": '" + arn + "' is not a role such as arn:aws:iam::111122223333:role/raftd");
         }
-        String givenSession = valueOr("", variables, "AWS_ROLE_SESSION_NAME").strip();
+        String givenSession = variable("AWS_ROLE_SESSION_NAME").strip();
         String session = isSet(givenSession) ? givenSession : "raftd";
         if (!session.matches("[\\w+=,.@-]{2,64}")) {
             throw new UsageException("AWS_ROLE_SESSION_NAME: '" + session + "' is invalid; use 2 to 64 letters, digits or _+=,.@-");
         }
         Path tokenFile = OptionValues.path(TOKEN_FILE, file);
         for (String variable : List.of("AWS_ENDPOINT_URL_STS", "AWS_ENDPOINT_URL")) {
-            String url = valueOr("", variables, variable);
+            String url = variable(variable);
             if (isSet(url)) {
                 return new S3WebIdentity.Role(arn, session, tokenFile, parseEndpoint(variable, url), authorities());
             }
         }
-        return new S3WebIdentity.Role(arn, session, tokenFile, amazonSts(variables), List.of());
+        return new S3WebIdentity.Role(arn, session, tokenFile, amazonSts(), List.of());
     }
 
     /// Prefers the member's region to the bucket's, because a private network may reach only its own STS.
-    private URI amazonSts(Map<String, String> variables) throws UsageException {
-        String own = valueOr("", variables, BACKUP_S3_REGION);
-        if (!isSet(own) && !isSet(region)) {
+    private URI amazonSts() throws UsageException {
+        String own = variable("AWS_REGION", "AWS_DEFAULT_REGION");
+        if (!isSet(own) && !has(BACKUP_S3_REGION)) {
             return URI.create("https://sts.amazonaws.com");
         }
-        String name = isSet(own) ? parseRegion("AWS_REGION", own) : region;
+        String name = isSet(own) ? parseRegion("AWS_REGION", own) : value(BACKUP_S3_REGION);
         return URI.create("https://sts." + name + (name.startsWith("cn-") ? ".amazonaws.com.cn" : ".amazonaws.com"));
     }
 
     private List<X509Certificate> authorities() throws UsageException {
-        if (!isSet(caFile)) {
+        if (!has(BACKUP_S3_CA_FILE)) {
             return List.of();
         }
-        Path file = OptionValues.path("--backup-s3-ca-file", caFile);
+        Path file = OptionValues.path("--backup-s3-ca-file", value(BACKUP_S3_CA_FILE));
         try {
             return Pem.certificates(RealDisk.readSmallFile(file));
         } catch (PemException e) {

@@ -29,8 +29,9 @@ final class BackupOptions {
         if (location.isBlank()) {
             return null;
         }
-        ArchiveAccess access = new ArchiveAccess(setting -> Optional.ofNullable(sources.given(setting)).map(GivenValue::value).orElse(""));
-        ArchiveTarget target = access.open("--backup-to", location, sources.environment());
+        ArchiveAccess access = new ArchiveAccess(setting -> Optional.ofNullable(sources.given(setting)).map(GivenValue::value).orElse(""),
+                sources.environment());
+        ArchiveTarget target = access.open("--backup-to", location);
         check(ArchiveAccess.isUrl(location) || !Path.of(target.location()).startsWith(dataDir), "--backup-to: " + target.location()
                 + " is in the data directory, and would be lost with it; use a directory on another disk, or s3://BUCKET/PREFIX");
         return new ArchiveSettings(target, retention);

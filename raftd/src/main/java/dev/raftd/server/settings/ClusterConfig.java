@@ -47,7 +47,8 @@ public record ClusterConfig(long id, String name, SortedMap<Long, Address> peers
         long id;
         if (givenId == null) {
             InitialCluster initial = InitialCluster.parse(sources.list(PEERS), name, advertised, token);
-            check(sources.dialect() == Dialect.ETCD || (initial.isListed() ? sources.hasEtcdSpelling(PEERS) : advertised != null && !join.isEmpty()),
+            check(sources.dialect() == Dialect.ETCD
+                    || (initial.isListed() ? sources.hasEtcdSpelling(PEERS) : advertised != null && !join.isEmpty()),
                     "Missing required option: '--id=ID'; add the flag, the variable RAFTD_ID, or the key 'id' of --config-file");
             check(initial.isListed() || !join.isEmpty() || sources.given(JOIN) == null,
                     "--join: is empty; list members of the cluster, or remove it to start a new one");
@@ -85,7 +86,8 @@ public record ClusterConfig(long id, String name, SortedMap<Long, Address> peers
         for (String peer : sources.list(PEERS)) {
             int equals = peer.indexOf('=');
             check(equals > 0, "--peers: '" + peer + "' is not of the form ID=URL");
-            check(peer.matches("(?s)\\P{L}+=.*"), "--peers: '" + peer.substring(0, equals) + "' is not a valid id; use whole numbers of 1 or more, or list names without --id");
+            check(peer.matches("(?s)\\P{L}+=.*"), "--peers: '" + peer.substring(0, equals)
+                    + "' is not a valid id; use whole numbers of 1 or more, or list names without --id");
             long member = OptionValues.id("--peers", peer.substring(0, equals));
             Address address = Address.parse("--peers", peer.substring(equals + 1));
             check(!members.containsValue(address), "--peers: " + address.url() + " occurs twice; each member needs its own URL");

@@ -23,8 +23,6 @@ public enum Dialect {
         /// The flags whose variables stand for a name; the first one that is set applies.
         List<String> variablesFor(String name);
 
-        boolean bool(GivenValue given) throws UsageException;
-
         /// A whole number whose magnitude is at most `max`.
         long number(GivenValue given, long max) throws UsageException;
     }

@@ -137,7 +137,8 @@ final class EtcdFlags implements Dialect.Syntax {
         } else {
             for (GivenValue other : into.putVariables()) {
                 requireSupported(other);
-                into.warn(notice(other.name(), other.source()) + (NO_VARIABLE.contains(other.name()) ? "; use the flag --" + other.name() : ""));
+                into.warn(notice(other.name(), other.source())
+                        + (NO_VARIABLE.contains(other.name()) ? "; use the flag --" + other.name() : ""));
             }
         }
         Dialect.RAFTD.variables(into.environment()).stream().filter(other -> SettingTable.find(other.name()) != null)
@@ -195,15 +196,6 @@ final class EtcdFlags implements Dialect.Syntax {
     @Override
     public List<String> variablesFor(String name) {
         return NO_VARIABLE.contains(name) ? List.of() : List.of(name, EXPERIMENTAL + name);
-    }
-
-    @Override
-    public boolean bool(GivenValue given) throws UsageException {
-        Boolean bool = GoValues.bool(given.value());
-        if (bool == null) {
-            throw new UsageException(given.where() + ": '" + given.value() + "' is not true or false");
-        }
-        return bool;
     }
 
     @Override

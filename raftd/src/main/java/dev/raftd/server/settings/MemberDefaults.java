@@ -66,11 +66,9 @@ public final class MemberDefaults implements IParameterPreprocessor {
             }
             settings.computeIfPresent("self-repair", (_, value) -> String.valueOf(GoValues.bool(ConfigFile.flagBool(value))));
             settings.keySet().removeIf(name -> flags.containsKey(name) || !command.optionsMap().containsKey("--" + name));
-            if (!settings.isEmpty()) {
-                // a value may look like a flag
-                command.parser().allowOptionsAsOptionParameters(true);
-                settings.forEach((name, value) -> args.add("--" + name + "=" + value));
-            }
+            // a value may look like a flag
+            command.parser().allowOptionsAsOptionParameters(!settings.isEmpty());
+            settings.forEach((name, value) -> args.add("--" + name + "=" + value));
         } catch (UsageException e) {
             throw new ParameterException(command.commandLine(), e.getMessage());
         }
@@ -107,7 +105,8 @@ public final class MemberDefaults implements IParameterPreprocessor {
         boolean byId = flags.containsKey("id") || (member.containsKey("id") && !flags.containsKey("name"));
         // a list by ids is useless for a member with a name, and the other way round
         String list = member.getOrDefault("peers", member.getOrDefault("initial-cluster", ""));
-        boolean fits = byId ? list.matches("(?s)|\\s*\\d+=.*")
+        boolean fits = byId
+                ? list.matches("(?s)|\\s*\\d+=.*")
                 : !member.containsKey("id") && ("," + list).replaceAll("\\s", "").contains(
                         "," + flags.getOrDefault("name", member.getOrDefault("name", "default")) + "=");
         for (Setting<?> setting : List.of(PEERS, CLUSTER_TOKEN)) {

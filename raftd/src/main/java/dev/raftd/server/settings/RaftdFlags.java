@@ -87,15 +87,6 @@ final class RaftdFlags implements Dialect.Syntax {
         return name.equals("log-level") ? List.of(name, "log") : List.of(name);
     }
 
-    @Override
-    public boolean bool(GivenValue given) throws UsageException {
-        Boolean bool = GoValues.bool(given.value().isEmpty() ? "false" : ConfigFile.flagBool(given.value()));
-        if (bool == null) {
-            throw new UsageException(given.where() + ": '" + given.shown() + "' is not a boolean; use true or false");
-        }
-        return bool;
-    }
-
     /// Numbers are decimal, so `010` is ten.
     @Override
     public long number(GivenValue given, long max) throws UsageException {

@@ -1,5 +1,7 @@
 package dev.raftd.server.settings;
 
+import static dev.raftd.server.settings.OptionValues.check;
+
 import dev.raftd.server.process.UsageException;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -161,7 +163,11 @@ public final class Sources {
         }
         boolean hasUnit = text.matches("(?!0[xX]).*[a-zA-Z]");
         return switch (setting.takesEtcdNumber(value.name()) && !hasUnit ? ValueType.Shape.LONG : setting.type().shape()) {
-            case SWITCH -> Boolean.toString(dialect.syntax.bool(value));
+            case SWITCH -> {
+                Boolean bool = GoValues.bool(dialect == Dialect.ETCD ? text : text.isEmpty() ? "false" : ConfigFile.flagBool(text));
+                check(bool != null, value.where() + ": '" + text + "' is not a boolean; use true or false");
+                yield String.valueOf(bool);
+            }
             case INT -> Long.toString(dialect.syntax.number(value, Integer.MAX_VALUE));
             case LONG -> Long.toString(dialect.syntax.number(value, Long.MAX_VALUE));
             case LIST -> isLiteral(value)

@@ -57,7 +57,8 @@ public record StorageConfig(Path dataDir, boolean fsync, Tuning tuning, long sna
         Tuning tuning = new Tuning(sources.get(SNAPSHOT_LOG_SIZE), sources.get(RETAIN), log, sources.get(SCRUB_RATE),
                 sources.get(SNAPSHOT_RATE), sources.get(JOURNEY_ENTRIES), sources.get(SNAPSHOT_EVERY, 0L));
         long checkpointMillis = sources.get(LEASE_CHECKPOINT_INTERVAL).toMillis();
-        return new StorageConfig(dir, !sources.get(UNSAFE_NO_FSYNC), tuning, sources.get(SNAPSHOT_COUNT), retention(sources), size(sources, dir),
+        return new StorageConfig(dir, !sources.get(UNSAFE_NO_FSYNC), tuning, sources.get(SNAPSHOT_COUNT), retention(sources),
+                size(sources, dir),
                 new ReplicaConfig.Features(sources.get(MAX_FORMAT_LEVEL), sources.get(ENABLE_LEASE_CHECKPOINT) ? checkpointMillis : 0));
     }
 

@@ -47,7 +47,7 @@ final class SimTransport implements Transport, ClusterView {
         this.process = process;
         this.replica = replica;
         this.files = files;
-        TransportConfig config = new TransportConfig(process.id(), Identity.hex(SimProcess.CLUSTER), "sim", 0);
+        TransportConfig config = new TransportConfig(process.id(), Identity.hex(SimProcess.CLUSTER), "sim");
         port = new MemoryPort(config, process.knownPeers(), new SimInbox(), files, this);
     }
 

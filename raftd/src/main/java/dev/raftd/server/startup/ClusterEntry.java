@@ -8,6 +8,7 @@ import dev.raftd.server.process.RemovedException;
 import dev.raftd.server.process.UnavailableException;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.replica.Bootstrap;
+import dev.raftd.server.settings.Address;
 import dev.raftd.server.settings.DerivedIds;
 import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.storage.DataDir;
@@ -18,6 +19,7 @@ import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.transport.ClusterClient;
 import dev.raftd.server.transport.FanOut;
 import dev.raftd.server.transport.PeerDialer;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -31,6 +33,7 @@ import org.slf4j.LoggerFactory;
 public record ClusterEntry(MemberConfig config, PeerDialer dialer) {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterEntry.class);
     private static final int FOUNDER_TIMEOUT_MILLIS = 500;
+    private static final int JOIN_TIMEOUT_MILLIS = 3_000;
     /// Also covers slow name servers.
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
 
@@ -84,7 +87,7 @@ public record ClusterEntry(MemberConfig config, PeerDialer dialer) {
 
     /// Fetches the member list from the `--join` addresses. The list must include this member.
     private MembersResponse fetchMembersToJoin() throws UnavailableException {
-        MembersResponse members = RunningCluster.fetchMembers(dialer, config.cluster().join());
+        MembersResponse members = fetchMembers();
         if (members.members().stream().mapToLong(Member::id).noneMatch(id -> id == config.id())) {
             throw new UnavailableException("not_a_member", "the cluster has no member " + config.id()
                     + "; add it first: raftctl members add " + config.id() + "=" + config.listeners().peers().getFirst().url());
@@ -121,5 +124,19 @@ public record ClusterEntry(MemberConfig config, PeerDialer dialer) {
             urls.put(member.id(), member.peerUrl());
         }
         return urls;
+    }
+
+    /// Asks the members to join in turn, and returns the first response.
+    public MembersResponse fetchMembers() throws UnavailableException {
+        StringBuilder failures = new StringBuilder();
+        for (Address peer : config.cluster().join()) {
+            try {
+                return ClusterClient.members(dialer, peer.url(), JOIN_TIMEOUT_MILLIS);
+            } catch (IOException e) {
+                failures.append(failures.isEmpty() ? "" : ", ").append(peer.url()).append(" (").append(e.getMessage()).append(')');
+            }
+        }
+        throw new UnavailableException("no_member_answers",
+                "no member answers at " + failures + "; start one of them, or specify other members");
     }
 }

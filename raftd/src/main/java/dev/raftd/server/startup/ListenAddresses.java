@@ -66,7 +66,7 @@ public record ListenAddresses(MemberConfig config, MemberTls tls) {
         }
     }
 
-    void requireCertificates() throws UsageException {
+    public void requireCertificates() throws UsageException {
         for (AddressGroup group : groups()) {
             TlsSettings.TlsPort port = group.tls.settings().port();
             for (Address address : group.sockets()) {

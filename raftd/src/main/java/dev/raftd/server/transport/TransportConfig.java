@@ -6,9 +6,8 @@ import java.util.regex.Pattern;
 ///
 /// @param id         this member's id
 /// @param clusterId  created at the cluster's bootstrap; letters, digits and hyphens
-/// @param listenHost the address to bind
-/// @param listenPort the port to bind, 0 for any free one
-public record TransportConfig(long id, String clusterId, String listenHost, int listenPort, TransportLimits limits) {
+/// @param listenHost a host name that requests may use
+public record TransportConfig(long id, String clusterId, String listenHost, TransportLimits limits) {
     private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9-]{1,64}");
 
     public TransportConfig {
@@ -18,14 +17,11 @@ public record TransportConfig(long id, String clusterId, String listenHost, int 
         if (!CLUSTER_ID.matcher(clusterId).matches()) {
             throw new IllegalArgumentException("the cluster id must consist of 1 to 64 letters, digits and hyphens");
         }
-        if (listenPort < 0 || listenPort > 65_535) {
-            throw new IllegalArgumentException("the port must be between 0 and 65535");
-        }
     }
 
     /// With the default limits.
-    public TransportConfig(long id, String clusterId, String listenHost, int listenPort) {
-        this(id, clusterId, listenHost, listenPort, TransportLimits.DEFAULT);
+    public TransportConfig(long id, String clusterId, String listenHost) {
+        this(id, clusterId, listenHost, TransportLimits.DEFAULT);
     }
 
     /// The limits of the peer port and of connections to peers.

@@ -16,6 +16,7 @@ import dev.raftd.server.memory.SpareStore;
 import dev.raftd.server.recovery.ArchiveComparison;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.TargetDirectory;
+import dev.raftd.server.recovery.TestTargets;
 import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.restore.ArchiveReplay;
 import dev.raftd.server.restore.ArchiveRestore;
@@ -154,7 +155,7 @@ final class TimelinesTest extends ArchiverFixture {
         assertThat(keys(first.substring(0, 6), new RestoreTarget.AtRevision(3))).containsExactly("a", "lost1");
         assertThatThrownBy(() -> keys(null, new RestoreTarget.AtRevision(4))).hasMessageEndingWith("--timeline " + first);
         assertThatThrownBy(() -> reader("xyz")).hasMessageContainingAll("'xyz' matches no timeline", first);
-        TargetDirectory directory = new TargetDirectory(new SimDisk(), "new", new Identity(1, 2), null, 0, "now");
+        TargetDirectory directory = TestTargets.alone(new SimDisk(), "new", new Identity(1, 2), null, 0, "now");
         assertThat(ArchiveRestore.run(reader(null), new RestoreTarget.AtRevision(3), directory, false, _ -> {}))
                 .anyMatch(line -> line.endsWith("--timeline " + first + " has another store at this moment"));
     }

@@ -156,7 +156,7 @@ final class EtcdSettingsTest {
             assertThat(flags("--auto-tls=" + yes).security().tls().client().isSelfSigned()).isTrue();
         }
         assertThatThrownBy(() -> flags("--force-new-cluster", "false")).hasMessageContaining("'false'");
-        assertThatThrownBy(() -> flags("--force-new-cluster=")).hasMessageContaining("is not true or false");
+        assertThatThrownBy(() -> flags("--force-new-cluster=")).hasMessageContaining("use true or false");
     }
 
     @Test

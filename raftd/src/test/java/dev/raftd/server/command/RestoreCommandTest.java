@@ -163,7 +163,8 @@ final class RestoreCommandTest {
         Files.writeString(dir.resolve("a.yml"), "name: a\ndata-dir: " + dir + "/a\ninitial-cluster: " + THREE
                 + "\ninitial-cluster-token: t\npeer-transport-security: {auto-tls: true}\ndata_dir: other");
         succeed("restore @backup --config-file=@a.yml");
-        assertThat(output).containsOnlyOnce("unknown key").contains("line 6 has an unknown key, which is ignored; did you mean 'data-dir'?");
+        assertThat(output).containsOnlyOnce("unknown key")
+                .contains("line 6 has an unknown key, which is ignored; did you mean 'data-dir'?");
         succeed("restore @backup --data-dir @b --name b --cluster-token t --initial-cluster " + THREE);
         assertThat(identity("a").clusterId()).isEqualTo(identity("b").clusterId());
     }

@@ -364,7 +364,8 @@ final class StartSettingsTest {
     @Test
     void likelyMistakesCauseWarnings() {
         assertThat(check("--id=1", "--auto-compaction-retention=1000").err()).contains("is 1000 hours");
-        assertThat(check("etcd", "--auto-compaction-mode=revision", "--auto-compaction-retention=1s").err()).contains("is 1000000000 revisions");
+        assertThat(check("etcd", "--auto-compaction-mode=revision", "--auto-compaction-retention=1s").err())
+                .contains("is 1000000000 revisions");
         assertThat(EtcdCommandTest.warnings(Map.of("RAFTD_QUOTA", "1GiB", "RAFTD_JAVA_OPTS", "-Xmx1g")))
                 .containsExactly("RAFTD_QUOTA has no effect in 'raftd etcd'; use --quota");
     }

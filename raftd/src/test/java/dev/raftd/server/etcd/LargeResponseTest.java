@@ -120,7 +120,7 @@ final class LargeResponseTest {
     void json() throws Exception {
         try (ClientServer server = largeStore.port(1);
                 HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-            String url = "http://127.0.0.1:" + server.start() + "/v3/kv/";
+            String url = "http://127.0.0.1:" + FakeRequests.start(server) + "/v3/kv/";
             compare((method, request, expected) -> {
                 Message.Builder response = expected.newBuilderForType();
                 JsonFormat.parser().merge(client.send(HttpRequest.newBuilder(URI.create(url + method.toLowerCase(Locale.ROOT)))

@@ -50,7 +50,7 @@ final class WatchStreamTest {
     private final KvStore store = new KvStore();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final Watches watches = new Watches(store::view, tasks::add);
-    private final Gate gate = new Gate(new HttpConfig(1, "127.0.0.1", 0, Set.of()), RequestLimits.DEFAULT, Gate.Security.DEFAULT,
+    private final Gate gate = new Gate(new HttpConfig(1, "127.0.0.1", Set.of()), RequestLimits.DEFAULT, Gate.Security.DEFAULT,
             new FakeRequests(),
             watches,
             new PeerDialer(), new Budgets(MemoryPlan.of(1 << 30)));

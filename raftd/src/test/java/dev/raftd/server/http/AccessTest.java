@@ -199,7 +199,7 @@ final class AccessTest extends UsersServerTest {
 
     @Test
     void aMetricsListenerServesNoProtectedRouteOrMethodEvenToRoot() throws IOException {
-        int metrics = server.bind("127.0.0.1", 0, ListenerRole.METRICS);
+        int metrics = server.port(ListenerRole.METRICS).bind("127.0.0.1", 0, null);
         server.accept();
 
         for (Route route : protectedRoutes("/")) {
@@ -213,7 +213,7 @@ final class AccessTest extends UsersServerTest {
 
     @Test
     void thePeerPortServesNothingWithoutAForwardedUserWhoMayDoIt() throws IOException {
-        int peers = server.bind("127.0.0.1", 0, ListenerRole.PEERS);
+        int peers = server.port(ListenerRole.PEERS).bind("127.0.0.1", 0, null);
         server.accept();
         String forwardedGuest = "CERTIFICATE 0 " + base64("guest");
 
@@ -238,7 +238,7 @@ final class AccessTest extends UsersServerTest {
 
     @Test
     void aMetricsListenerServesOnlyMetricsAndHealth() throws IOException {
-        int metrics = server.bind("127.0.0.1", 0, ListenerRole.METRICS);
+        int metrics = server.port(ListenerRole.METRICS).bind("127.0.0.1", 0, null);
         server.accept();
         assertThat(paths(route -> route.listeners().contains(ListenerRole.METRICS)))
                 .allMatch(path -> path.matches("/(metrics|health|livez|readyz)(/.*)?"));
@@ -268,7 +268,7 @@ final class AccessTest extends UsersServerTest {
         follower.copyUsersOf(requests);
         try (TestPeer leader = new TestPeer(1, server); ClientServer other = follower.port(2)) {
             follower.leaderUrl = leader.url();
-            int followerPort = other.start();
+            int followerPort = FakeRequests.start(other);
             Message keepAlive = EtcdApi.LeaseKeepAliveRequest.newBuilder().setID(1).build();
             String token = json(RawClient.ask(followerPort,
                     request(null, "POST /v3/auth/authenticate", "{'name':'root','password':'root-secret'}"))).get("token").asText();

@@ -5,18 +5,19 @@ import dev.raftd.api.ChangePreview;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.IncidentsResponse;
-import dev.raftd.api.JourneyPart.JourneyStage;
 import dev.raftd.api.JourneyPart;
+import dev.raftd.api.JourneyPart.JourneyStage;
 import dev.raftd.api.Limit;
+import dev.raftd.api.LiveFrame;
 import dev.raftd.api.LiveFrame.LiveMessage;
 import dev.raftd.api.LiveFrame.MessageTotal;
 import dev.raftd.api.LiveFrame.TermRun;
-import dev.raftd.api.LiveFrame;
-import dev.raftd.api.LogResponse.LogEntry;
 import dev.raftd.api.LogResponse;
+import dev.raftd.api.LogResponse.LogEntry;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.api.ReadyResponse.ReadyTrace;
+import dev.raftd.api.StatusResponse;
 import dev.raftd.api.StatusResponse.ActivityStatus;
 import dev.raftd.api.StatusResponse.ConfigStatus;
 import dev.raftd.api.StatusResponse.DiskStatus;
@@ -34,7 +35,6 @@ import dev.raftd.api.StatusResponse.StoreSize;
 import dev.raftd.api.StatusResponse.StoreStatus;
 import dev.raftd.api.StatusResponse.Totals;
 import dev.raftd.api.StatusResponse.WatchStatus;
-import dev.raftd.api.StatusResponse;
 import dev.raftd.api.TransferResponse;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
@@ -50,8 +50,8 @@ import dev.raftd.server.gate.Gate;
 import dev.raftd.server.gate.RequestLimits;
 import dev.raftd.server.grpc.GrpcMethod;
 import dev.raftd.server.grpc.GrpcRoute;
-import dev.raftd.server.inspect.Inspection.EntrySelector;
 import dev.raftd.server.inspect.Inspection;
+import dev.raftd.server.inspect.Inspection.EntrySelector;
 import dev.raftd.server.kv.ApplyResult;
 import dev.raftd.server.kv.AuthCommand;
 import dev.raftd.server.kv.AuthState;
@@ -69,6 +69,7 @@ import dev.raftd.server.membership.MemberChange;
 import dev.raftd.server.memory.Budgets;
 import dev.raftd.server.memory.MemoryPlan;
 import dev.raftd.server.net.HttpConfig;
+import dev.raftd.server.net.ListenerRole;
 import dev.raftd.server.replica.AuthListener;
 import dev.raftd.server.replica.Backup;
 import dev.raftd.server.replica.CommandResult;
@@ -80,6 +81,7 @@ import dev.raftd.server.restore.RevisionTimes;
 import dev.raftd.server.transport.PeerDialer;
 import dev.raftd.server.watch.Watches;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -176,7 +178,7 @@ public final class FakeRequests implements Requests, Inspection {
     }
 
     public Gate gate(long id) {
-        return gate(new HttpConfig(id, "127.0.0.1", 0, Set.of()));
+        return gate(new HttpConfig(id, "127.0.0.1", Set.of()));
     }
 
     /// A client port with the whole API.
@@ -189,7 +191,7 @@ public final class FakeRequests implements Requests, Inspection {
     }
 
     public ClientServer port(long id) {
-        return port(new HttpConfig(id, "127.0.0.1", 0, Set.of()));
+        return port(new HttpConfig(id, "127.0.0.1", Set.of()));
     }
 
     /// A client port with these gRPC methods instead of etcd's.
@@ -476,5 +478,12 @@ public final class FakeRequests implements Requests, Inspection {
     @Override
     public boolean isJoining() {
         return joining;
+    }
+
+    /// Serves clients on a free port, and returns it.
+    public static int start(ClientServer server) throws IOException {
+        int port = server.port(ListenerRole.CLIENTS).bind("127.0.0.1", 0, null);
+        server.accept();
+        return port;
     }
 }

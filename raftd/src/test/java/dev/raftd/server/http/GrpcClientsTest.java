@@ -131,7 +131,7 @@ final class GrpcClientsTest extends ServerTest {
         FakeRequests follower = new FakeRequests();
         try (TestPeer leader = new TestPeer(1, server); ClientServer other = follower.port(2)) {
             follower.leaderUrl = leader.url();
-            assertAllKeepAlivesAreAnswered(other.start());
+            assertAllKeepAlivesAreAnswered(FakeRequests.start(other));
             closeChannels();
         }
     }
@@ -148,8 +148,8 @@ final class GrpcClientsTest extends ServerTest {
             }, call::end);
             return _ -> {};
         };
-        try (ClientServer other = requests.port(new HttpConfig(1, "127.0.0.1", 0, Set.of()), Map.of("/test/Large", large));
-                RawHttp2Client client = new RawHttp2Client(other.start())) {
+        try (ClientServer other = requests.port(new HttpConfig(1, "127.0.0.1", Set.of()), Map.of("/test/Large", large));
+                RawHttp2Client client = new RawHttp2Client(FakeRequests.start(other))) {
             client.send(frame(HEADERS, END_HEADERS, 1, RawHttp2Client.call("/test/Large"))).await(DATA);
             response.join().abort(reason);
             assertThat(client.await(RawHttp2Client.RST_STREAM).errorCode()).isEqualTo(CANCEL);
@@ -158,8 +158,8 @@ final class GrpcClientsTest extends ServerTest {
 
     @Test
     void theLimitOnStreamsIsAnnounced() throws IOException {
-        try (ClientServer limited = requests.port(new HttpConfig(1, "127.0.0.1", 0, Set.of(), Set.of(), 3, HttpConfig.HttpLimits.DEFAULT));
-                RawHttp2Client client = new RawHttp2Client(limited.start())) {
+        try (ClientServer limited = requests.port(new HttpConfig(1, "127.0.0.1", Set.of(), Set.of(), 3, HttpConfig.HttpLimits.DEFAULT));
+                RawHttp2Client client = new RawHttp2Client(FakeRequests.start(limited))) {
             assertThat(HexFormat.of().formatHex(client.await(RawHttp2Client.SETTINGS).payload())).contains("0003" + "00000003");
         }
     }

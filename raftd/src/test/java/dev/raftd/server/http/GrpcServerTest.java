@@ -141,8 +141,8 @@ final class GrpcServerTest {
                 "/test.Service/Chat", Echoing::new,
                 "/test.Service/Held", GrpcMethod.unary(KeyValue.parser(), (request, call) -> held.add(call)),
                 "/test.Service/Flood", Flood::new);
-        server = requests.port(new HttpConfig(1, "127.0.0.1", 0, Set.of()), methods);
-        port = server.start();
+        server = requests.port(new HttpConfig(1, "127.0.0.1", Set.of()), methods);
+        port = FakeRequests.start(server);
         channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().maxInboundMessageSize(8 << 20).build();
     }
 
@@ -151,7 +151,7 @@ final class GrpcServerTest {
         assumeTrue(Epoll.isAvailable(), "needs Linux");
         Path socket = dir.resolve("left-behind");
         ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket)).close();
-        server.bind(socket.toString(), Listeners.UNIX_PORT, ListenerRole.CLIENTS);
+        server.port(ListenerRole.CLIENTS).bind(socket.toString(), Listeners.UNIX_PORT, null);
         server.accept();
         EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
         ManagedChannel client = NettyChannelBuilder.forAddress(new DomainSocketAddress(socket.toString())).usePlaintext()
@@ -169,12 +169,12 @@ final class GrpcServerTest {
     void aUnixDomainSocketReplacesNeitherAServerNorAFile(@TempDir Path dir) throws IOException {
         assumeTrue(Epoll.isAvailable(), "needs Linux");
         Path socket = dir.resolve("socket");
-        server.bind(socket.toString(), Listeners.UNIX_PORT, ListenerRole.CLIENTS);
-        assertThatThrownBy(() -> server.bind(socket.toString(), Listeners.UNIX_PORT, ListenerRole.CLIENTS))
+        server.port(ListenerRole.CLIENTS).bind(socket.toString(), Listeners.UNIX_PORT, null);
+        assertThatThrownBy(() -> server.port(ListenerRole.CLIENTS).bind(socket.toString(), Listeners.UNIX_PORT, null))
                 .hasMessage("another process serves this socket");
         assertThat(socket).exists();
         Path file = Files.createFile(dir.resolve("empty"));
-        assertThatThrownBy(() -> server.bind(file.toString(), Listeners.UNIX_PORT, ListenerRole.CLIENTS))
+        assertThatThrownBy(() -> server.port(ListenerRole.CLIENTS).bind(file.toString(), Listeners.UNIX_PORT, null))
                 .hasMessageContaining("not a socket");
         assertThat(file).exists();
     }
@@ -188,10 +188,10 @@ final class GrpcServerTest {
         logger.addAppender(log);
         GrpcMethod echo = GrpcMethod.unary(KeyValue.parser(), (request, call) -> call.respond(request));
         HttpConfig.HttpLimits d = HttpConfig.HttpLimits.DEFAULT;
-        HttpConfig config = new HttpConfig(2, "127.0.0.1", 0, Set.of(),
+        HttpConfig config = new HttpConfig(2, "127.0.0.1", Set.of(),
                 new HttpConfig.HttpLimits(d.connections(), d.sizes(), d.times().withSlowRequest(Duration.ofNanos(1_000)), d.counts()));
         try (ClientServer slow = requests.port(config, Map.of("/etcdserverpb.KV/Put", echo, "/test.Service/Echo", echo))) {
-            ManagedChannel client = NettyChannelBuilder.forAddress("127.0.0.1", slow.start()).usePlaintext().build();
+            ManagedChannel client = NettyChannelBuilder.forAddress("127.0.0.1", FakeRequests.start(slow)).usePlaintext().build();
             ClientCalls.blockingUnaryCall(client, ECHO, CallOptions.DEFAULT, KeyValue.getDefaultInstance());
             MethodDescriptor<KeyValue, KeyValue> put = ECHO.toBuilder().setFullMethodName("etcdserverpb.KV/Put").build();
             for (int i = 0; i < 200; i++) {
@@ -209,7 +209,7 @@ final class GrpcServerTest {
     @Test
     void clientsWaitUntilTheServerAcceptsThem() throws Exception {
         try (ClientServer waiting = requests.port(2);
-                Socket early = new Socket("127.0.0.1", waiting.bind("127.0.0.1", 0, ListenerRole.CLIENTS))) {
+                Socket early = new Socket("127.0.0.1", waiting.port(ListenerRole.CLIENTS).bind("127.0.0.1", 0, null))) {
             early.getOutputStream().write("GET /health HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             early.setSoTimeout(50);
             assertThatThrownBy(() -> early.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);

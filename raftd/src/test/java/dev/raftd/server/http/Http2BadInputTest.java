@@ -85,9 +85,9 @@ final class Http2BadInputTest {
         RequestSizes d = RequestSizes.DEFAULT;
         RequestSizes sizes = new RequestSizes(d.head(), d.bodyBytesMax(), d.rangeBytesMax(), BUFFERED_BYTES_MAX);
         server = requests.port(
-                new HttpConfig(1, "127.0.0.1", 0, Set.of(), new HttpLimits(Connections.DEFAULT, sizes, times, RequestCounts.DEFAULT)),
+                new HttpConfig(1, "127.0.0.1", Set.of(), new HttpLimits(Connections.DEFAULT, sizes, times, RequestCounts.DEFAULT)),
                 methods);
-        port = server.start();
+        port = FakeRequests.start(server);
     }
 
     @AfterEach

@@ -173,7 +173,7 @@ final class JsonGatewayTest extends ServerTest {
         FakeRequests follower = new FakeRequests();
         follower.leaderUrl = leaderUrl;
         try (ClientServer other = follower.port(2)) {
-            asked.ask(other.start());
+            asked.ask(FakeRequests.start(other));
         }
     }
 
@@ -216,7 +216,7 @@ final class JsonGatewayTest extends ServerTest {
 
         try (TestPeer leader = new TestPeer(1, server);
                 ClientServer other = follower.port(2);
-                RawClient client = new RawClient(other.start())) {
+                RawClient client = new RawClient(FakeRequests.start(other))) {
             follower.leaderUrl = leader.url();
             client.send(RawClient.request("POST /v3/cluster/member/remove", "{\"ID\":\"5\"}"));
             while (client.socket.getInputStream().available() == 0 && !Thread.currentThread().isInterrupted()) {

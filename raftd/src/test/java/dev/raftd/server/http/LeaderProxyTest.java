@@ -39,7 +39,7 @@ class LeaderProxyTest extends ServerTest {
 
     @BeforeEach
     void elect() throws IOException {
-        leader = leaderRequests.port(new HttpConfig(2, "127.0.0.1", 0, Set.of()), Map.of(NAME, named("leader")));
+        leader = leaderRequests.port(new HttpConfig(2, "127.0.0.1", Set.of()), Map.of(NAME, named("leader")));
         // the leader's client port is closed: other members may not be able to reach it
         leaderPeerPort = new TestPeer(2, leader);
         leaderRequests.leader = 2;
@@ -62,14 +62,14 @@ class LeaderProxyTest extends ServerTest {
 
     @Test
     void grpcCallsAreForwardedToTheLeader() throws IOException {
-        try (ClientServer follower = requests.port(new HttpConfig(1, "127.0.0.1", 0, Set.of()), Map.of(NAME, named("follower")))) {
+        try (ClientServer follower = requests.port(new HttpConfig(1, "127.0.0.1", Set.of()), Map.of(NAME, named("follower")))) {
             MethodDescriptor<KeyValue, KeyValue> method = MethodDescriptor.<KeyValue, KeyValue>newBuilder()
                     .setType(MethodDescriptor.MethodType.UNARY)
                     .setFullMethodName(NAME.substring(1))
                     .setRequestMarshaller(ProtoUtils.marshaller(KeyValue.getDefaultInstance()))
                     .setResponseMarshaller(ProtoUtils.marshaller(KeyValue.getDefaultInstance()))
                     .build();
-            ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", follower.start()).usePlaintext().build();
+            ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", FakeRequests.start(follower)).usePlaintext().build();
             try {
                 for (int i = 0; i < 3; i++) {
                     assertThat(ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, KeyValue.getDefaultInstance()).getValue()

@@ -30,8 +30,8 @@ final class OwnPageTest extends ServerTest {
     void onlyTheMembersOwnPageMaySendTransactions(String request, String host, String origin, String site, String whitelist, int status)
             throws IOException {
         server.close();
-        server = requests.port(new HttpConfig(1, "127.0.0.1", 0, Set.of(whitelist), Set.of(), 100, HttpConfig.HttpLimits.DEFAULT));
-        port = server.start();
+        server = requests.port(new HttpConfig(1, "127.0.0.1", Set.of(whitelist), Set.of(), 100, HttpConfig.HttpLimits.DEFAULT));
+        port = FakeRequests.start(server);
         String body = request.startsWith("POST") ? "{\"then\":[{\"put\":\"a\",\"value\":\"b\"}]}" : "";
         RawClient.Response response = RawClient.ask(port, request + " HTTP/1.1\r\nHost: " + host + "\r\nOrigin: " + origin
                 + (site == null ? "" : "\r\nSec-Fetch-Site: " + site)

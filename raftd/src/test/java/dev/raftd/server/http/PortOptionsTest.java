@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Timeout;
 final class PortOptionsTest extends ServerTest {
     private void serve(Set<String> hosts, Set<String> origins) throws IOException {
         server.close();
-        server = requests.port(new HttpConfig(1, "127.0.0.1", 0, hosts, origins, 100, HttpConfig.HttpLimits.DEFAULT));
-        port = server.start();
+        server = requests.port(new HttpConfig(1, "127.0.0.1", hosts, origins, 100, HttpConfig.HttpLimits.DEFAULT));
+        port = FakeRequests.start(server);
     }
 
     private RawClient.Response askWith(String methodAndTarget, String headers) throws IOException {

@@ -47,9 +47,9 @@ abstract class ServerTest {
     }
 
     private void start(Times times) throws IOException {
-        HttpConfig config = new HttpConfig(1, "127.0.0.1", 0, Set.of("raft-1.Example"), new HttpLimits(connections, sizes, times, counts));
+        HttpConfig config = new HttpConfig(1, "127.0.0.1", Set.of("raft-1.Example"), new HttpLimits(connections, sizes, times, counts));
         server = requests.port(config);
-        port = server.start();
+        port = FakeRequests.start(server);
     }
 
     /// Restarts the server with other timeouts.

@@ -57,7 +57,7 @@ final class ClusterRecoveryTest {
     private final SimDisk parent = new SimDisk();
 
     private static TargetDirectory target(Disk parent, long revisions) {
-        return new TargetDirectory(parent, "new", NEW, "http://new", revisions, "2026-01-01T00:00:00Z");
+        return TestTargets.alone(parent, "new", NEW, "http://new", revisions, "2026-01-01T00:00:00Z");
     }
 
     private List<String> salvage(ClusterRecovery.Consent consent, TestDirectory from, TestDirectory... others) throws RecoveryException {

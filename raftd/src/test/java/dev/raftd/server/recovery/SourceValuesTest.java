@@ -76,7 +76,7 @@ final class SourceValuesTest {
     @Test
     void aRestoredBackupHasTheValues() throws Exception {
         SimDisk parent = new SimDisk();
-        BackupRestore.run(backup(), "backup", ALL_CHECKS, new TargetDirectory(parent, "new", NEW, null, 0, "now"), _ -> {});
+        BackupRestore.run(backup(), "backup", ALL_CHECKS, TestTargets.alone(parent, "new", NEW, null, 0, "now"), _ -> {});
         assertValuesStayOnDisk(parent.subdirectory("new"));
     }
 
@@ -93,9 +93,9 @@ final class SourceValuesTest {
 
         assertThatThrownBy(() -> BackupRestore.run(source, "backup", ALL_CHECKS, target, _ -> {}))
                 .isInstanceOfSatisfying(StorageException.class, e -> {
-            assertThat(e.code()).isEqualTo(StorageException.StorageFault.CORRUPT);
-            assertThat(e).hasMessageContainingAll("/sim/backup changed at offset", "600000 bytes does not match its checksum");
-        });
+                    assertThat(e.code()).isEqualTo(StorageException.StorageFault.CORRUPT);
+                    assertThat(e).hasMessageContainingAll("/sim/backup changed at offset", "600000 bytes does not match its checksum");
+                });
         Map<String, byte[]> left = data.contents();
         assertThat(left).containsOnlyKeys("unfinished");
         assertThatThrownBy(() -> DataDir.open(data, NEW)).hasMessageContaining("has not finished");

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.WriteResponse;
 import dev.raftd.server.recovery.ClusterRecovery;
+import dev.raftd.server.recovery.Findings;
 import dev.raftd.server.recovery.Findings.EntryFate;
 import dev.raftd.server.recovery.Findings.InspectedRange;
-import dev.raftd.server.recovery.Findings;
 import dev.raftd.server.recovery.Survivor;
 import dev.raftd.server.recovery.SurvivorInspection;
 import dev.raftd.server.recovery.TargetDirectory;
+import dev.raftd.server.recovery.TestTargets;
 import dev.raftd.server.sim.SimDisk;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.StoppedMember;
@@ -167,7 +168,7 @@ class LostQuorumTest {
         old.nodes.keySet().forEach(old::kill);
         SimDisk parent = new SimDisk();
         try (Survivor last = Survivor.open("/2", old.nodes.get(2L).disk)) {
-            TargetDirectory target = new TargetDirectory(parent, "new", new Identity(4, 42), TestCluster.peerUrl(4), 0, "now");
+            TargetDirectory target = TestTargets.alone(parent, "new", new Identity(4, 42), TestCluster.peerUrl(4), 0, "now");
             ClusterRecovery.run(List.of(last), last, new ClusterRecovery.Consent(false, false, false), target);
         }
         TestCluster fresh = new TestCluster(6);

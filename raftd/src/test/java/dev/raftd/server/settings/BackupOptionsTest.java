@@ -63,7 +63,7 @@ final class BackupOptionsTest {
             "AWS_ENDPOINT_URL, http://127.0.0.1:9000, http://127.0.0.1:9000",
             "AWS_ENDPOINT_URL_STS, http://127.0.0.1:9001, http://127.0.0.1:9001"})
     void variablesChooseTheStsServer(String variable, String value, URI endpoint) throws UsageException {
-        assertThat(new ArchiveAccess(_ -> "").role(roleWith(variable, value)).endpoint()).isEqualTo(endpoint);
+        assertThat(new ArchiveAccess(_ -> "", roleWith(variable, value)).role().endpoint()).isEqualTo(endpoint);
     }
 
     @ParameterizedTest
@@ -106,8 +106,7 @@ final class BackupOptionsTest {
             "RAFTD_BACKUP_S3_CREDENTIALS_FILE, --backup-s3-credentials-file"})
     void readerOfAnArchiveUsesTheVariablesOfAMember(String variable, String reported) {
         Map<String, String> variables = Map.of(variable, "not valid");
-        ArchiveAccess options = new ArchiveAccess(_ -> "");
-        options.useMemberVariables(variables);
-        assertThatThrownBy(() -> options.open("ARCHIVE", "s3://bucket", variables)).hasMessageContainingAll(reported, "not valid");
+        ArchiveAccess options = new ArchiveAccess(_ -> "", variables).withMemberVariables();
+        assertThatThrownBy(() -> options.open("ARCHIVE", "s3://bucket")).hasMessageContainingAll(reported, "not valid");
     }
 }

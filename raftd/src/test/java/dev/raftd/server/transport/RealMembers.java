@@ -116,7 +116,7 @@ final class RealMembers implements AutoCloseable {
         }
 
         private HttpTransport transport(Transport.MessageReceiver receiver, Recovery.Recovered stored, KnownPeers knownPeers) {
-            HttpTransport created = new HttpTransport(new TransportConfig(id, Identity.hex(CLUSTER), "127.0.0.1", port), new PeerDialer(),
+            HttpTransport created = new HttpTransport(new TransportConfig(id, Identity.hex(CLUSTER), "127.0.0.1"), new PeerDialer(),
                     receiver,
                     new SnapshotFiles(stored.snapshots()), this, knownPeers, new PrometheusRegistry());
             transport = created;

@@ -113,7 +113,7 @@ public final class TestPeer implements AutoCloseable, Transport.MessageReceiver,
     private TestPeer(long id, int port, TransportLimits limits, KnownPeers knownPeers, ForwardedConnections clients, PeerDialer dialer)
             throws IOException {
         this.id = id;
-        transport = new HttpTransport(new TransportConfig(id, CLUSTER, "127.0.0.1", port, limits), dialer, this, this, this,
+        transport = new HttpTransport(new TransportConfig(id, CLUSTER, "127.0.0.1", limits), dialer, this, this, this,
                 knownPeers,
                 registry);
         transport.serve(clients);

@@ -42,7 +42,7 @@ class UnknownPeerLookupTest {
             Map<Long, String> members = new LinkedHashMap<>();
             members.put(2L, url(other));
             members.put(3L, url(known));
-            new UnknownPeerLookup(new TransportConfig(1, TestPeer.CLUSTER, "127.0.0.1", 0), new PeerDialer(),
+            new UnknownPeerLookup(new TransportConfig(1, TestPeer.CLUSTER, "127.0.0.1"), new PeerDialer(),
                     (id, url) -> found.add(id + " " + url))
                     .unknown(9, members);
             assertThat(TestPeer.next(found)).isEqualTo("9 http://right");
