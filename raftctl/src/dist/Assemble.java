@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 /// Replaces only files that have changed. This makes repeated builds fast and does not disturb programs that run from DIST.
 final class Assemble {
     private static final String MODULES = "java.base,java.logging,java.management,java.naming,java.xml,"
-            + "jdk.jcmd,jdk.jfr,jdk.management,jdk.unsupported";
+            + "jdk.jcmd,jdk.jfr,jdk.management,jdk.naming.dns,jdk.unsupported";
     private static final String[] JLINK = {"--add-modules", MODULES, "--strip-debug", "--no-header-files", "--no-man-pages",
             "--generate-cds-archive"};
     private static final List<String> PROVIDERS = List.of("SUN", "SunRsaSign", "SunEC", "SunJSSE", "SunJCE");

@@ -1,57 +1,86 @@
 package dev.raftd.tls;
 
 import java.net.InetAddress;
-import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
-import java.util.Collection;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.ASN1BMPString;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1IA5String;
+import org.bouncycastle.asn1.ASN1NumericString;
+import org.bouncycastle.asn1.ASN1PrintableString;
+import org.bouncycastle.asn1.ASN1Set;
 import org.bouncycastle.asn1.ASN1String;
-import org.bouncycastle.asn1.x500.AttributeTypeAndValue;
-import org.bouncycastle.asn1.x500.RDN;
-import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.ASN1T61String;
+import org.bouncycastle.asn1.ASN1UTF8String;
 import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.X509ObjectIdentifiers;
 import org.jspecify.annotations.Nullable;
 
 /// The names in a certificate, read as etcd reads them.
 public final class Certificates {
     private static final int NAME_CHARS_MAX = 100;
+    private static final String COMMON_NAME = "2.5.4.3";
+    private static final Pattern LABEL = Pattern.compile("\\w[-\\w]*");
 
     private Certificates() {}
 
     /// The subject's last common name; empty if it has none.
     public static String commonName(X509Certificate certificate) {
         String name = "";
-        for (RDN part : X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()).getRDNs()) {
-            for (AttributeTypeAndValue attribute : part.getTypesAndValues()) {
-                if (attribute.getType().equals(X509ObjectIdentifiers.commonName) && attribute.getValue() instanceof ASN1String text) {
-                    name = text.getString();
-                }
+        for (List<ASN1Encodable> attribute : attributes(certificate.getSubjectX500Principal())) {
+            if (Der.oid(attribute.getFirst()).equals(COMMON_NAME) && attribute.getLast() instanceof ASN1String text) {
+                name = text.getString();
             }
         }
         return name;
     }
 
+    /// Pairs of a type and a value.
+    private static List<List<ASN1Encodable>> attributes(X500Principal name) {
+        return Der.elements(Der.parse(name.getEncoded())).stream().flatMap(part -> Stream.of(ASN1Set.getInstance(part).toArray()))
+                .map(Der::elements).toList();
+    }
+
+    /// Whether all values of a name are texts whose characters suit their types.
+    static boolean isWellFormed(X500Principal name) {
+        try {
+            return attributes(name).stream().allMatch(attribute -> switch (attribute.getLast()) {
+                case ASN1PrintableString text -> ASN1PrintableString.isPrintableString(text.getString().replace('*', ' ').replace('&', ' '));
+                case ASN1IA5String text -> ASN1IA5String.isIA5String(text.getString());
+                case ASN1NumericString text -> ASN1NumericString.isNumericString(text.getString());
+                case ASN1UTF8String text -> text.getString() != null; // throws unless it is UTF-8
+                case ASN1T61String _, ASN1BMPString _ -> true;
+                default -> false;
+            });
+        } catch (RuntimeException e) {
+            return false;
+        }
+    }
+
+    /// Whether a certificate names the CA as its issuer. The JDK would ignore case, spaces and the types of strings.
+    static boolean namesIssuer(X509Certificate certificate, X509Certificate ca) {
+        return Arrays.equals(certificate.getIssuerX500Principal().getEncoded(), ca.getSubjectX500Principal().getEncoded());
+    }
+
     /// The DNS names among the subject's alternative names (SAN), in lower case.
     public static List<String> dnsNames(X509Certificate certificate) {
-        return alternativeNames(certificate, GeneralName.dNSName).map(name -> name.toLowerCase(Locale.ROOT)).toList();
+        return alternativeNames(certificate).filter(name -> name.type() == GeneralName.dNSName).map(AlternativeName::domain).toList();
     }
 
     /// The IP addresses among the subject's alternative names.
     public static List<InetAddress> addresses(X509Certificate certificate) {
-        return alternativeNames(certificate, GeneralName.iPAddress).flatMap(text -> Stream.ofNullable(literal(text))).toList();
+        return alternativeNames(certificate).flatMap(name -> Stream.ofNullable(name.address())).toList();
     }
 
-    private static Stream<String> alternativeNames(X509Certificate certificate, int type) {
+    /// None if the SAN is malformed; [Trust] refuses such a certificate.
+    private static Stream<AlternativeName> alternativeNames(X509Certificate certificate) {
         try {
-            Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-            return names == null
-                    ? Stream.empty()
-                    : names.stream().filter(name -> name.getFirst().equals(type)).map(name -> String.valueOf(name.get(1)));
-        } catch (CertificateParsingException e) {
+            return AlternativeName.of(certificate).stream();
+        } catch (RuntimeException e) {
             return Stream.empty();
         }
     }
@@ -72,9 +101,14 @@ public final class Certificates {
         if (address != null) {
             return addresses(certificate).contains(address);
         }
-        String name = host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
+        String exact = host.toLowerCase(Locale.ROOT);
+        String name = exact.replaceFirst("\\.$", "");
         List<String> names = dnsNames(certificate);
-        return names.contains(name) || (name.indexOf('.') > 0 && names.contains("*" + name.substring(name.indexOf('.'))));
+        if (!name.isEmpty() && names.contains(exact)) {
+            return true;
+        }
+        return Stream.of(name.split("\\.", -1)).allMatch(LABEL.asMatchPredicate())
+                && (names.contains(name) || (name.contains(".") && names.contains("*" + name.substring(name.indexOf('.')))));
     }
 
     /// All alternative names, for a message.
@@ -94,8 +128,14 @@ public final class Certificates {
         return "'" + printable(name.getName()) + "'";
     }
 
+    /// The innermost message of a parser's failure.
+    static String reason(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return cause != null ? reason(cause) : printable(String.valueOf(failure.getMessage()).replaceAll("[\\w.]+Exception: ", ""));
+    }
+
     /// Anybody can send a certificate, so its text must not break a log line.
-    private static String printable(String text) {
+    static String printable(String text) {
         String line = text.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
         return line.length() > NAME_CHARS_MAX ? line.substring(0, NAME_CHARS_MAX) + "..." : line;
     }

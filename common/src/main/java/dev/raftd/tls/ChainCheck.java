@@ -22,10 +22,20 @@ public final class ChainCheck extends X509ExtendedTrustManager {
         void verify(List<X509Certificate> chain, Trust.Usage usage, String host) throws TlsFault.Refusal;
     }
 
+    /// Clients in Java, and members of earlier releases, refuse a request for a certificate that is larger than 32 KiB.
+    private static final int ISSUER_BYTES_MAX = 32_000;
+
     private final Verifier verifier;
+    private final List<X509Certificate> issuers;
 
     public ChainCheck(Verifier verifier) {
+        this(verifier, List.of());
+    }
+
+    /// @param issuers the CAs that a server names, so that a client can choose among its certificates
+    public ChainCheck(Verifier verifier, List<X509Certificate> issuers) {
         this.verifier = verifier;
+        this.issuers = List.copyOf(issuers);
     }
 
     /// A context for connections that present the credentials, if there are any, and use this check.
@@ -78,9 +88,10 @@ public final class ChainCheck extends X509ExtendedTrustManager {
         check(chain, Trust.Usage.SERVER, null);
     }
 
-    /// Names no CA, so that a client sends its certificate even if the CA is unknown, and the refusal can name it.
+    /// Names all CAs or none, because a client sends no certificate from a CA that a list lacks.
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return new X509Certificate[0];
+        int bytes = issuers.stream().mapToInt(ca -> Short.BYTES + ca.getSubjectX500Principal().getEncoded().length).sum();
+        return bytes > ISSUER_BYTES_MAX ? new X509Certificate[0] : issuers.toArray(X509Certificate[]::new);
     }
 }

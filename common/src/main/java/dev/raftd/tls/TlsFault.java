@@ -1,6 +1,7 @@
 package dev.raftd.tls;
 
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -10,10 +11,12 @@ public enum TlsFault {
     NOT_YET_VALID("correct the clocks of the machines that issued and that check the certificate"),
     UNKNOWN_CA("add its CA to the CA file of the side that checks it, or issue it with a CA from that file"),
     NAME_MISSING("issue the certificate with this name or address in its SAN, or use one that it has"),
+    /// The certificate is not for this side of a connection, or one of its CAs may not sign it.
     WRONG_USAGE("issue the certificate with the extended key usages serverAuth and clientAuth"),
+    /// A name, an algorithm or an extension of the certificate is not allowed.
     NOT_ALLOWED("add its name to the allowed names, or use another certificate"),
     REVOKED("use a new certificate"),
-    NO_CERTIFICATE("give the connecting side a certificate and its key"),
+    NO_CERTIFICATE("give the connecting side a certificate and its key, from a CA that the other side trusts"),
     /// One side uses `http` and the other `https`.
     WRONG_SCHEME("use https on both sides, or http on both sides"),
     /// The other side does not accept this side's certificate. TLS does not tell why.
@@ -38,7 +41,12 @@ public enum TlsFault {
 
     /// @param detail a sentence that names the certificate
     public Refusal refusal(String detail) {
-        return new Refusal(this, detail);
+        return new Refusal(this, detail, next);
+    }
+
+    /// @param problem continues the certificate's name
+    Refusal refusal(X509Certificate certificate, String problem, String step) {
+        return new Refusal(this, Certificates.describe(certificate) + " " + problem, step);
     }
 
     /// The refusal among the causes of a failure; null if there is none.
@@ -51,10 +59,17 @@ public enum TlsFault {
         private static final long serialVersionUID = 1;
 
         private final TlsFault fault;
+        private final String next;
 
-        private Refusal(TlsFault fault, String detail) {
+        private Refusal(TlsFault fault, String detail, String next) {
             super(detail);
             this.fault = fault;
+            this.next = next;
+        }
+
+        /// The step that solves it. It can be more exact than that of its fault.
+        public String next() {
+            return next;
         }
 
         public TlsFault fault() {

@@ -4,8 +4,11 @@ import dev.raftd.ctl.client.TlsFiles.NamedFile;
 import dev.raftd.tls.Certificates;
 import dev.raftd.tls.ChainCheck;
 import dev.raftd.tls.Credentials;
+import dev.raftd.tls.JdkTls;
 import dev.raftd.tls.Pem;
 import dev.raftd.tls.PemException;
+import dev.raftd.tls.SystemAuthorities;
+import dev.raftd.tls.TlsFault;
 import dev.raftd.tls.Trust;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.SslHandler;
@@ -25,6 +28,11 @@ import org.jspecify.annotations.Nullable;
 final class ClientTls {
     private static final int FILE_BYTES_MAX = 4 << 20;
 
+    static {
+        JdkTls.setProperties();
+        JdkTls.readCertificatesLeniently();
+    }
+
     private final ChainCheck check;
     private final SSLContext context;
     private final HandshakeFailures failures;
@@ -36,7 +44,7 @@ final class ClientTls {
     private ClientTls(TlsFiles.Options options, @Nullable Trust given, @Nullable Credentials credentials) {
         check = new ChainCheck((chain, usage, host) -> {
             if (!options.skipVerification()) {
-                (given != null ? given : Trust.system()).verify(chain, usage, Instant.now());
+                (given != null ? given : SystemAuthorities.forClients()).verify(chain, usage, Instant.now());
                 Trust.requireHost(chain.getFirst(), host);
             }
         });
@@ -46,13 +54,18 @@ final class ClientTls {
 
     static ClientTls read(TlsFiles.Options options) throws TlsException {
         NamedFile authorities = options.authorities();
-        Trust trust = authorities == null ? null : new Trust(read(authorities, Pem::certificates));
+        Trust trust = authorities == null ? null : new Trust(read(authorities, Pem::authorities));
         NamedFile certificate = options.certificate();
         NamedFile key = options.key();
         if (certificate == null || key == null) {
             return new ClientTls(options, trust, null);
         }
         Credentials credentials = new Credentials(read(certificate, Pem::certificates), read(key, Pem::privateKey));
+        try {
+            Trust.requireSupportedKey(credentials.leaf());
+        } catch (TlsFault.Refusal e) {
+            throw new TlsException(TlsException.Source.INVALID_FILE, certificate + " cannot be used: its " + e.getMessage(), e.next());
+        }
         if (!credentials.matches()) {
             throw new TlsException(TlsException.Source.INVALID_FILE,
                     key + " is not the key of " + Certificates.describe(credentials.leaf()) + " in " + certificate.path(),

@@ -35,7 +35,7 @@ record HandshakeFailures(SSLContext context, TlsFiles.Options options, @Nullable
     TlsException explain(Endpoint endpoint, Throwable failure) {
         TlsFault.Refusal refusal = TlsFault.refusalIn(failure);
         if (refusal != null) {
-            return TlsException.handshake("the member's " + refusal.getMessage(), nextStep(refusal.fault()));
+            return TlsException.handshake("the member's " + refusal.getMessage(), nextStep(refusal));
         }
         String message = String.valueOf(failure.getMessage());
         Matcher alert = ALERT.matcher(message);
@@ -48,7 +48,8 @@ record HandshakeFailures(SSLContext context, TlsFiles.Options options, @Nullable
         return null;
     }
 
-    private String nextStep(TlsFault fault) {
+    private String nextStep(TlsFault.Refusal refusal) {
+        TlsFault fault = refusal.fault();
         if (fault == TlsFault.UNKNOWN_CA) {
             return options.authorities() == null
                     ? "name the cluster's CA with --cacert"
@@ -57,7 +58,7 @@ record HandshakeFailures(SSLContext context, TlsFiles.Options options, @Nullable
         }
         return fault == TlsFault.NAME_MISSING
                 ? "use an endpoint with one of these names, or issue the member's certificate with this one"
-                : fault.next();
+                : refusal.next();
     }
 
     /// An alert has only a code, and TLS libraries use the codes differently. So the client looks for the fault in its own certificate.
@@ -78,7 +79,7 @@ record HandshakeFailures(SSLContext context, TlsFiles.Options options, @Nullable
             return TlsException.handshake(rejected + e.getMessage(),
                     e.fault() == TlsFault.UNKNOWN_CA
                             ? "use a certificate from a CA in the member's --trusted-ca-file, or see the member's log"
-                            : e.fault().next());
+                            : e.next());
         }
         return TlsException.handshake(rejected + Certificates.describe(credentials.leaf()) + " caused the alert " + alert,
                 "check the member's CA file, allowed names and revocation list, or read the reason in its log");

@@ -1,5 +1,9 @@
 package dev.raftd.server.archive;
 
+import dev.raftd.tls.ChainCheck;
+import dev.raftd.tls.JdkTls;
+import dev.raftd.tls.SystemAuthorities;
+import dev.raftd.tls.Trust;
 import io.minio.Http;
 import io.minio.Signer;
 import io.minio.errors.MinioException;
@@ -7,8 +11,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,9 +26,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
 import okhttp3.Call;
 import okhttp3.ConnectionPool;
 import okhttp3.FormBody;
@@ -64,29 +63,20 @@ final class S3Connection implements AutoCloseable {
                 .protocols(List.of(Protocol.HTTP_1_1))
                 .connectionPool(new ConnectionPool(IDLE_CONNECTIONS_MAX, IDLE_MINUTES, TimeUnit.MINUTES))
                 .connectTimeout(CONNECT_TIMEOUT).readTimeout(timing.silence()).writeTimeout(timing.silence()).callTimeout(timing.call());
-        if (!authorities.isEmpty()) {
-            trustOnly(authorities, builder);
-        }
+        verifyWith(authorities, builder);
         http = builder.build();
         slowHttp = http.newBuilder().readTimeout(timing.silence().multipliedBy(SLOW_FACTOR))
                 .callTimeout(timing.call().multipliedBy(SLOW_FACTOR)).build();
     }
 
-    private static void trustOnly(List<X509Certificate> authorities, OkHttpClient.Builder builder) throws IOException {
-        try {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (int i = 0; i < authorities.size(); i++) {
-                store.setCertificateEntry("ca" + i, authorities.get(i));
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            builder.sslSocketFactory(context.getSocketFactory(), (X509TrustManager) trust.getTrustManagers()[0]);
-        } catch (GeneralSecurityException e) {
-            throw new IOException("cannot use the certificates of --backup-s3-ca-file: " + e.getMessage(), e);
-        }
+    private static void verifyWith(List<X509Certificate> authorities, OkHttpClient.Builder builder) {
+        JdkTls.readCertificatesLeniently();
+        ChainCheck check = new ChainCheck((chain, usage, host) -> {
+            (authorities.isEmpty() ? SystemAuthorities.forClients() : new Trust(authorities)).verify(chain, usage, Instant.now());
+            Trust.requireHost(chain.getFirst(), host);
+        });
+        // the check above covers the host name
+        builder.sslSocketFactory(check.context(null).getSocketFactory(), check).hostnameVerifier((_, _) -> true);
     }
 
     /// Null unless the endpoint is one of Amazon's and names a region.

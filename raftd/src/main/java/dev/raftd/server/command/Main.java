@@ -6,6 +6,7 @@ import dev.raftd.server.process.ErrorLine;
 import dev.raftd.server.process.ExitReason;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.StopSignal;
+import dev.raftd.tls.JdkTls;
 import dev.raftd.server.recovery.RecoveryException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -42,6 +43,7 @@ public final class Main {
             StopSignal.install();
             NameCache.shorten();
         }
+        JdkTls.setProperties();
         Locale.setDefault(Locale.ROOT);
         StopSignal.exit(commandLine(member == null ? COMMANDS : List.of(member)).execute(args));
     }

@@ -19,10 +19,11 @@ import java.util.concurrent.TimeUnit;
 /// Connections that stall cannot lock out others: at the limit, the address with the most handshakes loses its oldest one.
 final class PendingHandshakes {
     static final int COUNT_MAX = 1_024;
+    static final int LARGE_COUNT_MAX = 64;
     private static final int IDLE_SECONDS = 30;
 
-    private final Map<String, SequencedSet<Channel>> byAddress = new HashMap<>();
-    private int count;
+    private final FairSet all = new FairSet(COUNT_MAX);
+    private final FairSet large = new FairSet(LARGE_COUNT_MAX);
     private final ThreadPoolExecutor pool;
 
     PendingHandshakes() {
@@ -43,36 +44,61 @@ final class PendingHandshakes {
     }
 
     void add(String address, Channel channel) {
-        Channel evicted = null;
-        synchronized (this) {
-            byAddress.computeIfAbsent(address, _ -> new LinkedHashSet<>()).add(channel);
-            if (++count > COUNT_MAX) {
-                Map.Entry<String, SequencedSet<Channel>> most = Collections.max(byAddress.entrySet(),
-                        Comparator.comparingInt(e -> e.getValue().size()));
-                evicted = most.getValue().getFirst();
-                remove(most.getKey(), evicted);
-            }
-        }
-        if (evicted != null) {
-            LingeringClose.abort(evicted);
+        all.add(address, channel);
+    }
+
+    /// Counts a handshake also among the few that may hold much memory.
+    void addLarge(String address, Channel channel) {
+        if (channel.isOpen()) {
+            large.add(address, channel);
         }
     }
 
-    synchronized void remove(String address, Channel channel) {
-        Set<Channel> channels = byAddress.get(address);
-        if (channels != null && channels.remove(channel)) {
-            count--;
-            if (channels.isEmpty()) {
-                byAddress.remove(address);
-            }
-        }
+    void remove(String address, Channel channel) {
+        all.remove(address, channel);
+        large.remove(address, channel);
     }
 
     void closeAll() {
-        List<Channel> all;
-        synchronized (this) {
-            all = byAddress.values().stream().flatMap(Set::stream).toList();
+        all.channels().forEach(LingeringClose::abort);
+    }
+
+    private static final class FairSet {
+        private final int countMax;
+        private final Map<String, SequencedSet<Channel>> byAddress = new HashMap<>();
+        private int count;
+
+        FairSet(int countMax) {
+            this.countMax = countMax;
         }
-        all.forEach(LingeringClose::abort);
+
+        void add(String address, Channel channel) {
+            Channel evicted = null;
+            synchronized (this) {
+                if (byAddress.computeIfAbsent(address, _ -> new LinkedHashSet<>()).add(channel) && ++count > countMax) {
+                    Map.Entry<String, SequencedSet<Channel>> most = Collections.max(byAddress.entrySet(),
+                            Comparator.comparingInt(e -> e.getValue().size()));
+                    evicted = most.getValue().getFirst();
+                    remove(most.getKey(), evicted);
+                }
+            }
+            if (evicted != null) {
+                LingeringClose.abort(evicted);
+            }
+        }
+
+        synchronized void remove(String address, Channel channel) {
+            Set<Channel> channels = byAddress.get(address);
+            if (channels != null && channels.remove(channel)) {
+                count--;
+                if (channels.isEmpty()) {
+                    byAddress.remove(address);
+                }
+            }
+        }
+
+        synchronized List<Channel> channels() {
+            return byAddress.values().stream().flatMap(Set::stream).toList();
+        }
     }
 }

@@ -9,7 +9,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
@@ -126,9 +125,10 @@ public final class TlsHandshake extends ByteToMessageDecoder {
 
     private void start(TlsSession session) {
         if (channel.isOpen()) {
-            SslHandler handler = new SslHandler(session.engine(), pending.executor(channel));
+            BoundedSslHandler handler = new BoundedSslHandler(session.engine(), pending.executor(channel),
+                    () -> pending.addLarge(remote, channel));
             handler.setHandshakeTimeoutMillis(0);
-            channel.pipeline().addLast(new DecodingErrors(), new Completion(session));
+            channel.pipeline().addLast(handler.output(), new Completion(session));
             channel.pipeline().replace(this, null, handler);
             channel.config().setAutoRead(true);
         }
@@ -144,14 +144,6 @@ public final class TlsHandshake extends ByteToMessageDecoder {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         ctx.close();
-    }
-
-    /// Reports a damaged record like any other broken connection, which it is.
-    private static final class DecodingErrors extends ChannelInboundHandlerAdapter {
-        @Override
-        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            ctx.fireExceptionCaught(cause instanceof DecoderException && cause.getCause() instanceof SSLException e ? e : cause);
-        }
     }
 
     private final class Completion extends ChannelInboundHandlerAdapter {

@@ -18,7 +18,7 @@ public final class FailedHandshakes {
     private static final int LINES_PER_MINUTE_MAX = 20;
     private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private record FailureKind(String remote, TlsFault fault, String detail, String certificate) {}
+    private record FailureKind(String remote, TlsFault fault, String detail, String next, String certificate) {}
 
     private record Occurrences(long count, long lastNanos, long loggedNanos) {}
 
@@ -40,10 +40,18 @@ public final class FailedHandshakes {
 
     /// @param certificate describes the refused certificate; empty if there is none
     HandshakeException add(String remote, TlsFault fault, String detail, String certificate) {
-        if (count(new FailureKind(remote, fault, detail, certificate), System.nanoTime())) {
-            LOG.warn("TLS with {} on the {} port failed: {}{}; {}", remote, port, detail, etcdText(fault), fault.next());
+        return add(new FailureKind(remote, fault, detail, fault.next(), certificate));
+    }
+
+    HandshakeException add(String remote, TlsFault.Refusal refusal, String certificate) {
+        return add(new FailureKind(remote, refusal.fault(), String.valueOf(refusal.getMessage()), refusal.next(), certificate));
+    }
+
+    private HandshakeException add(FailureKind kind) {
+        if (count(kind, System.nanoTime())) {
+            LOG.warn("TLS with {} on the {} port failed: {}{}; {}", kind.remote, port, kind.detail, etcdText(kind.fault), kind.next);
         }
-        return new HandshakeException(fault, detail);
+        return new HandshakeException(kind.fault, kind.detail, kind.next);
     }
 
     /// What etcd logs for the same failure. Operators and test suites search for these words.
@@ -81,8 +89,7 @@ public final class FailedHandshakes {
         return recent.reversed().entrySet().stream().filter(e -> nowNanos - e.getValue().lastNanos < MINUTE_NANOS).map(e -> {
             FailureKind kind = e.getKey();
             return new TlsEvidence.FailedHandshake(port == TlsSettings.TlsPort.PEER, kind.remote, kind.fault.code(), kind.detail,
-                    kind.fault.next(),
-                    kind.certificate, e.getValue().count, TimeUnit.NANOSECONDS.toMillis(nowNanos - e.getValue().lastNanos));
+                    kind.next, kind.certificate, e.getValue().count, TimeUnit.NANOSECONDS.toMillis(nowNanos - e.getValue().lastNanos));
         }).toList();
     }
 

@@ -9,8 +9,8 @@ public final class HandshakeException extends IOException {
 
     private final TlsFault fault;
 
-    HandshakeException(TlsFault fault, String detail) {
-        super(detail + "; " + fault.next());
+    HandshakeException(TlsFault fault, String detail, String next) {
+        super(detail + "; " + next);
         this.fault = fault;
     }
 

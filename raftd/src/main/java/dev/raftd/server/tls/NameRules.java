@@ -7,6 +7,7 @@ import java.net.UnknownHostException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 
 /// etcd's rules for the names in the other side's certificate.
 final class NameRules {
@@ -48,8 +49,10 @@ final class NameRules {
     }
 
     private static boolean hasReverseName(List<String> names, InetAddress address) {
-        String found = address.getCanonicalHostName().toLowerCase(Locale.ROOT);
-        return !found.equals(address.getHostAddress())
+        Predicate<String> matches = found -> !found.equals(address.getHostAddress())
                 && names.stream().anyMatch(name -> name.startsWith("*.") ? found.endsWith(name.substring(1)) : found.equals(name));
+        // the C library may know further sources of names
+        return ReverseNames.SYSTEM.of(address).stream().anyMatch(matches)
+                || matches.test(address.getCanonicalHostName().toLowerCase(Locale.ROOT));
     }
 }

@@ -58,7 +58,7 @@ public final class PortTls {
     /// @param address the address that its certificate must name; null for any
     public TlsSession accept(String remote, @Nullable InetAddress address) {
         material.reload();
-        TlsSession session = new TlsSession(failures, remote, material.serving(), "", (chain, usage, _) -> {
+        TlsSession session = new TlsSession(failures, remote, material.serving(), material.namedAuthorities(), "", (chain, usage, _) -> {
             verify(chain, usage);
             if (address != null && !settings.verification().skipsAddress()) {
                 NameRules.requireAddress(chain.getFirst(), address);
@@ -69,10 +69,14 @@ public final class PortTls {
         engine.setNeedClientAuth(settings.demandsCertificate());
         settings.protocols().applyTo(engine);
         if (settings.port() == TlsSettings.TlsPort.CLIENT) {
-            engine.setHandshakeApplicationProtocolSelector(
-                    (_, offered) -> offered.contains(HTTP2) ? HTTP2 : offered.contains(HTTP1) ? HTTP1 : "");
+            engine.setHandshakeApplicationProtocolSelector((_, offered) -> protocol(offered));
         }
         return session;
+    }
+
+    /// Null refuses a client that speaks no HTTP.
+    private static @Nullable String protocol(List<String> offered) {
+        return offered.contains(HTTP2) ? HTTP2 : offered.contains(HTTP1) ? HTTP1 : offered.contains("http/1.0") ? "" : null;
     }
 
     /// A session for a connection to another member. Blocks to read the files.
@@ -80,7 +84,7 @@ public final class PortTls {
     /// @param host the name or address that the other side's certificate must be for
     public TlsSession dial(String url, String host) {
         material.reload();
-        TlsSession session = new TlsSession(failures, url, material.dialling(), host, (chain, usage, _) -> {
+        TlsSession session = new TlsSession(failures, url, material.dialling(), List.of(), host, (chain, usage, _) -> {
             if (!settings.isSelfSigned()) {
                 verify(chain, usage);
                 Trust.requireHost(chain.getFirst(), host);

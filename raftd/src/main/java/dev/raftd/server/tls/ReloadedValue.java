@@ -1,6 +1,7 @@
 package dev.raftd.server.tls;
 
 import dev.raftd.server.storage.RealDisk;
+import dev.raftd.tls.Pem;
 import dev.raftd.tls.PemException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,6 +40,17 @@ final class ReloadedValue<T> {
                 throw problem(String.valueOf(e.getMessage()));
             }
         }
+
+        void check(ByteBuffer content, PemCheck check) throws TlsSetupException {
+            var _ = parse(content, bytes -> {
+                check.run(bytes);
+                return bytes;
+            });
+        }
+    }
+
+    interface PemCheck {
+        void run(byte[] content) throws PemException;
     }
 
     interface PemReader<V> {
@@ -64,6 +76,17 @@ final class ReloadedValue<T> {
         contents = read(files);
         value = parser.parse(contents, null);
         isReloadable = files.stream().allMatch(file -> file.path().toFile().isFile());
+        warnAboutSkippedBlocks();
+    }
+
+    private void warnAboutSkippedBlocks() {
+        for (int i = 0; i < files.size(); i++) {
+            try {
+                files.get(i).check(contents.get(i), Pem::requireWellFormed);
+            } catch (TlsSetupException e) {
+                LOG.warn("skipping a block: {}", e.getMessage());
+            }
+        }
     }
 
     private static List<ByteBuffer> read(List<SettingFile> files) throws TlsSetupException {
@@ -82,8 +105,12 @@ final class ReloadedValue<T> {
         try {
             List<ByteBuffer> now = read(files);
             if (!now.equals(contents)) {
+                for (int i = 0; i < files.size(); i++) {
+                    files.get(i).check(now.get(i), Pem::requireComplete);
+                }
                 value = parser.parse(now, value);
                 contents = now;
+                warnAboutSkippedBlocks();
                 LOG.info("reloaded {} {}", file().flag(), file().path());
             }
             problem = null;

@@ -1,15 +1,15 @@
 package dev.raftd.server.tls;
 
 import dev.raftd.api.TlsEvidence;
-import dev.raftd.server.storage.RealDisk;
+import dev.raftd.raft.StepResult.Refusal;
 import dev.raftd.server.tls.ReloadedValue.SettingFile;
+import dev.raftd.server.tls.TlsSettings.KeyFiles;
 import dev.raftd.tls.Certificates;
 import dev.raftd.tls.Credentials;
 import dev.raftd.tls.Pem;
-import dev.raftd.tls.PemException;
+import dev.raftd.tls.SystemAuthorities;
 import dev.raftd.tls.TlsFault;
 import dev.raftd.tls.Trust;
-import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -26,10 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The keys, certificates and revocations of one port. Thread-safe.
 final class TlsMaterial {
-    /// Where Debian, Red Hat and SUSE keep the system's CAs.
-    private static final List<String> SYSTEM_BUNDLES = List.of("/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
-            "/etc/ssl/ca-bundle.pem");
-
     private volatile @Nullable ReloadedValue<Credentials> serving;
     private final @Nullable ReloadedValue<Credentials> dialling;
     private final @Nullable ReloadedValue<Trust> authorities;
@@ -40,7 +36,7 @@ final class TlsMaterial {
         TlsSettings.TlsPort port = settings.port();
         serving = pair(port.flag(""), settings.serving());
         dialling = pair(port.flag("client-"), settings.dialling());
-        authorities = single(port.flag("trusted-ca-file"), settings.verification().authorities(), pem -> new Trust(Pem.certificates(pem)));
+        authorities = single(port.flag("trusted-ca-file"), settings.verification().authorities(), pem -> new Trust(Pem.authorities(pem)));
         revoked = single(port.revocationFlag(), settings.verification().revocations(), pem -> Pem.revokedSerials(pem));
     }
 
@@ -67,15 +63,24 @@ final class TlsMaterial {
         return new ReloadedValue<>(List.of(certificate, key), (contents, before) -> {
             Credentials pair = new Credentials(certificate.parse(contents.getFirst(), Pem::certificates),
                     key.parse(contents.getLast(), Pem::privateKey));
+            try {
+                Trust.requireSupportedKey(pair.leaf());
+            } catch (TlsFault.Refusal e) {
+                throw unusable(certificate, e);
+            }
             if (!pair.matches()) {
                 throw key.problem("is not the key of the " + pair + " in " + certificate.path() + "; use the key that it was issued for");
             }
             TlsFault.Refusal invalid = whyInvalid(pair);
             if (invalid != null && before != null && whyInvalid(before) == null) {
-                throw certificate.problem("cannot be used: its " + invalid.getMessage() + "; " + invalid.fault().next());
+                throw unusable(certificate, invalid);
             }
             return pair;
         });
+    }
+
+    private static TlsSetupException unusable(SettingFile file, TlsFault.Refusal reason) {
+        return file.problem("cannot be used: its " + reason.getMessage() + "; " + reason.next());
     }
 
     private static TlsFault.@Nullable Refusal whyInvalid(Credentials pair) {
@@ -118,18 +123,14 @@ final class TlsMaterial {
 
     private synchronized Trust systemTrust() {
         if (systemAuthorities == null) {
-            systemAuthorities = Stream.concat(Stream.ofNullable(System.getenv("SSL_CERT_FILE")), SYSTEM_BUNDLES.stream())
-                    .flatMap(TlsMaterial::bundle).findFirst().orElseGet(Trust::system);
+            systemAuthorities = SystemAuthorities.read(System.getenv());
         }
         return systemAuthorities;
     }
 
-    private static Stream<Trust> bundle(String path) {
-        try {
-            return Stream.of(new Trust(Pem.certificates(RealDisk.readSmallFile(Path.of(path)))));
-        } catch (IOException | PemException e) {
-            return Stream.empty();
-        }
+    /// The CAs of the CA file. As in etcd, clients do not learn those of the system.
+    List<X509Certificate> namedAuthorities() {
+        return authorities == null ? List.of() : authorities.value().authorities();
     }
 
     boolean isRevoked(X509Certificate certificate) {

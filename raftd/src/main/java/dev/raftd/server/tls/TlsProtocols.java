@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /// The versions and cipher suites of both ports.
@@ -22,6 +23,7 @@ public record TlsProtocols(List<String> versions, List<String> suites, List<Stri
             "TLS_CHACHA20_POLY1305_SHA256");
     private static final Pattern WEAK = Pattern.compile("TLS_RSA_WITH_AES_(128_CBC_SHA(256)?|256_CBC_SHA|128_GCM_SHA256|256_GCM_SHA384)"
             + "|TLS_(RSA|ECDHE_RSA|ECDHE_ECDSA)_WITH_(RC4_128|3DES_EDE_CBC)_SHA");
+    private static final Pattern ETCD_DEFAULTS = Pattern.compile("TLS_ECDHE_.*_(GCM_.*|POLY1305_.*|CBC_SHA)");
     private static final List<String> FOR_HTTP2 = List.of("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
             "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256");
 
@@ -77,8 +79,12 @@ public record TlsProtocols(List<String> versions, List<String> suites, List<Stri
     void applyTo(SSLEngine engine) {
         engine.setEnabledProtocols(versions.toArray(String[]::new));
         Stream<String> older = suites.isEmpty()
-                ? Stream.of(engine.getEnabledCipherSuites()).filter(suite -> suite.startsWith("TLS_ECDHE_"))
+                ? Stream.of(engine.getEnabledCipherSuites()).filter(ETCD_DEFAULTS.asMatchPredicate())
                 : suites.stream();
         engine.setEnabledCipherSuites(Stream.concat(TLS_13_SUITES.stream(), older).distinct().toArray(String[]::new));
+        SSLParameters parameters = engine.getSSLParameters();
+        // etcd's groups; the JDK also has ffdhe8192, with which any client could keep a processor busy
+        parameters.setNamedGroups(new String[]{"x25519", "secp256r1", "secp384r1", "secp521r1"});
+        engine.setSSLParameters(parameters);
     }
 }

@@ -3,8 +3,10 @@ package dev.raftd.server.tls;
 import dev.raftd.tls.Certificates;
 import dev.raftd.tls.ChainCheck;
 import dev.raftd.tls.Credentials;
+import dev.raftd.tls.JdkTls;
 import dev.raftd.tls.TlsFault;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,6 +22,10 @@ public final class TlsSession {
     private static final Pattern ABOUT_CERTIFICATE = Pattern
             .compile(".*(Received fatal alert|; Alert): (\\w*certificate\\w*|unknown_ca|access_denied).*");
 
+    static {
+        JdkTls.readCertificatesLeniently();
+    }
+
     private final FailedHandshakes failures;
     private final String remote;
     private final @Nullable Credentials own;
@@ -27,15 +33,17 @@ public final class TlsSession {
     /// The other side's certificate, also if it was refused.
     private volatile @Nullable X509Certificate presented;
 
-    /// @param host the server's name; empty for an accepted connection
-    TlsSession(FailedHandshakes failures, String remote, @Nullable Credentials own, String host, ChainCheck.Verifier verifier) {
+    /// @param issuers the CAs to name in the request for a certificate
+    /// @param host    the server's name; empty for an accepted connection
+    TlsSession(FailedHandshakes failures, String remote, @Nullable Credentials own, List<X509Certificate> issuers, String host,
+            ChainCheck.Verifier verifier) {
         this.failures = failures;
         this.remote = remote;
         this.own = own;
         SSLContext context = new ChainCheck((chain, usage, name) -> {
             presented = chain.getFirst();
             verifier.verify(chain, usage, name);
-        }).context(own);
+        }, issuers).context(own);
         engine = host.isEmpty() ? context.createSSLEngine() : context.createSSLEngine(host, -1);
     }
 
@@ -54,7 +62,7 @@ public final class TlsSession {
         TlsFault.Refusal refusal = TlsFault.refusalIn(failure);
         X509Certificate other = presented;
         if (refusal != null && other != null) {
-            return failures.add(remote, refusal.fault(), String.valueOf(refusal.getMessage()), Certificates.describe(other));
+            return failures.add(remote, refusal, Certificates.describe(other));
         }
         // the JDK has no types for these failures
         String text = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause).map(Throwable::getMessage).distinct()

@@ -1,0 +1,68 @@
+package dev.raftd.server.net;
+
+import dev.raftd.tls.JdkTls;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
+import java.util.List;
+import java.util.concurrent.Executor;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+
+/// Limits the input that the TLS engine holds. The engine collects a message of up to [JdkTls#MESSAGE_BYTES_MAX], also after the handshake,
+/// and the heap has no room for one on every connection. Confined to its event loop.
+final class BoundedSslHandler extends SslHandler {
+    /// More than a usual handshake, and than any record.
+    static final int USUAL_BYTES = 32 << 10;
+
+    private final Runnable onLargeHandshake;
+    /// The input that the engine has taken since it last produced data.
+    private long heldBytes;
+    private boolean hasProduced;
+
+    BoundedSslHandler(SSLEngine engine, Executor tasks, Runnable onLargeHandshake) {
+        super(engine, tasks);
+        this.onLargeHandshake = onLargeHandshake;
+    }
+
+    /// Must follow this handler in the pipeline.
+    ChannelHandler output() {
+        return new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext ctx, Object data) {
+                hasProduced = true;
+                ctx.fireChannelRead(data);
+            }
+
+            /// Reports a damaged record like any other broken connection, which it is.
+            @Override
+            public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+                ctx.fireExceptionCaught(cause instanceof DecoderException && cause.getCause() instanceof SSLException e ? e : cause);
+            }
+        };
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) throws Exception {
+        super.handlerAdded(ctx);
+        handshakeFuture().addListener(_ -> hasProduced = true);
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) throws SSLException {
+        int before = in.readerIndex();
+        super.decode(ctx, in, out);
+        heldBytes = hasProduced ? 0 : heldBytes + in.readerIndex() - before;
+        hasProduced = false;
+        if (heldBytes > USUAL_BYTES) {
+            if (!handshakeFuture().isDone()) {
+                onLargeHandshake.run();
+            } else if (handshakeFuture().isSuccess() && !engine().isInboundDone()) {
+                LingeringClose.abort(ctx.channel());
+            }
+        }
+    }
+}
