@@ -61,12 +61,14 @@ record PolicyRules(Set<String> policies, Map<String, Set<String>> mappings, Skip
     static boolean hold(List<PolicyRules> path) {
         Set<String> expected = Set.of(ANY);
         Skips left = new Skips(NEVER, NEVER, NEVER);
+        boolean allHavePolicies = true;
         for (PolicyRules ca : path.subList(0, path.size() - 1)) {
+            allHavePolicies &= !ca.policies.isEmpty();
             Set<String> valid = ca.matching(expected, left.anyPolicy > 0 || ca.isSelfIssued);
             expected = new HashSet<>(valid);
             expected.removeAll(ca.mappings.keySet());
             for (Map.Entry<String, Set<String>> mapping : ca.mappings.entrySet()) {
-                if (left.mapping > 0 && !valid.isEmpty() && (mapping.getKey().equals(ANY) || mapping.getValue().contains(ANY))) {
+                if (left.mapping > 0 && allHavePolicies && (mapping.getKey().equals(ANY) || mapping.getValue().contains(ANY))) {
                     return false;
                 }
                 if (left.mapping > 0 && (valid.contains(mapping.getKey()) || valid.contains(ANY))) {

@@ -11,10 +11,16 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
@@ -113,6 +119,32 @@ final class TlsHandshakeTest {
 
     private SSLSocket withoutCertificate(Socket plain) throws Exception {
         return (SSLSocket) pki.context(null).getSocketFactory().createSocket(plain, "127.0.0.1", plain.getPort(), true);
+    }
+
+    /// Short records make a small hello large, so that the test does not depend on the JDK's limit in this process.
+    @Test
+    void onlyAFewLargeHandshakesMayStall() throws Exception {
+        ByteBuffer hello = ByteBuffer.allocate(BoundedSslHandler.USUAL_BYTES + 4_096).put(new byte[]{0x16, 3, 3, 0, 4, 1, 0, 0x7f, 0});
+        while (hello.remaining() > 25) {
+            hello.put(new byte[]{0x16, 3, 3, 0, 20}).put(new byte[20]);
+        }
+        List<Socket> sockets = new ArrayList<>();
+        try (ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
+                Listeners listeners = new Listeners(loops, new byte[0], 2 * WAIT_MILLIS)) {
+            int port = listen(listeners, pki.verification());
+            CompletionService<byte[]> closed = new ExecutorCompletionService<>(readers);
+            for (int i = 0; i <= PendingHandshakes.LARGE_COUNT_MAX; i++) {
+                sockets.add(stalled(port, Arrays.copyOf(hello.array(), hello.position())));
+                closed.submit(sockets.getLast().getInputStream()::readAllBytes);
+            }
+            assertThat(closed.poll(WAIT_MILLIS / 2, TimeUnit.MILLISECONDS)).isNotNull();
+            assertThat(userOf("alice", port)).isEqualTo("alice");
+            assertThat(closed.poll()).isNull();
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
     }
 
     @Test
