@@ -42,9 +42,11 @@ final class ClientTls {
     }
 
     private ClientTls(TlsFiles.Options options, @Nullable Trust given, @Nullable Credentials credentials) {
+        // reading the system's CAs must not use up the time that a member allows for a handshake
+        Trust trust = options.skipVerification() ? null : given != null ? given : SystemAuthorities.forClients();
         check = new ChainCheck((chain, usage, host) -> {
-            if (!options.skipVerification()) {
-                (given != null ? given : SystemAuthorities.forClients()).verify(chain, usage, Instant.now());
+            if (trust != null) {
+                trust.verify(chain, usage, Instant.now());
                 Trust.requireHost(chain.getFirst(), host);
             }
         });

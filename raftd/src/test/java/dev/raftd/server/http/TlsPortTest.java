@@ -166,7 +166,7 @@ final class TlsPortTest extends ServerTest {
     void aCertificateThatIsNoCaCannotIssueOthers() throws Exception {
         listen(pki.verification());
         Credentials forged = CertificateRequest.client("root", TestPki.YEAR).issue(client);
-        assertRefused(new Credentials(List.of(forged.leaf(), client.leaf()), forged.key()), "unknown_ca");
+        assertRefused(new Credentials(List.of(forged.leaf(), client.leaf()), forged.key()), "wrong_usage");
     }
 
     @Test
@@ -179,7 +179,7 @@ final class TlsPortTest extends ServerTest {
         Files.write(pki.caFile, Pem.encode(new JcaX509CertificateConverter().getCertificate(constrained)));
         listen(pki.verification());
         assertServed(client);
-        assertThat(assertRefused(pki.member("bob", "bob.example"), "unknown_ca").detail()).contains("may not issue");
+        assertThat(assertRefused(pki.member("bob", "bob.example"), "not_allowed").detail()).contains("do not allow 'bob.example'");
     }
 
     @Test
