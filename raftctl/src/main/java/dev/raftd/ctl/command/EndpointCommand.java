@@ -92,7 +92,10 @@ final class EndpointCommand implements Configured {
             try {
                 client.range(new KeySelection(Bytes.utf8("health"), 0, false, true), 1);
             } catch (RequestException e) {
-                if (!e.is(ErrorCode.PERMISSION_DENIED)) {
+                if (e.is(ErrorCode.UNAUTHENTICATED)) {
+                    // fails too, unless the client has a trusted certificate without a name
+                    var _ = client.members();
+                } else if (!e.is(ErrorCode.PERMISSION_DENIED)) {
                     throw e;
                 }
                 client.checkHealth();

@@ -52,7 +52,7 @@ final class AuthService {
 
     private void addUserMethods() {
         add("UserAdd", "user/add", Access.ROOT, EtcdApi.AuthUserAddRequest.getDefaultInstance(), this::addUser);
-        add("UserGet", "user/get", Access.IDENTITY, EtcdApi.AuthUserGetRequest.getDefaultInstance(),
+        add("UserGet", "user/get", Access.CREDENTIAL, EtcdApi.AuthUserGetRequest.getDefaultInstance(),
                 (caller, request, reply) -> auth.rolesOf(caller, request.getName(), reply.after(roles -> reply
                         .ok(EtcdApi.AuthUserGetResponse.newBuilder().setHeader(headers.now()).addAllRoles(roles).build()))));
         add("UserList", "user/list", Access.ROOT, EtcdApi.AuthUserListRequest.getDefaultInstance(),
@@ -71,7 +71,7 @@ final class AuthService {
     private void addRoleMethods() {
         addChange("RoleAdd", "role/add", EtcdApi.AuthRoleAddRequest.getDefaultInstance(),
                 request -> new AuthCommand.AddRole(request.getName()));
-        add("RoleGet", "role/get", Access.IDENTITY, EtcdApi.AuthRoleGetRequest.getDefaultInstance(),
+        add("RoleGet", "role/get", Access.CREDENTIAL, EtcdApi.AuthRoleGetRequest.getDefaultInstance(),
                 (caller, request, reply) -> auth.role(caller, request.getRole(), reply.after(role -> reply.ok(response(role)))));
         add("RoleList", "role/list", Access.ROOT, EtcdApi.AuthRoleListRequest.getDefaultInstance(),
                 (caller, request, reply) -> auth.roles(caller, reply.after(roles -> reply

@@ -43,7 +43,7 @@ final class ClusterService {
     Map<String, GrpcRoute> methods() {
         return Map.of(
                 "/etcdserverpb.Cluster/MemberList",
-                new GrpcRoute(Access.IDENTITY, GrpcMethod.unary(EtcdApi.MemberListRequest.parser(), this::list)),
+                new GrpcRoute(Access.CREDENTIAL, GrpcMethod.unary(EtcdApi.MemberListRequest.parser(), this::list)),
                 "/etcdserverpb.Cluster/MemberAdd",
                 new GrpcRoute(Access.ROOT, atLeader(GrpcMethod.unary(EtcdApi.MemberAddRequest.parser(), this::add))),
                 "/etcdserverpb.Cluster/MemberRemove",

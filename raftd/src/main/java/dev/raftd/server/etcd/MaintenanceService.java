@@ -61,9 +61,9 @@ final class MaintenanceService {
     Map<String, GrpcRoute> methods() {
         return Map.of(
                 "/etcdserverpb.Maintenance/Status",
-                new GrpcRoute(Access.IDENTITY, GrpcMethod.unary(EtcdApi.StatusRequest.parser(), this::status)),
+                new GrpcRoute(Access.CREDENTIAL, GrpcMethod.unary(EtcdApi.StatusRequest.parser(), this::status)),
                 "/etcdserverpb.Maintenance/Alarm",
-                new GrpcRoute(Access.IDENTITY, GrpcMethod.unary(EtcdApi.AlarmRequest.parser(), this::alarm)),
+                new GrpcRoute(Access.CREDENTIAL, GrpcMethod.unary(EtcdApi.AlarmRequest.parser(), this::alarm)),
                 "/etcdserverpb.Maintenance/Defragment",
                 new GrpcRoute(Access.ROOT, GrpcMethod.unary(EtcdApi.DefragmentRequest.parser(),
                         // the store does not need defragmentation

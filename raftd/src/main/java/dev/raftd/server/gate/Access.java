@@ -4,7 +4,9 @@ package dev.raftd.server.gate;
 public enum Access {
     /// Nothing: health checks, metrics, the version and the page's files.
     NONE,
-    /// Any identity.
+    /// Any user, or a trusted certificate that names none: what `etcdctl endpoint health` and `member list` need.
+    CREDENTIAL,
+    /// Any user that exists.
     IDENTITY,
     /// Permission for the keys that the request names. Only the call of the gate can refuse it.
     KEYS,

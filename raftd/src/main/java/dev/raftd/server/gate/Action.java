@@ -19,6 +19,10 @@ sealed interface Action {
 
     List<Requirement> requirements();
 
+    default Access access() {
+        return Access.KEYS;
+    }
+
     /// Reads or watches keys.
     record ReadKeys(KeyRange keys) implements Action {
         @Override
@@ -110,9 +114,9 @@ sealed interface Action {
         READ_AUTH_STATUS(Access.NONE),
         READ_LEASE_TIME(Access.IDENTITY),
         LIST_LEASES(Access.IDENTITY),
-        LIST_MEMBERS(Access.IDENTITY),
-        READ_STATUS(Access.IDENTITY),
-        READ_OWN_USER(Access.IDENTITY),
+        LIST_MEMBERS(Access.CREDENTIAL),
+        READ_STATUS(Access.CREDENTIAL),
+        READ_OWN_USER(Access.CREDENTIAL),
         DIAGNOSE(Access.IDENTITY),
         READ_USERS(Access.ROOT),
         READ_LIMITS(Access.ROOT),
@@ -133,8 +137,9 @@ sealed interface Action {
             this.access = access;
         }
 
-        boolean isOpenToEveryone() {
-            return access == Access.NONE;
+        @Override
+        public Access access() {
+            return access;
         }
 
         @Override
@@ -151,7 +156,7 @@ sealed interface Action {
     private static List<Requirement> needs(Access access) {
         return switch (access) {
             case NONE, KEYS -> List.of();
-            case IDENTITY -> List.of(Requirement.IDENTITY);
+            case CREDENTIAL, IDENTITY -> List.of(Requirement.IDENTITY);
             case ROOT -> List.of(Requirement.ROOT);
         };
     }

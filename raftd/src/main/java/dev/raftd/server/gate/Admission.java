@@ -173,8 +173,9 @@ public final class Admission {
                 reply.ok(caller);
             }
         };
-        // routes that need any identity must also answer while the quorum is lost
-        if (action.access() == Access.ROOT && check(caller, action, guard.auth()) != null) {
+        // this member may not know a new user or role yet; a caller who is admitted never waits for the quorum
+        Failure refusal = check(caller, action, guard.auth());
+        if (refusal != null && (action.access() == Access.ROOT || refusal.code() == ErrorCode.PERMISSION_DENIED)) {
             guard.afterCatchingUp(decision);
         } else {
             decision.run();

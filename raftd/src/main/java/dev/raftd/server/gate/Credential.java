@@ -7,8 +7,12 @@ import org.jspecify.annotations.Nullable;
 /// What a caller has shown about its identity. Admission turns a valid token or password into a [VerifiedUser].
 public sealed interface Credential {
     Credential ABSENT = new Absent();
+    Credential NAMELESS = new Nameless();
     /// A token or password that was wrong, or that was not examined because authentication was disabled.
     Credential INVALID = new Invalid();
+
+    /// A trusted certificate without a common name.
+    record Nameless() implements Credential {}
 
     record Absent() implements Credential {}
 
@@ -61,7 +65,7 @@ public sealed interface Credential {
     }
 
     private static Credential ofCertificate(@Nullable String user) {
-        return user == null || user.isEmpty() ? ABSENT : new VerifiedUser(user, Proof.CERTIFICATE, 0);
+        return user == null ? ABSENT : user.isEmpty() ? NAMELESS : new VerifiedUser(user, Proof.CERTIFICATE, 0);
     }
 
     private static Credential ofToken(String header) {

@@ -7,12 +7,14 @@ import org.jspecify.annotations.Nullable;
 /// A credential as a header between members: `PROOF REVISION NAME`, with the name in base64. Passwords and tokens are never forwarded.
 final class ForwardedCredential {
     private static final String ABSENT = "absent";
+    private static final String NAMELESS = "nameless";
 
     private ForwardedCredential() {}
 
     static String encode(Credential credential) {
         return switch (credential) {
             case Credential.Absent _ -> ABSENT;
+            case Credential.Nameless _ -> NAMELESS;
             case Credential.Invalid _,Credential.Token _,Credential.Basic _ -> "invalid";
             case VerifiedUser user -> user.proof() + " " + user.authRevision() + " " + Bytes.utf8(user.name()).toBase64();
         };
@@ -22,6 +24,9 @@ final class ForwardedCredential {
     static Credential decode(@Nullable String header) {
         if (header == null || header.equals(ABSENT)) {
             return Credential.ABSENT;
+        }
+        if (header.equals(NAMELESS)) {
+            return Credential.NAMELESS;
         }
         String[] parts = header.split(" ", -1);
         try {

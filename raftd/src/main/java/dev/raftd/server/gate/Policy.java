@@ -9,9 +9,11 @@ import dev.raftd.server.kv.Requirement;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.replica.AuthFailures;
 import dev.raftd.server.reply.Failure;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what a caller may do, with the same rules that the store uses when it applies a command.
+/// Decides what a caller may do, with the rules that the store uses when it applies a command. One rule exists only here, because entries
+/// in old logs must keep their results: leases and sessions need a user that exists.
 final class Policy {
     static final Failure INVALID_TOKEN = Failure.notApplied(ErrorCode.UNAUTHENTICATED, Failure.Rule.INVALID_TOKEN,
             "the token is not valid: it is malformed or has expired, or its user or password has changed");
@@ -26,6 +28,9 @@ final class Policy {
         Requester requester = requester(caller, state);
         if (requester == null) {
             return INVALID_TOKEN;
+        }
+        if (isStranger(caller, state)) {
+            return checkStranger(caller, action);
         }
         for (Requirement requirement : action.requirements()) {
             AuthRefusal refusal = requirement instanceof Requirement.LeaseKeys ? null : state.authorize(requester, requirement);
@@ -46,8 +51,32 @@ final class Policy {
         if (requester == null) {
             return INVALID_TOKEN;
         }
+        if (isStranger(caller, state)) {
+            return checkStranger(caller, action);
+        }
         AuthRefusal refusal = view.authorize(requester, action.requirements());
         return refusal == null ? null : AuthFailures.of(refusal);
+    }
+
+    /// Whether the caller's certificate or token is trusted, but belongs to no user.
+    private static boolean isStranger(Caller caller, AuthState state) {
+        String name = caller.user();
+        return name == null ? caller.credential() instanceof Credential.Nameless : state.user(name) == null;
+    }
+
+    /// Uses etcd's errors. Unlike etcd, also refuses leases, so that deleting a user cuts off its client.
+    private static @Nullable Failure checkStranger(Caller caller, Action action) {
+        List<Requirement> requirements = action.requirements();
+        if (action.access() == Access.CREDENTIAL || requirements.isEmpty()) {
+            return null;
+        }
+        String name = caller.user();
+        AuthRefusal refusal = name == null
+                ? new AuthRefusal(AuthRefusal.Reason.NO_IDENTITY, "")
+                : new AuthRefusal(AuthRefusal.Reason.USER_NOT_FOUND, name, requirements.getFirst());
+        return requirements.contains(Requirement.ROOT)
+                ? AuthFailures.of(refusal)
+                : Failure.notApplied(ErrorCode.PERMISSION_DENIED, refusal.message());
     }
 
     /// Why a running watch must end; null if it may continue. It outlasts a change of its user's password, so that passwords can be rotated.
@@ -57,12 +86,12 @@ final class Policy {
     }
 
     private static boolean applies(Action action, AuthState state) {
-        return state.isEnabled() && !(action instanceof Action.Administration administration && administration.isOpenToEveryone());
+        return state.isEnabled() && action.access() != Access.NONE;
     }
 
     /// On whose behalf the caller acts in this state; null if its credential does not count.
     static @Nullable Requester requester(Caller caller, AuthState state) {
-        if (!state.isEnabled() || caller.credential() instanceof Credential.Absent) {
+        if (!state.isEnabled() || caller.credential() instanceof Credential.Absent || caller.credential() instanceof Credential.Nameless) {
             return Requester.ANONYMOUS;
         }
         if (!(caller.credential() instanceof VerifiedUser(String name, Credential.Proof proof, long authRevision))) {

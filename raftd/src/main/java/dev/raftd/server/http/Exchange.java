@@ -7,6 +7,7 @@ import dev.raftd.api.Problem;
 import dev.raftd.server.gate.Access;
 import dev.raftd.server.gate.Admission;
 import dev.raftd.server.gate.Caller;
+import dev.raftd.server.gate.Credential;
 import dev.raftd.server.gate.RequestMemory;
 import dev.raftd.server.memory.Budget;
 import dev.raftd.server.net.LargeResponses;
@@ -71,6 +72,10 @@ public final class Exchange {
     void routed(Route to) {
         route = to.name();
         isWrite = !to.method().equals(HttpMethod.GET);
+        if (caller.credential() instanceof Credential.Nameless && to.access() != Access.CREDENTIAL) {
+            // status 401 makes the page and other clients of HTTP ask for a password
+            caller = caller.with(Credential.ABSENT);
+        }
     }
 
     /// Counts the request's path and body towards the limit of [RequestMemory] until the request is answered.
@@ -111,9 +116,10 @@ public final class Exchange {
         return needsRoot && !connection.gate().admission().hasAccess(caller, Access.ROOT);
     }
 
-    /// See [CertificateUser#of].
+    /// Like [CertificateUser#of], but never empty.
     public @Nullable String certificateUser() {
-        return connection.certificateUser();
+        String name = connection.certificateUser();
+        return name == null || name.isEmpty() ? null : name;
     }
 
     private void markAnswered() {

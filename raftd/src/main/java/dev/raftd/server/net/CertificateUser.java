@@ -10,7 +10,7 @@ public final class CertificateUser {
 
     private CertificateUser() {}
 
-    /// The common name of the verified client certificate; null without one, without a common name, or without `--client-cert-auth`.
+    /// The common name of the verified client certificate, which may be empty; null without a certificate or `--client-cert-auth`.
     public static @Nullable String of(Channel connection) {
         String name = connection.attr(NAME).get();
         Channel parent = connection.parent();

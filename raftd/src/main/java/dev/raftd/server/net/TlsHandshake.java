@@ -167,9 +167,8 @@ public final class TlsHandshake extends ByteToMessageDecoder {
                 return;
             }
             if (completion.isSuccess()) {
-                String name = tls.port().settings().verification().certAuth() ? session.commonName() : "";
-                if (!name.isEmpty()) {
-                    CertificateUser.set(channel, name);
+                if (tls.port().settings().verification().certAuth()) {
+                    CertificateUser.set(channel, session.commonName());
                 }
                 handOver(ctx);
             } else if (completion.cause() instanceof NotSslRecordException) {

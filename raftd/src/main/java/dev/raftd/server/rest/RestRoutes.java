@@ -43,7 +43,7 @@ public final class RestRoutes {
                 Route.get(Paths.LIMITS, "limits", Access.ROOT, clientLimits::list),
                 forwarded(new Route(HttpMethod.PUT, Paths.LIMITS, "limit_set", Access.ROOT, Route.BodyKind.JSON, clientLimits::set)),
                 Route.delete(Paths.LIMITS, "limit_remove", Access.ROOT, clientLimits::remove),
-                Route.get(Paths.MEMBERS, "members", Access.IDENTITY, members::list),
+                Route.get(Paths.MEMBERS, "members", Access.CREDENTIAL, members::list),
                 forwarded(Route.post(Paths.MEMBERS, "member_add", Access.ROOT, true, members::add)),
                 forwarded(Route.delete(MEMBER, "member_remove", Access.ROOT, members::remove)),
                 forwarded(Route.post(MEMBER + "/" + Paths.PROMOTE, "member_promote", Access.ROOT, false, members::promote)),
