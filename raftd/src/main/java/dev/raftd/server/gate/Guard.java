@@ -2,11 +2,13 @@ package dev.raftd.server.gate;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Limit;
 import dev.raftd.server.auth.Digests;
 import dev.raftd.server.fair.WriteTurns;
 import dev.raftd.server.kv.AuthRefusal;
 import dev.raftd.server.kv.AuthState;
 import dev.raftd.server.kv.Command;
+import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.RequestId;
 import dev.raftd.server.kv.Requester;
 import dev.raftd.server.kv.StoreView;
@@ -218,7 +220,7 @@ final class Guard {
             if (refusal == null || refusal.missing() == null) {
                 Result<CommandResult> outcome = refusal == null ? result : new Result.Failed<>(AuthFailures.of(refusal));
                 auditor.proposed(write.caller, write.action, outcome);
-                write.reply.answer(outcome);
+                write.reply.answer(withoutHiddenSize(write.caller, outcome));
             } else if (attempt < ATTEMPTS_MAX && !requester.equals(Policy.requester(write.caller, requests.auth()))) {
                 // users or roles changed while the entry was on its way, which is not the client's fault
                 checkAndPropose(write, attempt + 1);
@@ -226,6 +228,19 @@ final class Guard {
                 refuses(write.caller, write.action, AuthFailures.of(refusal), write.reply);
             }
         });
+    }
+
+    /// A refusal by a quota shows the size of its prefix only to a caller who may read all of it.
+    private Result<CommandResult> withoutHiddenSize(Caller caller, Result<CommandResult> result) {
+        if (result instanceof Result.Ok<CommandResult>(CommandResult done) && done.result() instanceof WriteResult.WriteRefused refused) {
+            Limit quota = refused.quota();
+            Bytes prefix = quota == null ? null : quota.prefix();
+            if (prefix != null && Policy.check(caller, new Action.ReadKeys(KeyRange.prefix(prefix)), auth()) != null) {
+                return new Result.Ok<>(new CommandResult(done.index(), done.term(),
+                        new WriteResult.WriteRefused(refused.revision(), refused.refusal(), null, Limit.ofPrefix(prefix))));
+            }
+        }
+        return result;
     }
 
     /// Gives each user its own idempotency keys. The keys of clients are UTF-8, and so never start with the byte 0xFF.

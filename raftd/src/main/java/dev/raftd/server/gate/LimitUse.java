@@ -5,32 +5,29 @@ import dev.raftd.api.ClientId;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Limit;
 import dev.raftd.server.kv.KeyRange;
+import dev.raftd.server.kv.WriteGrowth;
 import dev.raftd.server.reply.Failure;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// How much of one limit is used on this member. Guarded by its [Limiter], except for [#covers].
 final class LimitUse {
-    private static final long GROWTH_PERIOD_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final double NANOS_PER_SECOND = 1e9;
 
     final Set<Limiter.LimitedWatch> watches = new HashSet<>();
+    final GrowthAccount growth = new GrowthAccount();
     private final Limit selector;
     private Limit limit;
     /// A token bucket that holds the requests of one second.
     private double tokens = Double.MAX_VALUE;
     private long refilledNanos;
-    private long grownBytes;
-    private long periodStartNanos;
 
     LimitUse(Limit limit, long nowNanos) {
         this.limit = limit;
         selector = limit.selector();
         refilledNanos = nowNanos;
-        periodStartNanos = nowNanos;
     }
 
     Limit selector() {
@@ -92,29 +89,15 @@ final class LimitUse {
         return limit.bytes() != null && limit.prefix() == null;
     }
 
+    /// The refusal names no size, because each depends on keys that the client may not be allowed to read.
     @Nullable
-    Failure checkGrowth(long bytes, long nowNanos) {
+    Failure checkGrowth(WriteGrowth write, long nowNanos) {
         Long max = limit.bytes();
-        if (max == null || !limitsGrowth()) {
+        if (max == null || !limitsGrowth() || growth.hasRoom(write, max, nowNanos)) {
             return null;
         }
-        if (grownBytes == 0 || nowNanos - periodStartNanos >= GROWTH_PERIOD_NANOS) {
-            periodStartNanos = nowNanos;
-            grownBytes = 0;
-        }
-        if (bytes <= 0 || bytes <= max - grownBytes) {
-            return null;
-        }
-        long minutesLeft = Math.ceilDiv(periodStartNanos + GROWTH_PERIOD_NANOS - nowNanos, TimeUnit.MINUTES.toNanos(1));
-        return Failure.notApplied(ErrorCode.QUOTA_EXCEEDED,
-                limit.subject() + " may add " + max + " bytes per hour through each member; it has added "
-                        + grownBytes + ", the write needs " + bytes + ", and the hour ends in " + minutesLeft + " min");
-    }
-
-    /// @param bytes negative for data that was deleted, or not written after all
-    void countGrowth(long bytes) {
-        if (limitsGrowth()) {
-            grownBytes = Math.max(0, grownBytes + bytes);
-        }
+        return Failure.notApplied(ErrorCode.QUOTA_EXCEEDED, limit.subject() + " may add " + max
+                + " bytes per hour through each member, so the write does not fit; the hour ends in " + growth.minutesLeft(nowNanos)
+                + " min");
     }
 }

@@ -9,7 +9,6 @@ import dev.raftd.server.kv.Requirement;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.kv.WriteGrowth;
-import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.replica.CommandResult;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
@@ -154,7 +153,7 @@ final class Limiter {
     @Nullable
     Failure admitRead(ClientId client, Action action) {
         List<LimitUse> uses = covering(client, action);
-        return uses.isEmpty() ? null : admit(uses, true, 0);
+        return uses.isEmpty() ? null : admit(uses, true, WriteGrowth.NONE);
     }
 
     /// Counts a command.
@@ -167,64 +166,54 @@ final class Limiter {
         if (uses.isEmpty()) {
             return reply;
         }
-        WriteGrowth growth = growth(action.command(), uses);
-        // reserved before the write, so that concurrent writes cannot exceed the quota together
-        long reserved = growth == null ? 0 : Math.max(0, growth.max());
-        Failure refusal = admit(uses, usesRate, reserved);
+        List<LimitUse> quotas;
+        WriteGrowth growth;
+        Failure refusal;
+        // a deletion that is settled between the estimate and the reservation would count twice
+        synchronized (this) {
+            quotas = uses.stream().filter(LimitUse::limitsGrowth).toList();
+            growth = !quotas.isEmpty() && action.command() instanceof Write write ? estimate(write) : WriteGrowth.NONE;
+            refusal = admit(uses, usesRate, growth);
+            if (refusal == null) {
+                quotas.forEach(use -> use.growth.reserve(growth));
+            }
+        }
         if (refusal != null) {
             reply.failed(refusal);
             return null;
         }
-        return growth == null ? reply : result -> {
-            countGrowth(uses, grown(growth, result) - reserved);
+        return quotas.isEmpty() ? reply : result -> {
+            settle(quotas, growth, result);
             reply.answer(result);
         };
     }
 
-    /// Returns null if no limit needs the estimate.
-    private @Nullable WriteGrowth growth(Command command, List<LimitUse> uses) {
-        if (!(command instanceof Write write) || !limitsGrowth(uses)) {
-            return null;
-        }
+    private WriteGrowth estimate(Write write) {
         try (StoreView view = store.get()) {
             return WriteGrowth.of(write, view);
         }
     }
 
-    private synchronized boolean limitsGrowth(List<LimitUse> uses) {
-        return uses.stream().anyMatch(LimitUse::limitsGrowth);
-    }
-
-    private static long grown(WriteGrowth growth, Result<CommandResult> result) {
-        return switch (result) {
-            case Result.Failed<CommandResult>(Failure failure) -> failure.outcome() == Outcome.NOT_APPLIED ? 0 : Math.max(0, growth.max());
-            case Result.Ok<CommandResult>(CommandResult done) -> switch (done.result()) {
-                case WriteResult.Applied applied -> applied.succeeded() ? growth.ifSucceeded() : growth.otherwise();
-                case WriteResult.DeferredRead deferred -> deferred.write().compares().isEmpty() ? growth.ifSucceeded() : growth.max();
-                case WriteResult.AppliedBefore _,WriteResult.WriteRefused _ -> 0;
-            };
+    private synchronized void settle(List<LimitUse> quotas, WriteGrowth growth, Result<CommandResult> result) {
+        long bytes = switch (result) {
+            case Result.Failed<CommandResult>(Failure failure) -> failure.outcome() == Outcome.NOT_APPLIED ? 0 : growth.addedBytes();
+            case Result.Ok<CommandResult>(CommandResult done) -> done.grownBytes();
         };
-    }
-
-    private synchronized void countGrowth(List<LimitUse> uses, long bytes) {
-        uses.forEach(use -> use.countGrowth(bytes));
+        quotas.forEach(use -> use.growth.settle(growth, bytes));
     }
 
     /// A request that one limit refuses uses nothing of the others.
-    private synchronized @Nullable Failure admit(List<LimitUse> uses, boolean usesRate, long growthBytes) {
+    private synchronized @Nullable Failure admit(List<LimitUse> uses, boolean usesRate, WriteGrowth growth) {
         long now = nanoTime.getAsLong();
         for (LimitUse use : uses) {
             Failure refusal = usesRate ? use.checkRate(now) : null;
-            refusal = refusal != null ? refusal : use.checkGrowth(growthBytes, now);
+            refusal = refusal != null ? refusal : use.checkGrowth(growth, now);
             if (refusal != null) {
                 return refusal;
             }
         }
-        for (LimitUse use : uses) {
-            if (usesRate) {
-                use.countRequest();
-            }
-            use.countGrowth(growthBytes);
+        if (usesRate) {
+            uses.forEach(LimitUse::countRequest);
         }
         return null;
     }
@@ -251,7 +240,7 @@ final class Limiter {
                 return refusal;
             }
         }
-        Failure refusal = admit(uses, true, 0);
+        Failure refusal = admit(uses, true, WriteGrowth.NONE);
         if (refusal == null) {
             open.add(watch);
             uses.stream().filter(LimitUse::limitsWatches).forEach(use -> use.watches.add(watch));

@@ -9,7 +9,12 @@ public sealed interface ApplyResult {
     ///
     /// @param index index of the entry that produced the result: an earlier entry if this one is a repeat
     /// @param term  term of that entry
-    record AppliedWrite(ProposalOrigin origin, long index, long term, WriteResult result) implements ApplyResult {}
+    /// @param grownBytes how much this entry grew the current keys; 0 for a repeat
+    record AppliedWrite(ProposalOrigin origin, long index, long term, WriteResult result, long grownBytes) implements ApplyResult {
+        public AppliedWrite(ProposalOrigin origin, long index, long term, WriteResult result) {
+            this(origin, index, term, result, 0);
+        }
+    }
 
     /// A member announced its client URL.
     record Announced(ProposalOrigin origin, long id) implements ApplyResult {}

@@ -42,6 +42,10 @@ final class Evaluation implements RangeReader {
         StoreChange(@Nullable KeyVersion before, KeyVersion after) {
             this(before, after, null);
         }
+
+        long grownBytes() {
+            return (after.isTombstone() ? 0L : after.size()) - (before == null ? 0 : before.size());
+        }
     }
 
     private final View view;

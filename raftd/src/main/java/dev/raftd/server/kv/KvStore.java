@@ -54,6 +54,8 @@ public final class KvStore {
     private long unaccountedChanges;
     /// The unused part of [#RESULT_BYTES_MAX]. It differs between members, so it must not affect the store's contents.
     private long resultBytesLeft = RESULT_BYTES_MAX;
+    /// How much all commands since the start have grown the current keys.
+    private long grownBytes;
     private long hash;
     private long leaseCount;
     private boolean hasSpaceAlarm;
@@ -294,7 +296,7 @@ public final class KvStore {
             return new ApplyResult.AppliedWrite(p.origin(), e.index(), e.term(), new WriteResult.WriteRefused(revision, denied));
         }
         return switch (p.requestId()) {
-            case null -> new ApplyResult.AppliedWrite(p.origin(), e.index(), e.term(), run(e, p.requester(), p.command()));
+            case null -> runProposal(e, p);
             case RequestId.IdempotencyKey id -> {
                 RememberedResult original = IdempotencyTable.find(contents, id.key(), e.index());
                 if (original != null) {
@@ -337,12 +339,18 @@ public final class KvStore {
         void add(RememberedResult result);
     }
 
+    private ApplyResult.AppliedWrite runProposal(Entry e, Proposal p) {
+        long grownBefore = grownBytes;
+        WriteResult result = run(e, p.requester(), p.command());
+        return new ApplyResult.AppliedWrite(p.origin(), e.index(), e.term(), result, grownBytes - grownBefore);
+    }
+
     private ApplyResult runAndRemember(Entry e, Proposal p, long fingerprint, ResultSink results) {
         long before = revision;
-        WriteResult result = run(e, p.requester(), p.command());
-        StoreRefusal refusal = result instanceof WriteResult.WriteRefused refused ? refused.refusal() : null;
+        ApplyResult.AppliedWrite applied = runProposal(e, p);
+        StoreRefusal refusal = applied.result() instanceof WriteResult.WriteRefused refused ? refused.refusal() : null;
         results.add(new RememberedResult(fingerprint, e.index(), e.term(), before, revision > before, refusal));
-        return new ApplyResult.AppliedWrite(p.origin(), e.index(), e.term(), result);
+        return applied;
     }
 
     private ApplyResult refused(Entry e, Proposal p, StoreRefusal refusal) {
@@ -537,6 +545,7 @@ public final class KvStore {
             for (StoreChange change : changes) {
                 contents.add(values.placed(change));
                 LeaseTable.update(contents, change);
+                grownBytes += change.grownBytes();
                 unaccountedChanges += Math.max(1, change.after().size() / BYTES_PER_CHANGE);
             }
         }

@@ -124,7 +124,7 @@ final class LimitTable {
             KeyVersion after = change.after();
             if (after.keySize() >= prefix.length
                     && Arrays.equals(after.array(), after.keyOffset(), after.keyOffset() + prefix.length, prefix, 0, prefix.length)) {
-                growth += (after.isTombstone() ? 0 : after.size()) - (change.before() == null ? 0 : change.before().size());
+                growth += change.grownBytes();
             }
         }
         return growth;

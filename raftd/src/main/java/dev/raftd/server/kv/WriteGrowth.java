@@ -3,43 +3,74 @@ package dev.raftd.server.kv;
 import dev.raftd.server.mvcc.KeyVersion;
 import dev.raftd.server.mvcc.View;
 import java.util.List;
+import java.util.function.LongBinaryOperator;
+import java.util.function.Supplier;
 
-/// Estimates how much a write changes the size of the current keys, without evaluating its compares or reading a value.
+/// Upper bounds for how much a write grows the current keys, whichever branches run. They need no compare and no value.
 ///
-/// @param ifSucceeded the growth in bytes if the compares hold; negative if the data shrinks
-/// @param otherwise   the growth if they do not
-public record WriteGrowth(long ifSucceeded, long otherwise) {
+/// @param putBytes   the size of the keys that it puts, which holds whatever other writes do first
+/// @param addedBytes the growth of the keys that grow
+/// @param netBytes   the growth after the bytes that it frees; negative if the data shrinks
+public record WriteGrowth(long putBytes, long addedBytes, long netBytes) {
+    public static final WriteGrowth NONE = new WriteGrowth(0, 0, 0);
     /// What a version takes besides its key and value.
     private static final int VERSION_BYTES = KeyVersion.tombstone(KeyRange.ALL.from(), 1, 0).size() - KeyRange.ALL.from().size();
 
     public static WriteGrowth of(Write write, StoreView store) {
-        return new WriteGrowth(growth(write.operations(), store.view()), growth(write.otherwise(), store.view()));
+        return ofBranches(write, store.view(), KeyRangeSet::new);
     }
 
-    public long max() {
-        return Math.max(ifSucceeded, otherwise);
+    /// The size of the keys that the write expects to overwrite. It adds these bytes too if another write deletes the keys first.
+    public long replacedBytes() {
+        return putBytes - addedBytes;
     }
 
-    private static long growth(List<Operation> operations, View view) {
-        long growth = 0;
+    /// @param freed for each branch, the keys whose present size was already subtracted
+    private static WriteGrowth ofBranches(Write write, View view, Supplier<KeyRangeSet> freed) {
+        WriteGrowth first = ofOperations(write.operations(), view, freed.get());
+        return write.compares().isEmpty() ? first : first.combine(ofOperations(write.otherwise(), view, freed.get()), Math::max);
+    }
+
+    private static WriteGrowth ofOperations(List<Operation> operations, View view, KeyRangeSet freed) {
+        WriteGrowth sum = NONE;
         for (Operation operation : operations) {
-            growth += switch (operation) {
-                case Operation.Put put -> growth(put, view);
-                case Operation.Delete(KeyRange keys, boolean _) -> keys.isEmpty() ? 0 : -view.sizes().liveBytes(keys.from(), keys.to());
-                case RangeQuery _ -> 0;
-                case Write nested -> nested.compares().isEmpty()
-                        ? growth(nested.operations(), view)
-                        : Math.max(growth(nested.operations(), view), growth(nested.otherwise(), view));
+            WriteGrowth growth = switch (operation) {
+                case Operation.Put put -> ofPut(put, view, freed);
+                case Operation.Delete delete -> new WriteGrowth(0, 0, -free(delete.keys(), view, freed));
+                case RangeQuery _ -> NONE;
+                // a key that either branch frees must not be subtracted again later
+                case Write nested -> ofBranches(nested, view, () -> freed);
             };
+            sum = sum.combine(growth, Long::sum);
         }
-        return growth;
+        return sum;
     }
 
-    private static long growth(Operation.Put put, View view) {
+    private static WriteGrowth ofPut(Operation.Put put, View view, KeyRangeSet freed) {
         if (put.value() == null) {
-            return 0;
+            return NONE;
         }
+        long bytes = (long) VERSION_BYTES + put.key().size() + put.value().size();
         KeyVersion existing = view.get(put.key(), View.NEWEST);
-        return (long) VERSION_BYTES + put.key().size() + put.value().size() - (existing == null ? 0 : existing.size());
+        long growth = bytes - (existing == null ? 0 : existing.size());
+        long netBytes = freed.contains(put.key()) ? bytes : growth;
+        freed.add(KeyRange.of(put.key()));
+        return new WriteGrowth(bytes, Math.max(0, growth), netBytes);
+    }
+
+    /// Adds a range to `freed`, and returns the size of the keys that are new to it.
+    private static long free(KeyRange keys, View view, KeyRangeSet freed) {
+        long[] bytes = {0};
+        freed.visitGaps(keys, gap -> {
+            bytes[0] += view.sizes().liveBytes(gap.from(), gap.to());
+            return true;
+        });
+        freed.add(keys);
+        return bytes[0];
+    }
+
+    private WriteGrowth combine(WriteGrowth other, LongBinaryOperator how) {
+        return new WriteGrowth(how.applyAsLong(putBytes, other.putBytes), how.applyAsLong(addedBytes, other.addedBytes),
+                how.applyAsLong(netBytes, other.netBytes));
     }
 }

@@ -52,8 +52,11 @@ public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<Command
     }
 
     private static String quotaDetail(@Nullable Limit quota) {
-        return quota == null
-                ? "the write exceeded the quota of a prefix"
+        if (quota == null) {
+            return "the write exceeded the quota of a prefix";
+        }
+        return quota.usedBytes() == null
+                ? quota.subject() + " has a quota, and the write does not fit"
                 : quota.subject() + " is limited to " + quota.bytes() + " bytes and has " + quota.usedBytes()
                         + ", so the write does not fit";
     }

@@ -229,7 +229,7 @@ final class Proposals {
         if (!(a.result() instanceof WriteResult.WriteRefused)) {
             counters.writes.increment();
         }
-        w.reply.ok(new CommandResult(a.index(), a.term(), a.result()));
+        w.reply.ok(new CommandResult(a.index(), a.term(), a.result(), a.grownBytes()));
     }
 
     /// Fails the write that was appended at this entry's index in another term, because the entry has overwritten it.

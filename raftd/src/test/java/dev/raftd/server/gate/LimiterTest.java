@@ -11,22 +11,32 @@ import dev.raftd.raftpb.EntryType;
 import dev.raftd.server.kv.ApplyResult;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.CommandCodec;
+import dev.raftd.server.kv.Compare;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.LimitCommand;
+import dev.raftd.server.kv.Operation;
 import dev.raftd.server.kv.Proposal;
 import dev.raftd.server.kv.ProposalOrigin;
+import dev.raftd.server.kv.RequestId;
+import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.Write;
+import dev.raftd.server.kv.WriteCheck;
 import dev.raftd.server.replica.CommandResult;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class LimiterTest {
     private static final ClientId BATCH = new ClientId("10.0.0.7", "loader/1.2");
@@ -66,11 +76,15 @@ final class LimiterTest {
     }
 
     private CommandResult apply(Command command) {
+        return apply(command, null);
+    }
+
+    private CommandResult apply(Command command, @Nullable RequestId id) {
         long index = store.appliedIndex() + 1;
-        byte[] data = CommandCodec.encode(new Proposal(new ProposalOrigin(1, 1, index), null, command));
+        byte[] data = CommandCodec.encode(new Proposal(new ProposalOrigin(1, 1, index), id, command));
         ApplyResult.AppliedWrite applied = (ApplyResult.AppliedWrite) store.apply(new Entry(1, index, EntryType.NORMAL, data));
         store.publish();
-        return new CommandResult(index, 1, applied.result());
+        return new CommandResult(index, 1, applied.result(), applied.grownBytes());
     }
 
     private void set(Limit limit) {
@@ -144,6 +158,99 @@ final class LimiterTest {
         nowNanos += Duration.ofMinutes(1).toNanos();
         assertThat(Stream.of("d", "e", "f").map(key -> write(put(key)))).containsExactly(true, true, false);
         assertThat(store.openViews()).isZero();
+    }
+
+    private static Write all(Operation... operations) {
+        return new Write(List.of(), List.of(operations), List.of());
+    }
+
+    private static Write delete(String key) {
+        return Write.delete(Bytes.utf8(key));
+    }
+
+    @Test
+    void aDeletionPaysForOneKey() {
+        set(OF_BATCH.allowing(null, null, 1_500L));
+        assertThat(write(put("a"))).isTrue();
+        assertThat(write(all(delete("a"), delete("a"), put("b"), put("c")))).isFalse();
+        assertThat(write(all(new Operation.Delete(KeyRange.ALL, false), put("a"), put("b")))).isFalse();
+        assertThat(write(all(delete("a"), delete("a"), put("b")))).isTrue();
+        assertThat(write(put("c"))).isFalse();
+
+        assertThat(admit(all(delete("b"), put("c")))).isNotNull();
+        assertThat(admit(all(delete("b"), put("d")))).as("while the first is pending").isNull();
+    }
+
+    @Test
+    void aRepeatedDeletionGivesNothingBack() {
+        set(OF_BATCH.allowing(null, null, 1_500L));
+        RequestId id = new RequestId.IdempotencyKey(Bytes.utf8("once"));
+        admit(delete("a")).ok(apply(delete("a"), id));
+        assertThat(write(put("a"))).isTrue();
+        admit(delete("a")).ok(apply(delete("a"), id));
+        assertThat(write(put("b"))).isFalse();
+    }
+
+    @Test
+    void concurrentOverwritesAndDeletesPassAboveTheQuota() {
+        set(OF_BATCH.allowing(null, null, 5_000L));
+        assertThat(write(all(put("a"), put("b"), put("c")))).isTrue();
+        set(OF_BATCH.allowing(null, null, 0L));
+        assertThat(Stream.of(put("a"), put("a"), delete("b"), put("a")).map(this::admit)).doesNotContainNull();
+        assertThat(Stream.of(delete("c"), put("a"))).allMatch(this::write);
+    }
+
+    private static Write randomWrite(Random random, int depth) {
+        Supplier<Bytes> key = () -> Bytes.utf8("k" + random.nextInt(8));
+        Supplier<Operation> operation = () -> switch (random.nextInt(depth < 2 ? 12 : 10)) {
+            case 0, 1 -> new Operation.Delete(KeyRange.of(key.get()), false);
+            case 2 -> new Operation.Delete(new KeyRange(key.get(), random.nextBoolean() ? key.get() : Bytes.EMPTY), false);
+            case 3 -> new Operation.Put(key.get(), null, 0L, false);
+            case 10, 11 -> randomWrite(random, depth + 1);
+            default -> new Operation.Put(key.get(), Bytes.of(new byte[500 * random.nextInt(3)]), random.nextLong(2), false);
+        };
+        Compare exists = new Compare(KeyRange.of(key.get()), Compare.Relation.GREATER, new Compare.VersionOperand(0));
+        return new Write(random.nextInt(3) == 0 ? List.of(exists) : List.of(),
+                Stream.generate(operation).limit(random.nextInt(1, 4)).toList(),
+                Stream.generate(operation).limit(random.nextInt(3)).toList());
+    }
+
+    private long keyBytes() {
+        try (StoreView view = store.view()) {
+            return IntStream.range(0, 8).mapToObj(i -> view.version(Bytes.utf8("k" + i), view.revision())).filter(Objects::nonNull)
+                    .mapToLong(version -> 88L + version.keySize() + version.valueSize()).sum();
+        }
+    }
+
+    /// The only client has added exactly the present keys, and those that were deleted with their lease.
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, 2", "3, 3", "4, 8"})
+    void writesInAnyOrderStayWithinTheQuotaAndLeaveExactlyTheRest(long seed, int pendingMax) {
+        Random random = new Random(seed);
+        long quota = 3_000;
+        set(OF_BATCH.allowing(null, null, quota));
+        List<Runnable> pending = new ArrayList<>();
+        for (int round = 0; round < 100; round++) {
+            apply(new Command.GrantLease(1, 60));
+            for (int step = 0; step < 300 || !pending.isEmpty(); step++) {
+                Write write = randomWrite(random, 0);
+                Reply<CommandResult> reply = step < 300 && WriteCheck.of(write, 128) == null ? admit(write) : null;
+                if (reply != null) {
+                    pending.add(() -> reply.ok(apply(write)));
+                }
+                if (pending.size() == pendingMax || (!pending.isEmpty() && random.nextInt(8) == 0)) {
+                    pending.remove(random.nextInt(pending.size())).run();
+                    assertThat(keyBytes()).as("round %d, step %d", round, step).isLessThanOrEqualTo(3_000);
+                }
+            }
+            // a key of one character takes 89 bytes besides its value
+            set(OF_BATCH.allowing(null, null, quota + 89));
+            int room = (int) (3_000 - keyBytes());
+            assertThat(admit(Write.put(Bytes.utf8("z"), Bytes.of(new byte[room + 1])))).isNull();
+            admit(Write.put(Bytes.utf8("z"), Bytes.of(new byte[room]))).failed(Failure.overloaded());
+            quota -= apply(new Command.RevokeLease(1)).grownBytes();
+            set(OF_BATCH.allowing(null, null, quota));
+        }
     }
 
     @Test

@@ -86,6 +86,24 @@ final class ClientLimitsTest extends UsersServerTest {
     }
 
     @Test
+    void aRefusalShowsSizesOnlyToAUserWhoMayReadThem() throws IOException {
+        String value = "{'value':'" + "v".repeat(1_000) + "'}";
+        grant("WRITE", "in/", "in0");
+        grant("READ", "in/b", "in/c");
+        set("{'prefix':'in/','bytes':1500}");
+        assertThat(as(root, "PUT /v1/kv/in/a", value).status()).isEqualTo(200);
+
+        assertThat(problem(as(root, "PUT /v1/kv/in/b", value))).contains("is limited to 1500 bytes and has 1092");
+        String hidden = "507 quota_exceeded: prefix \"in/\" has a quota, and the write does not fit";
+        assertThat(problem(as(alice, "PUT /v1/kv/in/b", value))).isEqualTo(hidden);
+        assertThat(problem(as(alice, "POST /v1/txn", "{'then':[" + value.replace("{", "{'put':'in/b',") + "]}"))).isEqualTo(hidden);
+
+        set("{'client':'alice','bytes':0}");
+        assertThat(problem(as(alice, "PUT /v1/kv/in/a", value.replace("vv", "vvv")))).endsWith(
+                "\"alice\" may add 0 bytes per hour through each member, so the write does not fit; the hour ends in 60 min");
+    }
+
+    @Test
     void aLimitEndsAndRefusesWatches() throws IOException {
         try (WatchCall call = new WatchCall("token", alice)) {
             assertThat(call.create("app/a", "").getCanceled()).isFalse();

@@ -260,7 +260,7 @@ public final class FakeRequests implements Requests, Inspection {
             }
         }
         watches.changed();
-        return new CommandResult(written.index(), written.term(), written.result());
+        return new CommandResult(written.index(), written.term(), written.result(), written.grownBytes());
     }
 
     @Override

@@ -168,8 +168,8 @@ final class LimitTableTest {
             try (StoreView view = driver.view()) {
                 growth = WriteGrowth.of(write, view);
             }
-            driver.applied(write);
-            assertThat(growth).isEqualTo(new WriteGrowth(driver.store.publish().usage().liveBytes() - before, 0));
+            assertThat(driver.write(write, null).grownBytes()).isEqualTo(growth.netBytes())
+                    .isEqualTo(driver.store.publish().usage().liveBytes() - before);
         }
     }
 }
