@@ -67,8 +67,8 @@ public enum CauseCode {
 
     // clients
     STORE_FILLING("delete keys under the prefix that grows ('raftctl du' shows it), or raise the limit on all members"),
-    WRITE_FLOOD("slow that client down, or limit its rate with 'raftctl limit set'"),
-    HEAVY_READS("make that client read in pages, or watch instead of reading again; until then, limit its rate with 'raftctl limit set'"),
+    WRITE_FLOOD("slow that client down; under Kubernetes, slow down the controller or job that writes the resource"),
+    HEAVY_READS("make that client read in pages, or watch instead of reading again"),
     WATCH_LEAK("restart that client, and make it cancel the watches that it no longer needs"),
     LEASE_LEAK("make that client reuse or revoke its leases"),
     LEASES_EXPIRED("find out why the client that held the leases stopped renewing them"),

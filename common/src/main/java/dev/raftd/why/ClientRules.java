@@ -61,11 +61,13 @@ final class ClientRules {
     private final List<Workload> workloads;
     private final ClientsResponse recent;
     private final ClientsResponse hour;
+    private final LimitAdvice limits;
 
     ClientRules(List<Workload> workloads) {
         this.workloads = workloads;
         recent = ClientsMerge.ofMembers(workloads.stream().map(Workload::clients).toList(), List.of());
         hour = ClientsMerge.ofMembers(workloads.stream().map(Workload::hour).toList(), List.of());
+        limits = new LimitAdvice(recent, hour);
     }
 
     List<ClientFinding> problems() {
@@ -96,7 +98,7 @@ final class ClientRules {
         return finding(writes ? CauseCode.WRITE_FLOOD : CauseCode.HEAVY_READS, row, row.prefix(),
                 " sends " + rate(writes ? load.writes() : load.requests()) + (writes ? " writes" : " reads") + " per second"
                         + at(writes ? " to " : " of ", row.prefix()) + ", " + share(load),
-                "slow that client down, or limit it: " + limit(row.client(), "--rate " + lowerRate(load)),
+                slowDown(row, writes ? "writes" : "reads", "slow that client down, or"),
                 String.format(Locale.ROOT, "in the last %s, it had %.0f requests pending on average, and each took %s", period(), pending,
                         Phrases.time(meanMicros(load) / 1_000)));
     }
@@ -128,8 +130,9 @@ final class ClientRules {
         return finding(CauseCode.HEAVY_READS, row, row.prefix(),
                 " makes the store sort or filter " + rate(load.scannedKeys()) + " keys per second" + at(" of ", row.prefix()) + ", "
                         + share(load),
-                "make that client read in the order of the keys and without a filter, or watch instead of reading again; until then, "
-                        + "limit it: " + limit(row.client(), "--rate " + lowerRate(load)),
+                slowDown(row, "lists",
+                        "make that client read in the order of the keys and without a filter, or watch instead of reading again; "
+                                + "until then,"),
                 "in the last " + period() + ": " + load.requests() + " requests; each such range visits all its keys, whatever its limit");
     }
 
@@ -139,8 +142,7 @@ final class ClientRules {
         return finding(CauseCode.HEAVY_READS, row, row.prefix(),
                 " reads " + ByteSizes.rounded(Math.round(recent.perSecond(load.readBytes()))) + " per second" + at(" from ", row.prefix())
                         + ", " + share(load),
-                "make that client read in pages, or watch instead of reading again; until then, limit it: "
-                        + limit(row.client(), "--rate " + lowerRate(load)),
+                slowDown(row, "lists", "make that client read in pages, or watch instead of reading again; until then,"),
                 "in the last " + period() + ": " + reads + " responses of " + ByteSizes.rounded(load.readBytes() / reads) + " on average");
     }
 
@@ -152,11 +154,14 @@ final class ClientRules {
         if (!isMost || !(hasGrown || memoryPercent >= 50)) {
             return null;
         }
+        String next = limits.isKubernetes(row.client(), row.watchedPrefix())
+                ? findWorkload("watches", row.watchedPrefix()) + ", and restart it"
+                : "restart that client, and make it cancel the watches that it no longer needs; or close its surplus watches by force: "
+                        + limits.command(row.client(), row.watchedPrefix(), "--watches " + Math.min(1_000, row.openWatches() / 10));
         return finding(CauseCode.WATCH_LEAK, row, row.watchedPrefix(),
                 " holds " + row.openWatches() + " watches" + at(" on ", row.watchedPrefix()) + ", "
                         + 100 * row.openWatches() / recent.openWatches() + " % of all",
-                "restart that client, and make it cancel the watches that it no longer needs; or close its surplus watches by force: "
-                        + limit(row.client(), "--watches " + Math.min(1_000, row.openWatches() / 10)),
+                next,
                 "watches use " + memoryPercent + " % of their memory on the fullest of its members; at 100 %, new watches are refused",
                 "it opened " + row.load().watches() + " watches in the last " + period());
     }
@@ -172,7 +177,7 @@ final class ClientRules {
                 .map(row -> finding(CauseCode.LEASE_LEAK, row, null,
                         " was granted " + row.load().leases() + " leases, " + 100 * row.load().leases() / hour.total().leases()
                                 + " % of all, and " + unused + " leases have no key",
-                        "make that client reuse or revoke its leases; until then, limit it: " + limit(row.client(), "--rate 10"),
+                        nextAfterLeaseLeak(row),
                         "the grants are those of the last " + Phrases.time(hour.coveredMillis())));
     }
 
@@ -250,12 +255,28 @@ final class ClientRules {
         return prefix == null || prefix.isEmpty() ? "" : preposition + ClientFinding.name(prefix);
     }
 
-    private String limit(ClientId client, String option) {
-        boolean coversOthers = hour.clients().stream().map(ClientLoad::client).anyMatch(
-                other -> !other.equals(client) && other.name().equals(client.name())
-                        && other.agent().startsWith(ClientFinding.product(client)));
-        return "'raftctl limit set " + ClientFinding.selector(client) + " " + option + "'"
-                + (coversOthers ? ", which also limits other clients with that name" : "");
+    /// @param step for a client other than the Kubernetes API server
+    private String slowDown(ClientLoad row, String verb, String step) {
+        Bytes prefix = row.prefix();
+        String rate = "--rate " + lowerRate(row.load());
+        if (!limits.isKubernetes(row.client(), prefix)) {
+            return step + " limit it: " + limits.command(row.client(), prefix, rate);
+        }
+        return findWorkload(verb, prefix) + ", and stop it or slow it down with a FlowSchema"
+                + (prefix != null && LimitAdvice.isEvents(prefix)
+                        ? "; until then, limit only these events: " + LimitAdvice.prefixCommand(prefix, rate)
+                        : "; a limit on the API server would throttle the whole control plane");
+    }
+
+    private static String findWorkload(String verb, @Nullable Bytes prefix) {
+        return "find the controller or job that " + verb + " " + LimitAdvice.resource(prefix) + " (see the audit log of Kubernetes)";
+    }
+
+    /// A grant names no key, so a limit on a prefix does not cover it.
+    private String nextAfterLeaseLeak(ClientLoad row) {
+        return limits.isKubernetes(row.client(), row.prefix())
+                ? "Kubernetes uses leases for events: find the source of the most frequent ones with 'kubectl get events -A', and fix it"
+                : "make that client reuse or revoke its leases; until then, limit it: " + limits.command(row.client(), null, "--rate 10");
     }
 
     /// The power of ten below a fifth of the client's rate.

@@ -9,7 +9,6 @@ import dev.raftd.api.ClientId;
 import dev.raftd.api.ClientsMerge;
 import dev.raftd.api.ClientsResponse;
 import dev.raftd.api.ClientsResponse.ClientLoad;
-import dev.raftd.api.KubernetesKey;
 import dev.raftd.api.Load;
 import dev.raftd.api.SpaceTrend;
 import dev.raftd.api.SpaceTrend.MassExpiry;
@@ -133,23 +132,27 @@ final class SpaceTrouble {
                 + (row.oldBytes() > row.liveBytes() ? " and their old versions" : "");
     }
 
-    private static String next(SpaceTrend trend, @Nullable PrefixSpace blamed, @Nullable ClientId writer) {
+    private String next(SpaceTrend trend, @Nullable PrefixSpace blamed, @Nullable ClientId writer) {
         long liveBytes = blamed == null ? trend.capacity().quota().usedBytes() - trend.oldBytes() : blamed.liveBytes();
         String word = blamed == null ? "" : " " + ClientFinding.word(blamed.prefix(), "PREFIX");
+        LimitAdvice limits = new LimitAdvice(recent, hour);
         String step;
         boolean compacts = trend.oldBytes() > liveBytes;
         if (compacts) {
             step = "discard the old versions, which frees " + ByteSizes.rounded(trend.oldBytes()) + ": 'raftctl compact " + trend.revision()
                     + "' (lists in progress and lagging watches must then start again); 'raftctl du" + word + "' shows where they are";
-        } else if (blamed == null) {
-            step = "delete keys that are not needed ('raftctl du' shows the largest prefixes)" + (writer == null
-                    ? ""
-                    : ", and cap what that client adds with 'raftctl limit set " + ClientFinding.selector(writer) + " --bytes SIZE'");
-        } else {
+        } else if (limits.isKubernetes(writer, blamed == null ? null : blamed.prefix())) {
             // Kubernetes runs finalizers and deletes dependent objects only if a deletion passes its API server
-            step = (KubernetesKey.of(blamed.prefix()) == null ? "delete keys under that prefix" : "delete those objects with kubectl")
-                    + " ('raftctl du" + word + "' shows the parts), and cap the prefix with 'raftctl limit set --prefix"
-                    + word + " --bytes SIZE'";
+            step = "delete " + (blamed == null ? "unused" : "those") + " objects with kubectl ('raftctl du" + word + "' shows the parts), "
+                    + (blamed != null && LimitAdvice.isEvents(blamed.prefix())
+                            ? "and cap the prefix with " + LimitAdvice.prefixCommand(blamed.prefix(), "--bytes SIZE")
+                            : "and stop what creates them, or cap their number in a namespace with a ResourceQuota");
+        } else if (blamed == null) {
+            step = "delete keys that are not needed ('raftctl du' shows the largest prefixes)"
+                    + (writer == null ? "" : ", and cap what that client adds with " + limits.command(writer, null, "--bytes SIZE"));
+        } else {
+            step = "delete keys under that prefix ('raftctl du" + word + "' shows the parts), and cap the prefix with "
+                    + LimitAdvice.prefixCommand(blamed.prefix(), "--bytes SIZE");
         }
         Alarm full = trend.full();
         return step + "; or " + switch (trend.forecast().limit()) {

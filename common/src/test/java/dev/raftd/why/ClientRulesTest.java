@@ -4,15 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ClientId;
+import dev.raftd.api.ClientsResponse;
 import dev.raftd.api.ClientsResponse.ClientLoad;
 import dev.raftd.api.ClientsResponse.HotKey;
-import dev.raftd.api.ClientsResponse;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.Load;
 import dev.raftd.api.Workload;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// All counts are those of ten seconds.
 final class ClientRulesTest {
@@ -68,7 +70,42 @@ final class ClientRulesTest {
         ClientFinding flood = only(CauseCode.WRITE_FLOOD, workload(suspect(writes(80_000, 256, 30))), workload(NEIGHBOUR));
         assertThat(flood.sentence()).isEqualTo("client \"10.0.0.7\" (importer/1.2 grpc-go/1.72) sends 8000 writes per second to "
                 + "\"/registry/events/web/\" (events in namespace web), 100 % of the load");
-        assertThat(flood.next()).endsWith("raftctl limit set --client 10.0.0.7 --agent importer --rate 1000'");
+        assertThat(flood.next()).startsWith("find the controller or job that writes events in namespace web")
+                .endsWith("'raftctl limit set --prefix /registry/events/web/ --rate 1000'");
+        assertThat(next(floodOf(SUSPECT, "jobs/"))).endsWith("raftctl limit set --client 10.0.0.7 --agent importer --rate 1000'");
+    }
+
+    private static ClientLoad floodOf(ClientId client, String prefix) {
+        return new ClientLoad(client, writes(80_000, 256, 100), 0, prefix == null ? null : Bytes.utf8(prefix), null, null);
+    }
+
+    private static String next(ClientLoad... rows) {
+        return problems(workload(rows)).getFirst().next();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.0.0.1, /registry/leases/kube-system/", "10.0.0.1, /registry/example.com/widgets/", "10.0.0.1, /registry/",
+            "kube-apiserver-etcd-client, /custom/pods/", "kube-apiserver-etcd-client,"})
+    void noAdviceLimitsTheApiServer(String name, String text) {
+        ClientId server = new ClientId(name, "grpc-go/1.72");
+        Bytes prefix = text == null ? null : Bytes.utf8(text);
+        for (Load load : List.of(writes(80_000, 256, 100), reads(80_000, 256, 100), reads(30, 20 << 20, 300),
+                reads(1_000, 100, 600).plus(new Load(Load.NONE.calls(), 0, 0, 0, 0, 100_000_000)),
+                new Load(Load.NONE.calls(), 0, 0, 45_000, 0), new Load(Load.NONE.calls(), 0, 0, 0, 30_000))) {
+            ClientLoad row = new ClientLoad(server, load, load.watches(), prefix, null, prefix);
+            assertThat(problems(workload(counts(List.of(), row), 0, load.leases()))).singleElement().satisfies(
+                    finding -> assertThat(finding.next()).contains("Kubernetes").doesNotContain("raftctl limit", "that client"));
+        }
+    }
+
+    @Test
+    void adviceForAnotherClientSparesTheApiServer() {
+        ClientLoad server = new ClientLoad(new ClientId("127.0.0.1", "grpc-go/1.72"), writes(10, 10, 1), 0, PREFIX, null, null);
+        ClientId beside = new ClientId("127.0.0.1", "grpc-go/1.60");
+        assertThat(next(floodOf(beside, "jobs/"), server)).endsWith("'raftctl limit set --prefix jobs/ --rate 1000'");
+        assertThat(next(floodOf(beside, "/"), server)).contains("its own user").doesNotContain("limit set");
+        assertThat(next(floodOf(SUSPECT, "jobs/"), server)).contains("--client 10.0.0.7");
+        assertThat(next(floodOf(beside, null))).endsWith("unless it is a Kubernetes API server");
     }
 
     @Test
@@ -136,7 +173,7 @@ final class ClientRulesTest {
     @Test
     void adviceSaysIfItWouldLimitOthers() {
         ClientLoad sibling = new ClientLoad(new ClientId(SUSPECT.name(), "importer/2.0"), writes(10, 10, 1), 0, null, null, null);
-        assertThat(only(CauseCode.WRITE_FLOOD, workload(suspect(writes(80_000, 256, 30)), sibling)).next())
+        assertThat(next(floodOf(SUSPECT, "jobs/"), sibling))
                 .endsWith("which also limits other clients with that name");
     }
 

@@ -114,6 +114,15 @@ final class SpaceTroubleTest {
     }
 
     @Test
+    void theBytesOfAnApiServerAreNotLimited() {
+        usedMib = 7_900;
+        mayRead = false;
+        ClientId server = new ClientId("kube-apiserver-etcd-client", "grpc-go/1.72");
+        assertThat(SpaceTrouble.findings(List.of(member(client(server, "a", 2_000, 0)))).getFirst().next())
+                .contains("kubectl", "ResourceQuota").doesNotContain("raftctl limit");
+    }
+
+    @Test
     void anAlarmThatWasNotClearedBlamesNoPrefix() {
         usedMib = 100;
         full = FULL;
