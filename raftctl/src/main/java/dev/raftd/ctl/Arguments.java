@@ -1,25 +1,27 @@
 package dev.raftd.ctl;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.ctl.command.CallerLocale;
 import dev.raftd.ctl.output.Printable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 
-/// Reads the original command-line arguments. In a locale that is not UTF-8, such as `LANG=C`, the JVM replaces non-ASCII characters with
-/// question marks, which would silently change keys and values. In any locale, it replaces invalid bytes. Linux still provides
-/// the original bytes.
+/// Reads the original arguments and variables. The JVM replaces bytes that are not valid in its locale, which would silently change keys,
+/// values and passwords. The launcher chooses UTF-8, but a system may lack that locale. Linux still provides the original bytes.
 final class Arguments {
     private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
+    private static final Path ENVIRONMENT = Path.of("/proc/self/environ");
 
     private Arguments() {}
 
     /// @throws IllegalArgumentException if an argument is not UTF-8
     static String[] of(String[] decoded) {
-        boolean mayBeGarbled = Arrays.stream(decoded).anyMatch(a -> a.indexOf('?') >= 0 || a.indexOf('\uFFFD') >= 0);
-        if (!mayBeGarbled) {
+        if (Arrays.stream(decoded).noneMatch(Arguments::mayBeGarbled)) {
             return decoded;
         }
         try {
@@ -27,6 +29,42 @@ final class Arguments {
         } catch (IOException e) {
             return decoded; // not Linux
         }
+    }
+
+    private static boolean mayBeGarbled(String text) {
+        return text.chars().anyMatch(c -> c == '?' || c > '~');
+    }
+
+    /// The variables as the caller of the launcher set them.
+    ///
+    /// @throws IllegalArgumentException if one of raftctl's own is not UTF-8
+    static Map<String, String> environment() {
+        Map<String, String> variables = new HashMap<>(System.getenv());
+        CallerLocale.restore(variables);
+        variables.replaceAll((name, value) -> (name.startsWith("RAFTCTL_") || name.startsWith("ETCDCTL_")) && mayBeGarbled(value)
+                ? original(name, value)
+                : value);
+        return variables;
+    }
+
+    private static String original(String name, String decoded) {
+        String[] all;
+        try {
+            all = Files.readString(ENVIRONMENT, StandardCharsets.ISO_8859_1).split("\0", -1);
+        } catch (IOException e) {
+            return decoded; // not Linux
+        }
+        for (String variable : all) {
+            if (variable.startsWith(name + "=")) {
+                String text = Bytes.of(variable.substring(name.length() + 1).getBytes(StandardCharsets.ISO_8859_1)).asUtf8();
+                if (text == null) {
+                    // the value may be a password
+                    throw new IllegalArgumentException("the variable " + Printable.line(name) + " is not valid UTF-8");
+                }
+                return text;
+            }
+        }
+        return decoded;
     }
 
     /// Returns the last `decoded.length` arguments of the process; the JVM's own options come before them.

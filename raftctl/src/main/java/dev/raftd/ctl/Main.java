@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 
 /// Entry point of raftctl.
 public final class Main {
@@ -31,15 +32,18 @@ public final class Main {
         LineOutput out = new LineOutput(utf8(output), useColour, () -> isTerminal ? TERMINAL_COLUMNS : 0);
         LineOutput err = new LineOutput(utf8(new FileOutputStream(FileDescriptor.err)), useColour);
         String[] words;
+        Map<String, String> environment;
         try {
             words = Arguments.of(args);
+            environment = Arguments.environment();
         } catch (IllegalArgumentException e) {
-            err.line("raftctl: invalid_text: " + e.getMessage() + "; pass binary values with 'put --file', and binary keys with 'txn'");
+            err.line("raftctl: invalid_text: " + e.getMessage()
+                    + "; convert it to UTF-8, or pass binary values with 'put --file', and binary keys with 'txn'");
             System.exit(USAGE);
             return;
         }
         int status;
-        try (Session session = new Session(System.in, out, err, isTerminal, System.getenv())) {
+        try (Session session = new Session(System.in, out, err, isTerminal, environment)) {
             status = new CommandTree(session).execute(words);
         }
         IOException error = output.writeError();

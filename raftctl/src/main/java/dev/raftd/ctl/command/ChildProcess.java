@@ -15,6 +15,7 @@ final class ChildProcess {
     private ChildProcess() {}
 
     static Process start(ProcessBuilder builder) throws CommandException {
+        CallerLocale.restore(builder.environment());
         try {
             return builder.start();
         } catch (IOException e) {

@@ -43,6 +43,12 @@ public final class Main {
             NameCache.shorten();
         }
         Locale.setDefault(Locale.ROOT);
+        String invalid = ProcessText.firstInvalid(args);
+        if (invalid != null) {
+            System.err.println("raftd: usage: " + invalid + " is not valid UTF-8; convert it, and check that the locale C.UTF-8 exists");
+            StopSignal.exit(ExitStatus.USAGE);
+            return;
+        }
         StopSignal.exit(commandLine(member == null ? COMMANDS : List.of(member)).execute(args));
     }
 
