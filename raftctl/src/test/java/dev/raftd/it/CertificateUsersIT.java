@@ -121,14 +121,15 @@ final class CertificateUsersIT {
     }
 
     @Test
-    void aNameWithoutAUserIsOnlyAnIdentity() throws Exception {
+    void aCertificateWithoutAUserListsMembersButNoKeys() throws Exception {
         try (TlsClient stranger = new TlsClient("stranger", HttpClient.Version.HTTP_2);
                 TlsClient unnamed = new TlsClient("", HttpClient.Version.HTTP_2)) {
             assertThat(stranger.grpc("Cluster/MemberList", 'a')).isEqualTo("ok");
             assertThat(stranger.grpc("KV/Range", 'a')).isEqualTo("etcdserver: permission denied");
             assertThat(stranger.grpc("Auth/UserList", 'a')).isEqualTo("etcdserver: user name not found");
             assertThat(stranger.post("/v1/auth/user/list", "{}")).startsWith("403 ").contains("lacks role root");
-            assertThat(unnamed.grpc("Cluster/MemberList", 'a')).isEqualTo("etcdserver: user name is empty");
+            assertThat(unnamed.grpc("Cluster/MemberList", 'a')).isEqualTo("ok");
+            assertThat(unnamed.post("/v3/cluster/member/list", "{}")).startsWith("400 ").contains("user name is empty");
         }
     }
 

@@ -167,7 +167,7 @@ public final class TlsHandshake extends ByteToMessageDecoder {
                 return;
             }
             if (completion.isSuccess()) {
-                if (tls.port().settings().verification().certAuth()) {
+                if (tls.port().settings().demandsCertificate() && tls.port().settings().verification().certAuth()) {
                     CertificateUser.set(channel, session.commonName());
                 }
                 handOver(ctx);

@@ -1,5 +1,10 @@
 package dev.raftd.server.http;
 
+import static dev.raftd.server.http.RawHttp2Client.DATA;
+import static dev.raftd.server.http.RawHttp2Client.END_HEADERS;
+import static dev.raftd.server.http.RawHttp2Client.END_STREAM;
+import static dev.raftd.server.http.RawHttp2Client.HEADERS;
+import static dev.raftd.server.http.RawHttp2Client.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
@@ -10,17 +15,30 @@ import dev.raftd.server.gate.Access;
 import dev.raftd.server.gate.Caller;
 import dev.raftd.server.gate.Credential;
 import dev.raftd.server.net.ListenerRole;
+import dev.raftd.server.net.ListenerTls;
+import dev.raftd.server.tls.MemberTls;
+import dev.raftd.server.tls.TestPki;
+import dev.raftd.server.tls.TlsSettings;
+import dev.raftd.server.tls.TlsSettings.TlsPort;
 import dev.raftd.server.transport.TestPeer;
+import dev.raftd.tls.CertificateRequest;
 import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import javax.net.SocketFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// No route or method reaches the member without the gate's consent.
 @Timeout(120)
@@ -172,6 +190,90 @@ final class AccessTest extends UsersServerTest {
         }
         assertThat(v3(guest, "maintenance/alarm", "{'action':'DEACTIVATE','alarm':'NOSPACE'}")).isEqualTo(DENIED);
         assertThat(v3(guest, "lease/timetolive", "{'ID':1,'keys':true}")).isEqualTo(DENIED);
+    }
+
+    /// Opens a port with `--client-cert-auth`, and returns a source of connections whose certificate has this common name.
+    private Callable<Socket> withCertificate(String name, Path dir) throws Exception {
+        TestPki pki = new TestPki(dir, "ca");
+        TlsSettings settings = TestPki.settings(TlsPort.CLIENT, pki.write("server", pki.member("server", "127.0.0.1")),
+                new TlsSettings.Verification(pki.caFile, true, null, List.of(), List.of(), false));
+        MemberTls tls = new MemberTls(new TlsSettings.BothPorts(settings, TlsSettings.none(TlsPort.PEER)));
+        int secure = server.port(ListenerRole.CLIENTS).bind("127.0.0.1", 0, new ListenerTls(tls.client(), false, false));
+        server.accept();
+        SocketFactory sockets = pki.context(CertificateRequest.client(name, TestPki.YEAR).issue(pki.ca)).getSocketFactory();
+        return () -> sockets.createSocket("127.0.0.1", secure);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"alice", "never-added", ""})
+    void aCertificateWithoutAUserReachesOnlyTheMembersAndTheirHealth(String name, @TempDir Path dir) throws Exception {
+        Callable<Socket> connect = withCertificate(name, dir);
+        admin("user/delete", "{'name':'alice'}");
+        // no permission protects a lease without keys
+        assertThat(as(root, "DELETE /v1/kv/a").status()).isEqualTo(200);
+        Set<String> open = Set.of("members", "MemberList", "Status", "Alarm");
+
+        for (Route route : protectedRoutes("/v1/")) {
+            try (RawClient client = new RawClient(connect.call()).send(request(null, route))) {
+                assertThat(client.response().status()).as(route.path())
+                        .isEqualTo(open.contains(shortName(route.name())) ? 200 : name.isEmpty() ? 401 : 403);
+            }
+        }
+        for (String method : protectedMethods()) {
+            boolean needsRoot = requests.services.methods().get(method).access() == Access.ROOT || method.contains(".Auth/");
+            String refusal = !needsRoot ? DENIED : name.isEmpty() ? NO_USER : "9 etcdserver: user name not found";
+            assertThat(grpc(connect.call(), method, message(method))).as(method)
+                    .isEqualTo(open.contains(shortName(method)) ? OK : reported(method, refusal));
+        }
+        try (WatchCall watch = new WatchCall(connect.call())) {
+            assertThat(watch.create("app/a", "").getCancelReason()).endsWith(DENIED.substring(2));
+        }
+    }
+
+    @Test
+    void theTokenOfADeletedUserReachesNothing() throws IOException {
+        admin("user/delete", "{'name':'alice'}");
+        for (Route route : protectedRoutes("/v1/")) {
+            assertThat(RawClient.ask(port, request(alice, route)).status()).as(route.name()).isEqualTo(401);
+        }
+        for (String method : protectedMethods()) {
+            assertThat(grpc(port, method, message(method), "token", alice)).as(method).isEqualTo(reported(method, INVALID_TOKEN));
+        }
+    }
+
+    @Test
+    void theOpenStreamsOfACertificateEndWithItsUser(@TempDir Path dir) throws Exception {
+        Callable<Socket> connect = withCertificate("alice", dir);
+        admin("user/grant", "{'user':'alice','role':'root'}");
+        assertThat(as(root, "DELETE /v1/kv/a").status()).isEqualTo(200);
+        assertThat(v3(root, "election/campaign", "{'name':'YQ=='}")).isEqualTo(OK);
+        String keepAlive = "/etcdserverpb.Lease/LeaseKeepAlive";
+        try (WatchCall watch = new WatchCall(connect.call());
+                RawHttp2Client renewals = open(connect.call(), keepAlive, 0);
+                RawHttp2Client observer = open(connect.call(), "/v3electionpb.Election/Observe", END_STREAM);
+                RawClient changes = new RawClient(connect.call()).send(request(null, "GET /v1/watch?key=b", ""));
+                RawClient readys = new RawClient(connect.call()).send(request(null, "GET /v1/ready/stream", ""))) {
+            assertThat(watch.create("a/", "a0").getCanceled()).isFalse();
+            assertThat(List.of(changes.response().status(), readys.response().status())).containsOnly(200);
+            changes.chunk();
+            renewals.await(DATA);
+            observer.await(DATA);
+            try (RawHttp2Client lock = open(connect.call(), "/v3lockpb.Lock/Lock", END_STREAM)) {
+                assertThat(watch.next().getEventsCount()).isOne();
+                admin("user/delete", "{'name':'alice'}");
+                assertThat(status(lock.end(1))).endsWith(DENIED.substring(2));
+            }
+            assertThat(watch.next().getCancelReason()).endsWith(DENIED.substring(2));
+            assertThat(status(renewals.send(frame(DATA, 0, 1, framed(message(keepAlive)))).end(1))).isEqualTo(DENIED);
+            assertThat(status(observer.end(1))).isEqualTo(OK);
+            assertThat(changes.rest()).endsWith("0\r\n\r\n");
+            assertThat(readys.rest()).doesNotContain("Ready");
+        }
+    }
+
+    private RawHttp2Client open(Socket socket, String method, int flags) throws IOException {
+        return new RawHttp2Client(socket).send(frame(HEADERS, END_HEADERS, 1, RawHttp2Client.call(method)))
+                .send(frame(DATA, flags, 1, framed(message(method))));
     }
 
     @Test

@@ -71,6 +71,7 @@ final class JwtUsersTest extends UsersServerTest {
         assertThat(range("token", signed("{'username':'alice','revision':NOW}"))).isEqualTo(OK);
         assertThat(range("token", signed("{'username':'alice','revision':1e6,'exp':1e11}"))).isEqualTo(OK);
         assertThat(range("token", signed("{'username':'unknown','revision':NOW}"))).isEqualTo(DENIED);
+        assertThat(v3(signed("{'username':'unknown','revision':NOW}"), "lease/grant", "{'TTL':60}")).isEqualTo(DENIED);
     }
 
     @Test

@@ -60,7 +60,11 @@ final class RawHttp2Client implements AutoCloseable {
     ///
     /// @param settings the payload of the first frame
     RawHttp2Client(int port, byte... settings) throws IOException {
-        socket = new Socket("127.0.0.1", port);
+        this(new Socket("127.0.0.1", port), settings);
+    }
+
+    RawHttp2Client(Socket socket, byte... settings) throws IOException {
+        this.socket = socket;
         try {
             decoder.configuration().maxHeaderTableSize(Integer.MAX_VALUE);
         } catch (Http2Exception e) {

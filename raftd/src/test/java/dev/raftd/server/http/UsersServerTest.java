@@ -13,6 +13,7 @@ import com.google.protobuf.MessageLite;
 import dev.raftd.api.ApiJson;
 import dev.raftd.server.etcd.EtcdApi;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -107,7 +108,11 @@ abstract class UsersServerTest extends ServerTest {
 
     /// The gRPC code and message of a call.
     static String grpc(int port, String path, MessageLite request, String... metadata) throws IOException {
-        try (RawHttp2Client client = new RawHttp2Client(port)) {
+        return grpc(new Socket("127.0.0.1", port), path, request, metadata);
+    }
+
+    static String grpc(Socket socket, String path, MessageLite request, String... metadata) throws IOException {
+        try (RawHttp2Client client = new RawHttp2Client(socket)) {
             return status(client.send(RawHttp2Client.join(frame(HEADERS, END_HEADERS, 1, RawHttp2Client.call(path, metadata)),
                     frame(DATA, END_STREAM, 1, framed(request)))).end(1));
         }
@@ -129,9 +134,14 @@ abstract class UsersServerTest extends ServerTest {
 
     /// An open `Watch` call.
     final class WatchCall implements AutoCloseable {
-        private final RawHttp2Client client = new RawHttp2Client(port);
+        private final RawHttp2Client client;
 
         WatchCall(String... metadata) throws IOException {
+            this(new Socket("127.0.0.1", port), metadata);
+        }
+
+        WatchCall(Socket socket, String... metadata) throws IOException {
+            client = new RawHttp2Client(socket);
             client.send(frame(HEADERS, END_HEADERS, 1, RawHttp2Client.call("/etcdserverpb.Watch/Watch", metadata)));
         }
 

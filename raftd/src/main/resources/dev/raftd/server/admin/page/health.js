@@ -24,7 +24,7 @@ export class Health {
         document.body.classList.toggle('stale', !body);
         if (body) {
             draw(body);
-        } else if (problem.code === 'unauthenticated') {
+        } else if (['unauthenticated', 'permission_denied'].includes(problem.code)) {
             drawLine('unknown', 'Log in to see this cluster', '', '');
             this.#login.require();
         } else {
