@@ -135,7 +135,13 @@ public final class Admission {
         AuthState state = guard.auth();
         VerifiedUser user = tokens.verify(token, state);
         if (tokens.isAhead(token, user, state)) {
-            guard.afterCatchingUp(() -> decide(withToken(caller, token), action, reply));
+            Runnable decision = () -> decide(withToken(caller, token), action, reply);
+            if (action.access() == Access.KEYS) {
+                // an invalid token would end a watch for good
+                guard.onlyAfterCatchingUp(reply, decision);
+            } else {
+                guard.afterCatchingUp(decision);
+            }
         } else {
             decide(caller.with(Objects.requireNonNullElse(user, Credential.INVALID)), action, reply);
         }

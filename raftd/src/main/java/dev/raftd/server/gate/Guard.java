@@ -158,7 +158,7 @@ final class Guard {
         if (Policy.check(caller, action, state) == null) {
             propose(new GuardedWrite(caller, action, requestId, reply), state, 1);
         } else {
-            afterCatchingUp(() -> checkAndPropose(new GuardedWrite(caller, action, requestId, reply), 1));
+            onlyAfterCatchingUp(reply, () -> checkAndPropose(new GuardedWrite(caller, action, requestId, reply), 1));
         }
     }
 

@@ -345,12 +345,12 @@ public final class Exchange {
 
     private FullHttpResponse problemResponse(ErrorCode code, String detail, Outcome outcome) {
         Problem problem = Problem.of(code, detail, isWrite ? outcome : null, requestId);
-        FullHttpResponse response = response(code.httpStatus(), Problem.MEDIA_TYPE, JsonBodies.bytes(PROBLEMS, problem));
+        FullHttpResponse response = response(problem.status(), Problem.MEDIA_TYPE, JsonBodies.bytes(PROBLEMS, problem));
         if (code == ErrorCode.UNAUTHENTICATED) {
             // not Basic, for which a browser would open a dialog and then send the password by itself
             response.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer realm=\"raftd\"");
         }
-        if (TEMPORARY.contains(code)) {
+        if (TEMPORARY.contains(code) && !problem.mayBeApplied()) {
             response.headers().set(HttpHeaderNames.RETRY_AFTER, "1");
         }
         return response;
