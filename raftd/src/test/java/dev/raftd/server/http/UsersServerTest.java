@@ -13,6 +13,7 @@ import com.google.protobuf.MessageLite;
 import dev.raftd.api.ApiJson;
 import dev.raftd.server.etcd.EtcdApi;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
@@ -108,7 +109,7 @@ abstract class UsersServerTest extends ServerTest {
 
     /// The gRPC code and message of a call.
     static String grpc(int port, String path, MessageLite request, String... metadata) throws IOException {
-        return grpc(new Socket("127.0.0.1", port), path, request, metadata);
+        return grpc(new Socket(InetAddress.getLoopbackAddress(), port), path, request, metadata);
     }
 
     static String grpc(Socket socket, String path, MessageLite request, String... metadata) throws IOException {
@@ -137,7 +138,7 @@ abstract class UsersServerTest extends ServerTest {
         private final RawHttp2Client client;
 
         WatchCall(String... metadata) throws IOException {
-            this(new Socket("127.0.0.1", port), metadata);
+            this(new Socket(InetAddress.getLoopbackAddress(), port), metadata);
         }
 
         WatchCall(Socket socket, String... metadata) throws IOException {
