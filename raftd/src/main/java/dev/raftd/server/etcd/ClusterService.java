@@ -79,7 +79,7 @@ final class ClusterService {
     }
 
     /// A member without a client URL was never started. etcd's clients recognise this by the missing name.
-    private static EtcdApi.Member member(Member m) {
+    static EtcdApi.Member member(Member m) {
         PendingRole pendingRole = m.pendingRole();
         // a learner that was added as a voter is promoted automatically, so clients see it as a voter
         boolean becomesVoter = pendingRole != null && pendingRole.becomes().equals(PendingRole.VOTER);
