@@ -43,7 +43,7 @@ final class ClusterService {
     Map<String, GrpcRoute> methods() {
         return Map.of(
                 "/etcdserverpb.Cluster/MemberList",
-                new GrpcRoute(Access.IDENTITY, GrpcMethod.unary(EtcdApi.MemberListRequest.parser(), this::list)),
+                new GrpcRoute(Access.CREDENTIAL, GrpcMethod.unary(EtcdApi.MemberListRequest.parser(), this::list)),
                 "/etcdserverpb.Cluster/MemberAdd",
                 new GrpcRoute(Access.ROOT, atLeader(GrpcMethod.unary(EtcdApi.MemberAddRequest.parser(), this::add))),
                 "/etcdserverpb.Cluster/MemberRemove",
@@ -79,7 +79,7 @@ final class ClusterService {
     }
 
     /// A member without a client URL was never started. etcd's clients recognise this by the missing name.
-    private static EtcdApi.Member member(Member m) {
+    static EtcdApi.Member member(Member m) {
         PendingRole pendingRole = m.pendingRole();
         // a learner that was added as a voter is promoted automatically, so clients see it as a voter
         boolean becomesVoter = pendingRole != null && pendingRole.becomes().equals(PendingRole.VOTER);
