@@ -236,7 +236,7 @@ final class CertificateDifferenceIT {
                 for (String options : List.of("-noservername", "-alpn http/1.1", "-alpn imap", "-alpn imap,http/1.1", large, "-status",
                         "-maxfraglen 512", "-max_send_frag 512", "-no_ticket", "-no_middlebox", "-enable_pha", "-ct", "-serverinfo 4000",
                         "-record_padding 4096", "-requestCAfile ca.pem", "-fallback_scsv", "-groups P-256", "-groups X448:P-256",
-                        "-groups X448", "-groups ffdhe2048", "-groups P-521:P-256", "-sigalgs ECDSA+SHA256", "-sigalgs ECDSA+SHA512",
+                        "-groups X448", "-groups ffdhe2048", "-groups P-521:P-256", "-sigalgs ECDSA+SHA256",
                         "-sigalgs ECDSA+SHA224", "-sigalgs ed25519", "-client_sigalgs ECDSA+SHA384", suite + "AES128-SHA",
                         suite + "AES128-SHA256", suite + "AES256-SHA384", suite + "AES256-GCM-SHA384", suite + "CHACHA20-POLY1305",
                         "-ciphersuites TLS_CHACHA20_POLY1305_SHA256", "-ciphersuites TLS_AES_128_CCM_SHA256")) {
@@ -247,6 +247,10 @@ final class CertificateDifferenceIT {
                 onlyRaftdServes(pair, "final dot", side -> !hello(side, version + "-servername a.test.").isEmpty());
                 onlyRaftdServes(pair, "HTTP/1.0", side -> !hello(side, version + "-alpn http/1.0").isEmpty());
             }
+            String otherHash = "-tls1_2 -sigalgs ECDSA+SHA512";
+            assertThat(hello(pair.etcd, otherHash)).isNotEmpty();
+            assertThat(hello(pair.raftd, otherHash)).isEmpty();
+            RealCluster.await("the reason", () -> lastFailure(pair).contains("No supported signature algorithm"), () -> lastFailure(pair));
             expect(false, pair, "TLS 1.1", side -> !hello(side, "-tls1_1 -cipher ALL:@SECLEVEL=0").isEmpty());
         }
     }

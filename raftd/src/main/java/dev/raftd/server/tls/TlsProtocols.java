@@ -24,6 +24,10 @@ public record TlsProtocols(List<String> versions, List<String> suites, List<Stri
     private static final Pattern WEAK = Pattern.compile("TLS_RSA_WITH_AES_(128_CBC_SHA(256)?|256_CBC_SHA|128_GCM_SHA256|256_GCM_SHA384)"
             + "|TLS_(RSA|ECDHE_RSA|ECDHE_ECDSA)_WITH_(RC4_128|3DES_EDE_CBC)_SHA");
     private static final Pattern ETCD_DEFAULTS = Pattern.compile("TLS_ECDHE_.*_(GCM_.*|POLY1305_.*|CBC_SHA)");
+    /// etcd's, and two for keys that are refused, so that the refusal can name the certificate.
+    private static final List<String> SIGNATURES = List.of("ecdsa_secp256r1_sha256", "ecdsa_secp384r1_sha384", "ecdsa_secp521r1_sha512",
+            "ed25519", "rsa_pss_rsae_sha256", "rsa_pss_rsae_sha384", "rsa_pss_rsae_sha512", "rsa_pkcs1_sha256", "rsa_pkcs1_sha384",
+            "rsa_pkcs1_sha512", "ed448", "rsa_pss_pss_sha256");
     private static final List<String> FOR_HTTP2 = List.of("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
             "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256");
 
@@ -85,6 +89,7 @@ public record TlsProtocols(List<String> versions, List<String> suites, List<Stri
         SSLParameters parameters = engine.getSSLParameters();
         // etcd's groups; the JDK also has ffdhe8192, with which any client could keep a processor busy
         parameters.setNamedGroups(new String[]{"x25519", "secp256r1", "secp384r1", "secp521r1"});
+        parameters.setSignatureSchemes(SIGNATURES.toArray(String[]::new));
         engine.setSSLParameters(parameters);
     }
 }
