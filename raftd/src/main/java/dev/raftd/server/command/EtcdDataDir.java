@@ -4,8 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.raftd.api.ApiJson;
 import dev.raftd.server.bolt.BoltReader;
 import dev.raftd.server.recovery.EtcdWal;
-import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.PrintedCommand;
+import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.DiskFile;
 import dev.raftd.server.storage.RealDisk;
@@ -93,18 +94,24 @@ final class EtcdDataDir {
     /// For a directory with the data of both programs: throws if etcd was the last to use it, because raftd's data is then outdated.
     static void refuseIfNewer(Path dir) throws RecoveryException {
         Path member = dir.resolve(MEMBER);
-        long etcdMillis = RealDisk.modifiedMillis(member.resolve("snap").resolve("db"));
-        if (etcdMillis == 0 || !RealDisk.exists(dir.resolve("identity"))) {
+        if (RealDisk.modifiedMillis(member.resolve("snap").resolve("db")) == 0 || !RealDisk.exists(dir.resolve("identity"))) {
             return;
         }
-        if (Stream.of("identity", "incarnation", "epoch").allMatch(name -> RealDisk.modifiedMillis(dir.resolve(name)) < etcdMillis)) {
+        if (isCurrent(dir)) {
             throw RecoveryException.etcdData(
                     dir + " contains data of raftd and of etcd, and etcd used it last; nothing was changed; choose one of them:",
                     List.of("# To continue with etcd's data, start with another, empty --data-dir after 'raftd restore' of",
                             "# " + member.resolve("snap").resolve("db") + ". To continue with raftd's data, run:",
                             PrintedCommand.join("mv", "-T", member.toString(), dir.resolve(SET_ASIDE).toString())));
         }
-        LoggerFactory.getLogger(EtcdDataDir.class).warn("{} contains data of etcd, which raftd does not use", member);
+        LoggerFactory.getLogger(EtcdDataDir.class).warn("{} contains data of etcd, which raftd does not use; to delete it: {}", member,
+                KeptCopies.deleteCommand(member.toString()));
+    }
+
+    /// Whether etcd's database is newer than any data of raftd in the directory.
+    static boolean isCurrent(Path dir) {
+        long etcdMillis = RealDisk.modifiedMillis(dir.resolve(MEMBER).resolve("snap").resolve("db"));
+        return Stream.of("identity", "incarnation", "epoch").allMatch(name -> RealDisk.modifiedMillis(dir.resolve(name)) < etcdMillis);
     }
 
     /// Whether a restore of this file may write beside etcd's data: it is the database itself, or the data was set aside.

@@ -15,6 +15,7 @@ import dev.raftd.server.recovery.ReportFile;
 import dev.raftd.server.recovery.Survivor;
 import dev.raftd.server.recovery.SurvivorInspection;
 import dev.raftd.server.recovery.TargetDirectory;
+import dev.raftd.server.repair.CopyStatus.Confirmed;
 import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.repair.SelfRepair;
 import dev.raftd.server.settings.MemberDefaults;
@@ -126,7 +127,8 @@ final class RecoverCommand {
         if (!members.namesMember()) {
             throw new UsageException("Missing required option: '--id=ID'; name the member with --id, --name or --config-file");
         }
-        Path reportPath = report == null ? null : OptionValues.path("--report", report);
+        // the report goes to standard output in any case
+        Path reportPath = report == null || report.equals("-") ? null : OptionValues.path("--report", report);
         try (ResourceStack opened = new ResourceStack()) {
             List<String> dirs = new ArrayList<>(List.of(from));
             dirs.addAll(others == null ? List.of() : others);
@@ -150,7 +152,7 @@ final class RecoverCommand {
 
     @Command(name = "set-aside", mixinStandardHelpOptions = true, description = {
             "Moves the data of a stopped member into the subdirectory set-aside-N, so that a restore or a recovery can use the directory.",
-            "The subdirectory is a complete data directory, and raftd never deletes it."})
+            "The subdirectory is a complete data directory, and only 'raftd recover delete-copy' deletes it."})
     int setAside(@Parameters(paramLabel = "DIR", description = "Data directory of the member.") String dir) throws Exception {
         Path path = existingDirectory(dir);
         try {
@@ -159,6 +161,40 @@ final class RecoverCommand {
         } catch (IOException e) {
             throw StorageException.of(e, "cannot set aside the data in " + path);
         }
+        out().flush();
+        return ExitStatus.OK;
+    }
+
+    @Command(name = "copies", mixinStandardHelpOptions = true, description = {
+            "Lists the data that a repair, a recovery, a restore or a move from etcd has set aside.",
+            "Prints the name, size, time and status of each copy. The member may be running."})
+    int copies(@Parameters(paramLabel = "DIR", description = "Data directory of the member.") String dir) throws Exception {
+        CopyDirectories copies = new CopyDirectories(directory(dir));
+        try {
+            for (String name : copies.names()) {
+                out().println(copies.describe(name));
+            }
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot read the copies in " + dir);
+        }
+        out().flush();
+        return ExitStatus.OK;
+    }
+
+    @Command(name = "delete-copy", mixinStandardHelpOptions = true, description = {"Deletes data that was set aside.",
+            "The member may be running. Data that is in use is never deleted."})
+    int deleteCopy(@Parameters(index = "0", paramLabel = "DIR", description = "Data directory of the member.") String dir,
+            @Parameters(index = "1", paramLabel = "NAME", description = "Name that 'raftd recover copies' lists.") String name,
+            @Option(names = "--yes", description = "Confirm that the copy is no longer needed.") boolean yes,
+            @Option(names = "--i-accept-losing-writes", description = "Delete it even if the member has no other data.") boolean acceptLoss)
+            throws Exception {
+        Path path = directory(dir);
+        try {
+            new CopyDirectories(path).delete(name, acceptLoss ? Confirmed.LOSS_OF_WRITES : yes ? Confirmed.DELETION : Confirmed.NOTHING);
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot delete " + name + " in " + path);
+        }
+        out().println("deleted " + path.resolve(name));
         out().flush();
         return ExitStatus.OK;
     }
@@ -178,11 +214,16 @@ final class RecoverCommand {
     }
 
     private static Path existingDirectory(String dir) throws UsageException, RecoveryException {
+        Path path = directory(dir);
+        EtcdDataDir.refuse(path);
+        return path;
+    }
+
+    private static Path directory(String dir) throws UsageException {
         Path path = OptionValues.path("DIR", dir);
         if (!RealDisk.isDirectory(path)) {
             throw new UsageException("DIR: " + path + " is not a directory; use the member's --data-dir");
         }
-        EtcdDataDir.refuse(path);
         return path;
     }
 

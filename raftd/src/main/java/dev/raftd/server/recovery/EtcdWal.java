@@ -47,7 +47,7 @@ public final class EtcdWal {
     }
 
     /// Whether etcd is running on this log. It keeps the newest file locked.
-    boolean isInUse() throws IOException {
+    public boolean isInUse() throws IOException {
         if (files.isEmpty()) {
             return false;
         }

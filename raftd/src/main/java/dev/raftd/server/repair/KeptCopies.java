@@ -50,7 +50,8 @@ public final class KeptCopies {
             }
             int number = nextNumber(files, exists);
             if (number > NUMBER_MAX) {
-                throw new IOException("it holds too many copies; move " + files.copyPath(NUMBER_MAX) + " to another directory");
+                throw new IOException("it holds too many copies; move " + files.copyPath(NUMBER_MAX) + " to another directory, or run: "
+                        + deleteCommand(files.copyPath(NUMBER_MAX)));
             }
             Identity identity = DataDir.identityUnlessDamaged(root);
             note = new RepairNote(NoteStage.SETTING_ASIDE, identity == null ? 0 : identity.clusterId(), 0, 0, number);
@@ -59,5 +60,26 @@ public final class KeptCopies {
         files.moveToCopy(note.copy());
         files.writeNote(new RepairNote(NoteStage.EMPTIED, note.clusterId(), 0).encode());
         return files.copyPath(note.copy());
+    }
+
+    /// What the data directory holds besides the copy with this name. Changes nothing, and works while the member runs.
+    public static CopyStatus.Surroundings surroundings(Disk root, String name) {
+        RepairFiles files = new RepairFiles(root);
+        String text = files.readNote();
+        RepairNote note = text == null ? null : RepairNote.decode(text);
+        String replaced = DataDirRewrite.pendingReplacement(root);
+        boolean isFilling = note != null && note.stage() == NoteStage.SETTING_ASIDE && files.copyPath(note.copy()).equals(root.path(name));
+        // a member deletes the note once it has opened its data
+        boolean hasUsableData = text == null && replaced == null && DataDirRewrite.hasData(root)
+                && DataDir.identityUnlessDamaged(root) != null && !DataDir.isMarkedRemoved(root);
+        return new CopyStatus.Surroundings(isFilling || name.equals(replaced), hasUsableData);
+    }
+
+    /// The command that deletes the copy at this path. It asks for the confirmation that the copy needs.
+    public static String deleteCommand(String path) {
+        int slash = path.lastIndexOf('/');
+        String dir = slash < 0 ? "." : path.substring(0, slash);
+        String quoted = dir.matches("[\\w/.-]+") ? dir : "'" + dir.replace("'", "'\\''") + "'";
+        return "raftd recover delete-copy " + quoted + " " + path.substring(slash + 1);
     }
 }

@@ -115,7 +115,8 @@ final class RepairVolume {
         files.moveToCopy(note.copy());
         RepairNote emptied = new RepairNote(NoteStage.EMPTIED, note.clusterId(), note.formerId(), note.offeredId(), 0);
         write(emptied);
-        LOG.warn("the old data is in {}; delete it when you no longer need it", files.copyPath(note.copy()));
+        String copy = files.copyPath(note.copy());
+        LOG.warn("the old data is in {}; delete it when you no longer need it: {}", copy, KeptCopies.deleteCommand(copy));
         return emptied;
     }
 }

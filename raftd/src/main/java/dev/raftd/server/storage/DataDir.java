@@ -108,6 +108,11 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
+    /// Keeps other processes from opening the directory. Returns null if one already has.
+    public static @Nullable Closeable lockIfFree(Disk root) throws IOException {
+        return root.lock(LOCK);
+    }
+
     /// Whether a running member uses the directory.
     ///
     /// @throws StorageException IO

@@ -141,6 +141,33 @@ public final class RealDisk implements Disk {
         }
     }
 
+    /// The size of all files below the directory. Does not follow symbolic links.
+    public static long treeBytes(Path path) throws IOException {
+        BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        if (!attributes.isDirectory()) {
+            return attributes.size();
+        }
+        long bytes = 0;
+        for (String name : names(path)) {
+            bytes += treeBytes(path.resolve(name));
+        }
+        return bytes;
+    }
+
+    /// Deletes the directory and its content. Does not follow symbolic links.
+    public static void deleteTree(Path path) throws IOException {
+        if (!Files.isSymbolicLink(path)) {
+            for (String name : names(path)) {
+                deleteTree(path.resolve(name));
+            }
+        }
+        try {
+            Files.delete(path);
+        } catch (IOException e) {
+            throw translate(e);
+        }
+    }
+
     private static StorageException unreadable(Path directory) {
         return new StorageException(StorageFault.NOT_WRITABLE, "no permission to read the data directory " + directory,
                 "Run as the user that owns it.");
