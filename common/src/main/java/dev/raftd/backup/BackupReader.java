@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each chunk's checksum and the trailer's first checksum also cover the cluster id, the snapshot's index and the position in the file.
 public final class BackupReader {
+    public static final long UNKNOWN_SIZE = Long.MAX_VALUE;
+
     private static final int VERSION = 1;
     private static final long MAGIC = 0x7261667464736e70L; // "raftdsnp"
     private static final int CHECKSUM_OFFSET = 12;
@@ -34,7 +36,7 @@ public final class BackupReader {
     }
 
     private final ByteSource source;
-    private final long sizeBytes;
+    private long sizeBytes;
     private final CRC32C fileChecksum = new CRC32C();
     private final ByteBuffer checksumPrefix = ByteBuffer.allocate(24);
     private final ByteBuffer chunk;
@@ -44,7 +46,9 @@ public final class BackupReader {
     private long contentBytes;
     private boolean ended;
 
-    /// Reads and verifies the header.
+    /// Reads and verifies the header. The reader requests each byte once, and in order.
+    ///
+    /// @param sizeBytes [#UNKNOWN_SIZE] for a stream
     public BackupReader(ByteSource source, long sizeBytes) throws IOException, BackupException {
         this.source = source;
         this.sizeBytes = sizeBytes;
@@ -68,7 +72,7 @@ public final class BackupReader {
             throw BackupException.damaged(24, "invalid metadata length " + metadataBytes);
         }
         ByteBuffer header = ByteBuffer.allocate(FIXED_HEADER_BYTES + metadataBytes);
-        if (!fill(header, 0)) {
+        if (!fill(header.put(fixed.flip()), FIXED_HEADER_BYTES)) {
             throw BackupException.damaged(sizeBytes, "the file ends inside its header");
         }
         int actual = headerChecksum(header);
@@ -104,6 +108,9 @@ public final class BackupReader {
         int start = buffer.position();
         while (buffer.hasRemaining()) {
             if (source.read(buffer, at + buffer.position() - start) < 0) {
+                if (sizeBytes == UNKNOWN_SIZE) {
+                    sizeBytes = at + buffer.position() - start;
+                }
                 return false;
             }
         }
@@ -118,6 +125,7 @@ public final class BackupReader {
         return metadata;
     }
 
+    /// The size of a stream is known only at its end.
     public long sizeBytes() {
         return sizeBytes;
     }
@@ -173,7 +181,7 @@ public final class BackupReader {
         if (chunk.getInt(16) != (int) fileChecksum.getValue()) {
             throw BackupException.checksum(offset, "whole file", chunk.getInt(16), (int) fileChecksum.getValue());
         }
-        if (sizeBytes != offset + TRAILER_BYTES) {
+        if (sizeBytes == UNKNOWN_SIZE ? fill(ByteBuffer.allocate(1), offset + TRAILER_BYTES) : sizeBytes != offset + TRAILER_BYTES) {
             throw BackupException.damaged(offset + TRAILER_BYTES, "unexpected data after the end of the snapshot");
         }
     }

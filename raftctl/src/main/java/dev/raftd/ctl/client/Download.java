@@ -58,9 +58,13 @@ public final class Download implements AutoCloseable {
     ///
     /// @throws RequestException if the connection breaks before the end, or the download is cancelled
     public int read(byte[] into) throws RequestException {
+        return read(into, 0, into.length);
+    }
+
+    public int read(byte[] into, int at, int length) throws RequestException {
         int count;
         try {
-            count = response.body().source().read(into);
+            count = response.body().source().read(into, at, length);
         } catch (IOException e) {
             throw call.isCanceled() ? RequestException.interrupted(false) : broken(reason(e));
         }

@@ -18,6 +18,7 @@ import dev.raftd.recording.Recording;
 import dev.raftd.recording.RecordingException;
 import dev.raftd.why.ClusterEvidence;
 import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +60,7 @@ final class BundleCommand implements Callable<Integer>, Configured {
     private final Invocation invocation;
     private final List<String> skipped = new ArrayList<>();
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "FILE", description = "File to write.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "FILE", description = "File to write, or - for standard output.")
     private @Nullable Path file;
 
     @Option(names = "--with-prefixes", description = "Include key prefixes and hot keys in the diagnosis and the incidents, "
@@ -76,7 +77,7 @@ final class BundleCommand implements Callable<Integer>, Configured {
     record SavedBundle(String file, int members, List<Long> missing, List<String> skipped, long sizeBytes) {
         void print(LineOutput out) {
             out.line(file + ": " + members + (members == 1 ? " member, " : " members, ") + sizeBytes
-                    + " bytes; to view it: raftctl bundle open " + file);
+                    + " bytes; to view it: raftctl bundle open " + (FileArgument.isOutput(Path.of(file)) ? "FILE" : file));
             missing.forEach(id -> out.line(MemberIds.member(id) + " did not answer; its data is missing"));
             skipped.forEach(line -> out.line(Printable.line("skipped " + line)));
         }
@@ -103,8 +104,10 @@ final class BundleCommand implements Callable<Integer>, Configured {
         ClusterSurvey members = new ClusterSurvey(cluster, 0);
         ClusterEvidence survey = members.collect();
         List<IncidentsResponse> incidents = IncidentSurvey.collect(cluster, survey, Instant.now().minus(INCIDENTS_PERIOD).toEpochMilli());
-        try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        DataOutputStream written;
+        try (DataOutputStream out = new DataOutputStream(create(target));
                 ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(out))) {
+            written = out;
             add(zip, EVIDENCE, json(includesPrefixes ? survey : withoutKeys(survey)));
             add(zip, INCIDENTS, json(incidents));
             for (Evidence evidence : survey.evidence()) {
@@ -127,9 +130,15 @@ final class BundleCommand implements Callable<Integer>, Configured {
         }
         List<Long> missing = survey.silent().stream().map(ClusterEvidence.SilentMember::id)
                 .filter(id -> survey.evidence().stream().noneMatch(evidence -> evidence.id() == id)).toList();
-        return invocation.show(
-                new SavedBundle(target.toString(), survey.evidence().size(), missing, List.copyOf(skipped), target.toFile().length()),
+        return invocation.showSaved(target,
+                new SavedBundle(target.toString(), survey.evidence().size(), missing, List.copyOf(skipped), written.size()),
                 SavedBundle::print);
+    }
+
+    private OutputStream create(Path target) throws CommandException, IOException {
+        return FileArgument.isOutput(target)
+                ? FileArgument.binaryOutput(invocation.session())
+                : Files.newOutputStream(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
     }
 
     /// Fetches the contents of one file in the bundle from a member.

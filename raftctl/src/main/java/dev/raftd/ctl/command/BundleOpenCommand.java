@@ -36,7 +36,8 @@ import picocli.CommandLine.Parameters;
 final class BundleOpenCommand implements Callable<Integer> {
     private final Invocation invocation;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "File written by 'raftctl bundle'.")
+    @Parameters(index = "0", paramLabel = "FILE", converter = FileArgument.PathOnly.class, //
+            description = "File written by 'raftctl bundle'.")
     private Path file = Path.of("");
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "QUESTION", defaultValue = "why", //

@@ -33,7 +33,7 @@ final class DevCommand implements Callable<Integer>, Configured {
         members = count;
     }
 
-    @Option(names = "--data-dir", paramLabel = "DIR", //
+    @Option(names = "--data-dir", paramLabel = "DIR", converter = FileArgument.PathOnly.class, //
             description = "Directory for the members' data and logs. Run 'dev' with the same directory again to reuse the "
                     + "data (default: a temporary directory).")
     private @Nullable Path dataDir;

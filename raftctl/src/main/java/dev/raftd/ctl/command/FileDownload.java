@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Downloads a file from a member to a temporary file, and renames it once it is complete, verified and synced. If the connection breaks,
 /// the download resumes, or restarts if the member no longer has the file.
 final class FileDownload {
-    private static final int ATTEMPTS = 3;
+    static final int ATTEMPTS = 3;
     private static final int BUFFER_BYTES = 64 << 10;
 
     /// Starts or resumes the download.
@@ -42,6 +42,12 @@ final class FileDownload {
         T verify(Path temporary, Path name) throws CommandException;
     }
 
+    /// Writes, syncs and verifies the file under its temporary name, and returns its summary.
+    @FunctionalInterface
+    interface Content<T> {
+        T write(Path temporary) throws CommandException, RequestException;
+    }
+
     private final Invocation invocation;
     private final Path file;
     private final boolean force;
@@ -60,6 +66,13 @@ final class FileDownload {
     }
 
     <T> T save(DownloadRequest request, Verifier<T> verifier) throws CommandException, RequestException {
+        return create(temporary -> {
+            fetch(request, temporary);
+            return verifier.verify(temporary, file);
+        });
+    }
+
+    <T> T create(Content<T> content) throws CommandException, RequestException {
         Path target = file.toAbsolutePath().normalize();
         Path directory = target.getParent();
         if (directory == null || Files.exists(target) && !Files.isRegularFile(target)) {
@@ -68,8 +81,7 @@ final class FileDownload {
         requireAbsentUnlessForced(target);
         Path temporary = createTemporaryFile(directory, target);
         try {
-            fetch(request, temporary);
-            T verified = verifier.verify(temporary, file);
+            T verified = content.write(temporary);
             requireAbsentUnlessForced(target);
             rename(temporary, target, directory);
             return verified;

@@ -3,28 +3,25 @@ package dev.raftd.ctl.command;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.KeyValue;
-import dev.raftd.api.TxnRequest.TxnOperation;
 import dev.raftd.api.TxnRequest;
+import dev.raftd.api.TxnRequest.TxnOperation;
 import dev.raftd.api.TxnResponse;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.EtcdGateway;
 import dev.raftd.ctl.client.KeySelection;
-import dev.raftd.ctl.client.KvOperation.PutKey;
 import dev.raftd.ctl.client.KvOperation;
+import dev.raftd.ctl.client.KvOperation.PutKey;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.command.ImportReader.MalformedExportException;
 import dev.raftd.text.InvalidTextException;
 import dev.raftd.text.TextInput;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -52,7 +49,7 @@ final class ImportCommand implements Callable<Integer> {
     private long revision;
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "FILE", description = "File to read (default: standard input).")
-    private @Nullable Path file;
+    private Path file = Path.of("-");
 
     @Option(names = "--empty-values", description = "Accept an export of etcdctl in which no key has a value.")
     private boolean emptyValues;
@@ -67,8 +64,8 @@ final class ImportCommand implements Callable<Integer> {
     public Integer call() throws CommandException, RequestException {
         Cluster cluster = invocation.cluster();
         ImportReader reader = new ImportReader(emptyValues, key -> add(cluster, key));
-        String source = file == null ? "standard input" : file.toString();
-        try (TextInput input = TextInput.of(open(), source)) {
+        String source = FileArgument.isInput(file) ? "standard input" : file.toString();
+        try (TextInput input = TextInput.of(FileArgument.open(invocation.session(), file), source)) {
             reader.read(input);
             flush(cluster);
         } catch (InvalidTextException | MalformedExportException e) {
@@ -80,17 +77,6 @@ final class ImportCommand implements Callable<Integer> {
         return invocation.show(new ImportSummary(written, unchanged, grantedLeases.size(), revision),
                 (done, out) -> out.line(
                         "wrote " + done.written + " keys, " + done.unchanged + " were unchanged  revision " + done.revision));
-    }
-
-    private InputStream open() throws CommandException, IOException {
-        if (file != null) {
-            return Files.newInputStream(file);
-        }
-        InputStream in = invocation.session().in();
-        if (in == null) {
-            throw CommandException.usage("usage", "commands in a shell cannot read standard input", "pass a file");
-        }
-        return in;
     }
 
     private CommandException malformed(String sentence) {

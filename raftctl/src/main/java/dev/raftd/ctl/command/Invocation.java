@@ -11,6 +11,7 @@ import dev.raftd.ctl.command.Session.SessionDefaults;
 import dev.raftd.ctl.output.Format;
 import dev.raftd.ctl.output.LineOutput;
 import dev.raftd.text.TextInput;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -111,10 +112,19 @@ final class Invocation {
     ///
     /// @return [ExitCode#OK]
     <T> int show(T record, BiConsumer<T, LineOutput> table) {
+        return show(record, table, out());
+    }
+
+    /// Prints the summary of a file that was written: to standard error if the file went to standard output.
+    <T> int showSaved(Path file, T record, BiConsumer<T, LineOutput> table) {
+        return show(record, table, FileArgument.isOutput(file) ? session.err() : out());
+    }
+
+    private <T> int show(T record, BiConsumer<T, LineOutput> table, LineOutput to) {
         if (isJson()) {
-            out().json(record);
+            to.json(record);
         } else {
-            table.accept(record, out());
+            table.accept(record, to);
         }
         return ExitCode.OK;
     }

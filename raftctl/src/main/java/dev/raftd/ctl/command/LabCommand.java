@@ -27,7 +27,8 @@ import picocli.CommandLine.Parameters;
 final class LabCommand implements Callable<Integer>, Configured {
     private final Invocation invocation;
 
-    @Parameters(arity = "0..1", paramLabel = "FILE", description = "Scenario file to run first.")
+    @Parameters(arity = "0..1", paramLabel = "FILE", converter = FileArgument.PathOnly.class, //
+            description = "Scenario file to run first.")
     private @Nullable Path file;
 
     LabCommand(Invocation invocation) {

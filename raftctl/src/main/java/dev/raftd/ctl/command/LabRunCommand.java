@@ -21,7 +21,8 @@ final class LabRunCommand implements Callable<Integer> {
     @Option(names = "--rewrite", description = "Write the actual output into the files instead of comparing it.")
     private boolean rewrite;
 
-    @Parameters(arity = "1..*", paramLabel = "PATH", description = "Files, or directories that contain them.")
+    @Parameters(arity = "1..*", paramLabel = "PATH", converter = FileArgument.PathOnly.class, //
+            description = "Files, or directories that contain them.")
     private List<Path> paths = List.of();
 
     /// @param text the differences and a summary

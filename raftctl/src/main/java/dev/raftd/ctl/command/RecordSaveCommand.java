@@ -2,6 +2,10 @@ package dev.raftd.ctl.command;
 
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.view.RecordingView;
+import dev.raftd.recording.Recording;
+import dev.raftd.recording.RecordingException;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -15,7 +19,7 @@ import picocli.CommandLine.Parameters;
 final class RecordSaveCommand implements Callable<Integer> {
     private final Invocation invocation;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "File to write.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "File to write, or - for standard output.")
     private Path file = Path.of("");
 
     @Option(names = "--force", description = "Replace an existing file.")
@@ -27,8 +31,24 @@ final class RecordSaveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
+        if (FileArgument.isOutput(file)) {
+            return invocation.showSaved(file, writeTo(FileArgument.binaryOutput(invocation.session())), RecordingView::print);
+        }
         RecordingView.RecordingSummary saved = new FileDownload(invocation, file, force).save((cluster, _) -> cluster.recording(),
                 (temporary, name) -> RecordingView.of(RecordingFiles.read(temporary, name), name));
         return invocation.show(saved, RecordingView::print);
+    }
+
+    private RecordingView.RecordingSummary writeTo(OutputStream out) throws CommandException, RequestException {
+        byte[] bytes = invocation.cluster().recordingBytes();
+        try {
+            Recording recording = Recording.parse(bytes);
+            out.write(bytes);
+            return RecordingView.of(recording, file);
+        } catch (RecordingException e) {
+            throw RecordingFiles.damaged("the recording", e);
+        } catch (IOException e) {
+            throw FileDownload.ioError("cannot write the recording", e);
+        }
     }
 }

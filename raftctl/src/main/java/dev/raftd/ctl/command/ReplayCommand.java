@@ -32,7 +32,8 @@ final class ReplayCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    @Parameters(arity = "1..*", paramLabel = "FILE", description = "Recordings written by 'raftctl record save' or 'raftd start --record'.")
+    @Parameters(arity = "1..*", paramLabel = "FILE", converter = FileArgument.PathOnly.class, //
+            description = "Recordings written by 'raftctl record save' or 'raftd start --record'.")
     private List<Path> files = List.of();
 
     @Option(names = "--command", paramLabel = "LINE", description = "Run this command instead of reading commands; can be repeated.")

@@ -17,5 +17,6 @@ final class SnapshotCommand implements Configured {
     public void configure(CommandLine self) {
         self.addSubcommand("save", new SnapshotSaveCommand(invocation));
         self.addSubcommand("status", new SnapshotStatusCommand(invocation));
+        self.addSubcommand("copy", new SnapshotCopyCommand(invocation));
     }
 }

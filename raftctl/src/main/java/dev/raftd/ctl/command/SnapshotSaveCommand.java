@@ -3,6 +3,8 @@ package dev.raftd.ctl.command;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.view.SnapshotView;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -17,7 +19,7 @@ import picocli.CommandLine.Parameters;
 final class SnapshotSaveCommand implements Callable<Integer> {
     private final Invocation invocation;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "File to write.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "File to write, or - for standard output.")
     private Path file = Path.of("");
 
     @Option(names = "--force", description = "Replace an existing file.")
@@ -29,8 +31,22 @@ final class SnapshotSaveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException, RequestException {
+        if (FileArgument.isOutput(file)) {
+            return invocation.showSaved(file, writeTo(FileArgument.binaryOutput(invocation.session())), SnapshotView::print);
+        }
         SnapshotView.SnapshotSummary saved = new FileDownload(invocation, file, force).save(Cluster::snapshot,
-                (temporary, name) -> SnapshotVerifier.verify(temporary, name, new ProgressLine(invocation)));
+                (temporary, name) -> SnapshotVerifier.verify(temporary, name, invocation));
         return invocation.show(saved, SnapshotView::print);
+    }
+
+    private SnapshotView.SnapshotSummary writeTo(OutputStream out) throws CommandException, RequestException {
+        try (DownloadStream in = new DownloadStream(invocation.cluster())) {
+            return new SnapshotVerifier(in, file, out).verify(_ -> {});
+        } catch (IOException e) {
+            if (e.getCause() instanceof RequestException failure) {
+                throw failure;
+            }
+            throw FileDownload.ioError("cannot write the snapshot", e);
+        }
     }
 }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 final class SnapshotStatusCommand implements Callable<Integer> {
     private final Invocation invocation;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "File written by 'raftctl snapshot save'.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "File written by 'raftctl snapshot save', or - for standard input.")
     private Path file = Path.of("");
 
     SnapshotStatusCommand(Invocation invocation) {
@@ -20,6 +20,6 @@ final class SnapshotStatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandException {
-        return invocation.show(SnapshotVerifier.verify(file, file, new ProgressLine(invocation)), SnapshotView::print);
+        return invocation.show(SnapshotVerifier.verify(file, file, invocation), SnapshotView::print);
     }
 }

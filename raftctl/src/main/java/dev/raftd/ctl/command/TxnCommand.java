@@ -68,11 +68,11 @@ final class TxnCommand implements Callable<Integer> {
         if (json == null && file == null && session.isTerminal()) {
             return run(new TxnPrompter(session, following).ask());
         }
-        boolean readsInput = file == null && (json == null || json.equals("-"));
+        boolean readsInput = file == null ? json == null || json.equals("-") : json == null && FileArgument.isInput(file);
         if (readsInput && following != null && !session.isTerminal()) {
             return run(new TxnReader(following).read());
         }
-        byte[] bytes = new ValueSource(session.in()).of(readsInput ? "-" : json, file).array();
+        byte[] bytes = new ValueSource(session.in()).of(readsInput && file == null ? "-" : json, file).array();
         String source = readsInput ? "standard input" : file == null ? "the argument" : file.toString();
         String text = TextInput.decode(bytes, source);
         if (text.stripLeading().startsWith("{")) {

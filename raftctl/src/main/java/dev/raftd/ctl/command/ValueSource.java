@@ -21,7 +21,7 @@ record ValueSource(@Nullable InputStream in) {
             throw CommandException.usage("usage", "pass the input either as an argument or with --file", "see --help");
         }
         if (file != null) {
-            return ofFile(file);
+            return FileArgument.isInput(file) ? ofInput() : ofFile(file);
         }
         return "-".equals(argument) ? ofInput() : Bytes.utf8(argument);
     }

@@ -222,6 +222,9 @@ public final class LabLanguage implements LineInterpreter {
             return usage("save");
         }
         String name = words.get(1);
+        if (name.equals("-")) {
+            return print(lab.scenario().stripTrailing());
+        }
         try {
             Files.writeString(Path.of(name), lab.scenario(), StandardOpenOption.WRITE,
                     force ? StandardOpenOption.CREATE : StandardOpenOption.CREATE_NEW, StandardOpenOption.TRUNCATE_EXISTING);

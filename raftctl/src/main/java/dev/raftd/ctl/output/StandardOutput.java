@@ -39,9 +39,17 @@ public final class StandardOutput extends FilterOutputStream {
     }
 
     private static boolean isPipe() {
+        return leadsTo("(pipe|socket):.*");
+    }
+
+    /// Unlike `System.console()`, this does not depend on standard input.
+    public static boolean isTerminal() {
+        return leadsTo("/dev/(pts/|tty|console).*");
+    }
+
+    private static boolean leadsTo(String pattern) {
         try {
-            String target = Files.readSymbolicLink(STDOUT_LINK).toString();
-            return target.startsWith("pipe:") || target.startsWith("socket:");
+            return Files.readSymbolicLink(STDOUT_LINK).toString().matches(pattern);
         } catch (IOException e) {
             return false;
         }

@@ -141,7 +141,7 @@ class SnapshotCommandTest {
             Invocation invocation = new RootCommand(session, null).invocation();
             new FileDownload(invocation, file, false,
                     channel -> synced.add(channel.size() == SNAPSHOT.length ? "file, named: " + Files.exists(file) : "directory"))
-                    .save(Cluster::snapshot, (temporary, name) -> SnapshotVerifier.verify(temporary, name, new ProgressLine(invocation)));
+                    .save(Cluster::snapshot, (temporary, name) -> SnapshotVerifier.verify(temporary, name, invocation));
         }
         assertThat(synced).containsExactly("file, named: false", "directory");
         assertThat(file).exists();
