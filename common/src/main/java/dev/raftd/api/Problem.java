@@ -21,7 +21,18 @@ public record Problem(@JsonUnwrapped ProblemType kind, int status, String code, 
     public record ProblemType(@JsonProperty("type") String uri, String title) {}
 
     public static Problem of(ErrorCode code, String detail, @Nullable Outcome outcome, String requestId) {
-        return of(code.httpStatus(), code.toString(), detail, outcome, code.next()).withRequestId(requestId);
+        boolean isUnknown = outcome == Outcome.UNKNOWN;
+        // 410 would tell a client that reads only the status that the write was rejected
+        int status = isUnknown && code == ErrorCode.MEMBER_REMOVED ? ErrorCode.SHUTTING_DOWN.httpStatus() : code.httpStatus();
+        return of(status, code.toString(), detail, outcome, isUnknown ? nextIfUnknown(code) : code.next()).withRequestId(requestId);
+    }
+
+    /// Most codes advise a retry, which could apply the request twice.
+    private static String nextIfUnknown(ErrorCode code) {
+        return switch (code) {
+            case TIMEOUT, CHANGE_OUTCOME_UNKNOWN, SESSION_EXPIRED -> code.next();
+            default -> "find out whether the request took effect before you repeat it; then " + code.next();
+        };
     }
 
     /// A problem whose code is not an [ErrorCode].

@@ -1,6 +1,7 @@
 package dev.raftd.server;
 
 import dev.raftd.api.MembersResponse;
+import dev.raftd.server.etcd.PeerDocuments;
 import dev.raftd.server.process.LostDataException;
 import dev.raftd.server.process.ProcessExit;
 import dev.raftd.server.repair.MemberSite;
@@ -14,7 +15,9 @@ import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.statecheck.HashRequest;
 import dev.raftd.server.statecheck.HashResponse;
 import dev.raftd.server.transport.ClusterView;
+import dev.raftd.server.transport.EtcdPeerRoute;
 import dev.raftd.server.transport.HttpTransport;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -65,6 +68,15 @@ final class TransportHolder implements ClusterView {
     @Override
     public @Nullable MembersResponse members() {
         return replica.map(Replica::membersNow).orElse(null);
+    }
+
+    @Override
+    public @Nullable String document(EtcdPeerRoute route) {
+        return switch (route) {
+            case MEMBERS -> PeerDocuments.members(members());
+            case VERSION -> PeerDocuments.version();
+            case PROBING -> PeerDocuments.probing(Instant.now());
+        };
     }
 
     @Override

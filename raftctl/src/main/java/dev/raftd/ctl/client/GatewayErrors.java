@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class GatewayErrors {
     private static final String PREFIX = "etcdserver: ";
     private static final int RESOURCE_EXHAUSTED = 8;
+    private static final int UNAVAILABLE = 14;
     /// gRPC's InvalidArgument, NotFound, PermissionDenied, FailedPrecondition, OutOfRange and Unauthenticated: nothing was applied.
     private static final Set<Integer> REJECTIONS = Set.of(3, 5, 7, 9, 11, 16);
     private static final Map<String, ErrorCode> REJECTED = Map.ofEntries(
@@ -29,6 +30,8 @@ final class GatewayErrors {
             Map.entry("rpc not supported for learner", ErrorCode.LEADER_UNREACHABLE));
     private static final Map<String, ErrorCode> INTERRUPTED = Map.of(
             "request timed out", ErrorCode.TIMEOUT,
+            "request timed out, possibly due to previous leader failure", ErrorCode.LEADER_CHANGED,
+            "not capable", ErrorCode.UPGRADE_PENDING,
             "leader changed", ErrorCode.LEADER_CHANGED,
             "server stopped", ErrorCode.SHUTTING_DOWN,
             "unhealthy cluster", ErrorCode.NO_QUORUM,
@@ -45,9 +48,11 @@ final class GatewayErrors {
         String message = body.path("message").asText();
         String detail = message.startsWith(PREFIX) ? message.substring(PREFIX.length()) : message;
         boolean isRejected = REJECTED.containsKey(detail) || REJECTIONS.contains(grpcCode);
-        ErrorCode general = isRejected
-                ? ErrorCode.INVALID_ARGUMENT
-                : grpcCode == RESOURCE_EXHAUSTED ? ErrorCode.RESULT_TOO_LARGE : ErrorCode.INTERNAL;
+        ErrorCode general = isRejected ? ErrorCode.INVALID_ARGUMENT : switch (grpcCode) {
+            case RESOURCE_EXHAUSTED -> ErrorCode.RESULT_TOO_LARGE;
+            case UNAVAILABLE -> ErrorCode.TIMEOUT;
+            default -> ErrorCode.INTERNAL;
+        };
         ErrorCode code = (isRejected ? REJECTED : INTERRUPTED).getOrDefault(detail, general);
         Outcome outcome = isRejected ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;
         return Problem.of(status, code.toString(), detail, write ? outcome : null,

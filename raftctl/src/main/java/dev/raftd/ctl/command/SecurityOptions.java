@@ -100,6 +100,9 @@ final class SecurityOptions {
         if (path == null || path.isEmpty()) {
             return path == null ? fallback : null;
         }
+        if (path.equals("-")) {
+            throw CommandException.usage("usage", origin + " cannot be standard input", "pass a path, or ./- for a file named -");
+        }
         // a message about a missing file would print the key
         if (path.contains("-----BEGIN")) {
             throw CommandException.usage("usage", origin + " has the content of a PEM file", "save it to a file, and give the file's path");

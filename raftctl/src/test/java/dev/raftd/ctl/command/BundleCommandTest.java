@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.raftd.api.ClientsResponse;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
+import dev.raftd.api.IncidentsResponse;
 import dev.raftd.api.IncidentsResponse.Incident;
 import dev.raftd.api.IncidentsResponse.LoadSample;
-import dev.raftd.api.IncidentsResponse;
-import dev.raftd.api.Journey.JourneyMember;
 import dev.raftd.api.Journey;
+import dev.raftd.api.Journey.JourneyMember;
 import dev.raftd.api.JourneyPart.JourneyStage;
 import dev.raftd.api.Workload;
 import dev.raftd.ctl.client.FakeMember;
@@ -17,6 +17,7 @@ import dev.raftd.ctl.client.Samples;
 import dev.raftd.ctl.client.UsageSamples;
 import dev.raftd.ctl.command.Ctl.Run;
 import dev.raftd.ctl.replay.RecordedGroup;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -236,6 +237,26 @@ class BundleCommandTest {
                     Samples.member(2, FakeMember.closedUrl(), false)));
             assertThat(Ctl.at(survivor.url()).run("bundle", dir.resolve("b.zip").toString()).out())
                     .contains("\nmember 2 did not answer; its data is missing\n");
+        }
+    }
+
+    @Test
+    void bundlesAndRecordingsGoToStandardOutput() throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        assertThat(Ctl.at(member.url()).runInto(out, "bundle", "-").err()).contains(out.size() + " bytes");
+        assertThat(open(Files.write(dir.resolve("piped.zip"), out.toByteArray()), "why", "").out()).startsWith("entry 122");
+        out.reset();
+        assertThat(Ctl.at(member.url()).runInto(out, "record", "save", "-").status()).isZero();
+        assertThat(out.toByteArray()).isEqualTo(GROUP.file(1));
+    }
+
+    @Test
+    void noCommandTakesADashForAFileName() {
+        for (String line : List.of("bundle open -", "replay -", "lab -", "lab run -", "dev --data-dir -", "--cacert - status")) {
+            assertThat(Ctl.at(member.url()).run(line.split(" ", -1)).err()).as(line).contains("./- for a file named -");
+        }
+        for (String line : List.of("import -", "txn -f -")) {
+            assertThat(Ctl.at(member.url()).input(new byte[]{'a', (byte) 0xFF}).run(line.split(" ", -1)).err()).contains("standard input");
         }
     }
 }

@@ -5,6 +5,7 @@ import dev.raftd.ctl.output.LineOutput;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -86,6 +87,12 @@ final class Ctl {
 
     Run run(String... words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
+        Run run = runInto(out, words);
+        return new Run(run.status(), out.toString(StandardCharsets.UTF_8), run.err());
+    }
+
+    /// For binary output, which the result does not contain.
+    Run runInto(OutputStream out, String... words) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         List<String> line = new ArrayList<>();
         if (!endpoints.isEmpty()) {
@@ -99,10 +106,10 @@ final class Ctl {
         try (Session session = session(out(out), out(err))) {
             status = new CommandTree(session).execute(line);
         }
-        return new Run(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+        return new Run(status, "", err.toString(StandardCharsets.UTF_8));
     }
 
-    private static LineOutput out(ByteArrayOutputStream bytes) {
+    private static LineOutput out(OutputStream bytes) {
         return new LineOutput(new PrintStream(bytes, false, StandardCharsets.UTF_8), false);
     }
 }

@@ -1,5 +1,7 @@
 package dev.raftd.ctl.command;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.ctl.client.Cluster;
@@ -22,16 +24,18 @@ import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.LogConfig;
 import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.SnapshotWriter;
-import static org.assertj.core.api.Assertions.assertThat;
-
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -274,5 +278,59 @@ class SnapshotCommandTest {
         Path file = Files.write(dir.resolve("etcd.db"), Arrays.copyOf(metaPage, 4096));
         assertThat(Ctl.alone().run("snapshot", "status", file.toString()).err()).startsWith("raftctl: etcd_snapshot: ")
                 .contains("'raftd restore'");
+    }
+
+    private Run saveInto(OutputStream out) {
+        return Ctl.at(member.url()).runInto(out, "snapshot", "save", "-");
+    }
+
+    @Test
+    void writesOnlyTheSnapshotToStandardOutputAndResumes() {
+        member.on(GET, tagged(cut(100_000))).on(GET, tagged(rest(100_000, SNAPSHOT.length)));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        Run saved = saveInto(out);
+        assertThat(saved.status()).isZero();
+        assertThat(out.toByteArray()).isEqualTo(SNAPSHOT);
+        assertThat(saved.err()).contains("size " + SNAPSHOT.length)
+                .isEqualTo(Ctl.alone().input(SNAPSHOT).run("snapshot", "status", "-").out());
+    }
+
+    @Test
+    void doesNotAppendAnotherSnapshotToStandardOutput() {
+        member.on(GET, tagged(cut(100_000))).on(GET, whole(SNAPSHOT));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        assertThat(saveInto(out).status()).isEqualTo(3);
+        assertThat(out.size()).isLessThanOrEqualTo(100_000);
+    }
+
+    @Test
+    void failsIfTheStreamIsDamagedOrStandardOutputIsUnusable() throws IOException {
+        byte[] damaged = SNAPSHOT.clone();
+        damaged[200_000] ^= 1;
+        member.on(GET, whole(damaged)).on(GET, whole(SNAPSHOT));
+        OutputStream out = OutputStream.nullOutputStream();
+        assertThat(saveInto(out).status()).isEqualTo(ExitCode.DAMAGED);
+        out.close();
+        assertThat(saveInto(out).status()).isEqualTo(ExitCode.IO_ERROR);
+        assertThat(Ctl.at(member.url()).onTerminal().run("snapshot", "save", "-").err()).contains("standard output is a terminal");
+    }
+
+    @Test
+    void copiesOnlyCompleteSnapshotsOfBothFormats() throws Exception {
+        ByteBuffer etcd = ByteBuffer.allocate((64 << 10) + 32).order(ByteOrder.LITTLE_ENDIAN).putInt(16, 0xED0CDAED);
+        etcd.put(64 << 10, MessageDigest.getInstance("SHA-256").digest(Arrays.copyOf(etcd.array(), 64 << 10)));
+        Path file = dir.resolve("b");
+        for (byte[] snapshot : List.of(SNAPSHOT, etcd.array())) {
+            for (int size : List.of(0, 4096, snapshot.length - 1, snapshot.length + 1)) {
+                assertThat(Ctl.alone().input(Arrays.copyOf(snapshot, size)).run("snapshot", "copy", "-", file.toString()).status())
+                        .isEqualTo(ExitCode.DAMAGED);
+                assertThat(files()).isEmpty();
+            }
+            assertThat(Ctl.alone().input(snapshot).run("snapshot", "copy", "-", file.toString()).status()).isZero();
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            assertThat(Ctl.alone().runInto(out, "snapshot", "copy", file.toString(), "-").status()).isZero();
+            assertThat(out.toByteArray()).isEqualTo(snapshot);
+            Files.delete(file);
+        }
     }
 }

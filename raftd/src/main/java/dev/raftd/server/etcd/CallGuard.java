@@ -8,24 +8,28 @@ import dev.raftd.server.grpc.GrpcHandler;
 import dev.raftd.server.grpc.GrpcMethod;
 import dev.raftd.server.grpc.GrpcRoute;
 import dev.raftd.server.grpc.GrpcStatus;
+import dev.raftd.server.membership.ServingRole;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// Rejects calls that a learner does not serve. Also rejects calls that require a leader (metadata `hasleader`) while there is none.
-/// After three election timeouts without a leader, it ends the open streams that require one.
+/// Rejects calls that a learner does not serve, or that would wait for a new member to catch up. Also rejects calls that require a leader
+/// (metadata `hasleader`) while there is none. After three election timeouts without a leader, it ends such streams.
 final class CallGuard {
     private static final String REQUIRE_LEADER_KEY = "hasleader";
     /// Learners serve ranges only if they are serializable; [KvService] checks that.
-    private static final Set<String> SERVED_BY_LEARNERS = Set.of("/etcdserverpb.KV/Range", "/etcdserverpb.KV/RangeStream",
-            "/etcdserverpb.Maintenance/Status", "/etcdserverpb.Maintenance/Snapshot", "/grpc.health.v1.Health/Check",
-            "/grpc.health.v1.Health/Watch");
+    private static final Set<String> RANGES = Set.of("/etcdserverpb.KV/Range", "/etcdserverpb.KV/RangeStream");
+    private static final Set<String> ALWAYS_SERVED = Set.of("/etcdserverpb.Maintenance/Status", "/etcdserverpb.Maintenance/Snapshot",
+            "/grpc.health.v1.Health/Check", "/grpc.health.v1.Health/Watch");
     private static final Set<String> STREAMS = Set.of("/etcdserverpb.Watch/Watch", "/etcdserverpb.Lease/LeaseKeepAlive",
             "/v3electionpb.Election/Observe");
 
     private final Gate gate;
     private final int leaderlessTicks;
     private final Set<LeaderStream> streams = ConcurrentHashMap.newKeySet();
+    /// Refused at the next tick, so that a client without another endpoint does not use up its retries before the member has caught up.
+    private final Queue<GrpcCall> tooEarly = new ConcurrentLinkedQueue<>();
     private int ticksWithoutLeader;
 
     /// @param leaderlessTicks how many ticks a stream that requires a leader stays open without one
@@ -35,28 +39,41 @@ final class CallGuard {
     }
 
     GrpcRoute guarded(String path, GrpcRoute route) {
-        return new GrpcRoute(route.access(), new GrpcMethod.Intercepted(route.method(), (target, call) -> open(path, target, call)));
+        return new GrpcRoute(route.access(), new GrpcMethod.Intercepted(route.method(), (target, call) -> open(path, target, call)),
+                call -> refuses(path, call));
     }
 
     private GrpcHandler open(String path, GrpcMethod method, GrpcCall call) {
-        boolean needsLeader = "true".equals(call.metadata(REQUIRE_LEADER_KEY));
-        GrpcStatus refusal = refusal(path, needsLeader);
-        if (refusal != null) {
-            call.end(refusal);
+        if (refuses(path, call)) {
             return message -> {};
         }
-        return needsLeader && STREAMS.contains(path) ? new LeaderStream(method, call) : method.open(call);
+        return needsLeader(call) && STREAMS.contains(path) ? new LeaderStream(method, call) : method.open(call);
     }
 
-    private @Nullable GrpcStatus refusal(String path, boolean needsLeader) {
-        if (gate.isLearner() && !SERVED_BY_LEARNERS.contains(path)) {
-            return EtcdErrors.NOT_FOR_LEARNERS;
+    private static boolean needsLeader(GrpcCall call) {
+        return "true".equals(call.metadata(REQUIRE_LEADER_KEY));
+    }
+
+    private boolean refuses(String path, GrpcCall call) {
+        ServingRole role = gate.servingRole();
+        // other clients cannot retry a write, so their calls wait for the member
+        if (role == ServingRole.CATCHING_UP && !ALWAYS_SERVED.contains(path) && LearnerRefusals.isGoClient(call)) {
+            tooEarly.add(call);
+        } else if (role == ServingRole.LEARNER && !ALWAYS_SERVED.contains(path) && !RANGES.contains(path)) {
+            call.end(STREAMS.contains(path) ? LearnerRefusals.UNAVAILABLE : LearnerRefusals.ofUnary(call, false));
+        } else if (gate.leader() == 0 && needsLeader(call)) {
+            call.end(EtcdErrors.NO_LEADER);
+        } else {
+            return false;
         }
-        return needsLeader && gate.leader() == 0 ? EtcdErrors.NO_LEADER : null;
+        return true;
     }
 
     /// Must be called at regular intervals, by one thread at a time.
     void tick() {
+        for (int left = tooEarly.size(); left > 0; left--) {
+            tooEarly.remove().end(LearnerRefusals.NO_CONNECTION);
+        }
         ticksWithoutLeader = gate.leader() == 0 ? ticksWithoutLeader + 1 : 0;
         if (ticksWithoutLeader >= leaderlessTicks) {
             streams.forEach(LeaderStream::leaderLost);

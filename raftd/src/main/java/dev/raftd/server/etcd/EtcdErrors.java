@@ -1,10 +1,10 @@
 package dev.raftd.server.etcd;
 
-import dev.raftd.api.Outcome;
 import dev.raftd.server.grpc.AuthStatuses;
 import dev.raftd.server.grpc.GrpcException;
-import dev.raftd.server.grpc.GrpcStatus.GrpcCode;
 import dev.raftd.server.grpc.GrpcStatus;
+import dev.raftd.server.grpc.GrpcStatus.GrpcCode;
+import dev.raftd.server.grpc.TransientStatuses;
 import dev.raftd.server.kv.StoreRefusal;
 import dev.raftd.server.reply.Failure;
 
@@ -40,7 +40,6 @@ final class EtcdErrors {
     static final GrpcStatus AUTH_NOT_ENABLED = status(GrpcCode.FAILED_PRECONDITION, "authentication is not enabled");
     static final GrpcStatus BAD_TRANSFEREE = status(GrpcCode.FAILED_PRECONDITION, "bad leader transferee");
     static final GrpcStatus NOT_LEADER = status(GrpcCode.FAILED_PRECONDITION, "not leader");
-    static final GrpcStatus NOT_FOR_LEARNERS = status(GrpcCode.FAILED_PRECONDITION, "rpc not supported for learner");
     static final GrpcStatus NOT_LEARNER = status(GrpcCode.FAILED_PRECONDITION, "can only promote a learner member");
     static final GrpcStatus LEARNER_NOT_READY = status(GrpcCode.FAILED_PRECONDITION,
             "can only promote a learner member which is in sync with leader");
@@ -51,11 +50,9 @@ final class EtcdErrors {
     static final GrpcStatus DOWNGRADE_UNSUPPORTED = new GrpcStatus(GrpcCode.UNIMPLEMENTED,
             "raftd: downgrades are not supported; save a snapshot and restore it in the other version");
     static final GrpcStatus NO_LEADER = status(GrpcCode.UNAVAILABLE, "no leader");
-    static final GrpcStatus LEADER_CHANGED = GrpcStatus.LEADER_CHANGED;
-    static final GrpcStatus TIMED_OUT = status(GrpcCode.UNAVAILABLE, "request timed out");
-    static final GrpcStatus STOPPED = GrpcStatus.STOPPED;
+    static final GrpcStatus TIMED_OUT = GrpcStatus.TIMED_OUT;
     static final GrpcStatus UNHEALTHY = status(GrpcCode.UNAVAILABLE, "unhealthy cluster");
-    static final GrpcStatus CORRUPT = status(GrpcCode.DATA_LOSS, "corrupt cluster");
+    static final GrpcStatus CORRUPT = GrpcStatus.CORRUPT;
 
     private EtcdErrors() {}
 
@@ -69,6 +66,7 @@ final class EtcdErrors {
 
     private static GrpcStatus of(Failure.Rule rule) {
         return switch (rule) {
+            case TRANSIENT -> throw new IllegalStateException("a transient failure has no final status");
             case LEASE_TTL_TOO_LARGE -> LEASE_TTL_TOO_LARGE;
             case TOO_MANY_OPERATIONS -> TOO_MANY_OPERATIONS;
             case TOO_MANY_RANGES -> TOO_MANY_RANGES;
@@ -110,20 +108,21 @@ final class EtcdErrors {
     }
 
     static GrpcStatus of(Failure failure) {
+        GrpcStatus passing = TransientStatuses.of(failure);
+        if (passing != null) {
+            return passing;
+        }
         if (failure.rule() != null) {
             return of(failure.rule());
         }
         return switch (failure.code()) {
-            case LEADER_URL_UNKNOWN -> NO_LEADER;
-            case LEADER_CHANGED -> LEADER_CHANGED;
-            // a request waits for a leader until its timeout, and etcd reports only the timeout
-            case NO_LEADER, TIMEOUT, CHANGE_OUTCOME_UNKNOWN, REQUEST_TIMEOUT -> TIMED_OUT;
-            case NO_QUORUM -> UNHEALTHY;
-            case OVERLOADED, RATE_LIMITED, TOO_MANY_WATCHES -> TOO_MANY_REQUESTS;
-            case SHUTTING_DOWN -> failure.outcome() == Outcome.NOT_APPLIED ? GrpcStatus.STOPPED_BEFORE_START : STOPPED;
-            case MEMBER_REMOVED -> STOPPED;
             case STATE_DIFFERS, CORRUPT_ALARM -> CORRUPT;
             case NO_SPACE, STORE_FULL, QUOTA_EXCEEDED -> SPACE_EXCEEDED;
+            case KEY_NOT_FOUND -> KEY_NOT_FOUND;
+            case LEASE_NOT_FOUND -> LEASE_NOT_FOUND;
+            case LEASE_EXISTS -> LEASE_EXISTS;
+            case REVISION_COMPACTED -> COMPACTED;
+            case REVISION_IN_FUTURE -> FUTURE_REVISION;
             case KEY_EMPTY -> KEY_NOT_PROVIDED;
             case VALUE_TOO_LARGE, BODY_TOO_LARGE -> REQUEST_TOO_LARGE;
             case MEMBER_NOT_FOUND -> MEMBER_NOT_FOUND;
@@ -137,7 +136,6 @@ final class EtcdErrors {
             case ROLE_NOT_FOUND -> status(GrpcCode.FAILED_PRECONDITION, "role name not found");
             case ROLE_EXISTS -> status(GrpcCode.FAILED_PRECONDITION, "role name already exists");
             case TRANSFER_FAILED -> BAD_TRANSFEREE;
-            case UPGRADE_PENDING -> status(GrpcCode.UNAVAILABLE, "not capable");
             default -> new GrpcStatus(GrpcCode.UNKNOWN, failure.detail());
         };
     }

@@ -15,6 +15,7 @@ import dev.raftd.server.kv.OperationResult;
 import dev.raftd.server.kv.RangeResult;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.kv.WriteResult;
+import dev.raftd.server.membership.ServingRole;
 import dev.raftd.server.replica.CommandResult;
 import dev.raftd.server.reply.Reply;
 import java.util.List;
@@ -90,8 +91,8 @@ final class KvService {
 
     private void read(EtcdApi.RangeRequest request, GrpcCall call, Reply<Answer> reply) {
         CallReply.run(call, () -> {
-            if (!request.getSerializable() && gate.isLearner()) {
-                throw EtcdErrors.exception(EtcdErrors.NOT_FOR_LEARNERS);
+            if (!request.getSerializable() && gate.servingRole() == ServingRole.LEARNER) {
+                throw EtcdErrors.exception(LearnerRefusals.ofUnary(call, true));
             }
             gate.keys().read(call.caller(), Write.of(Messages.query(request)), request.getSerializable(), call::execute, reply);
         });

@@ -8,6 +8,7 @@ import dev.raftd.server.fair.ReadShare;
 import dev.raftd.server.fair.WriteTurns;
 import dev.raftd.server.kv.AuthCommand;
 import dev.raftd.server.kv.AuthState;
+import dev.raftd.server.membership.ServingRole;
 import dev.raftd.server.memory.Budget;
 import dev.raftd.server.memory.Budgets;
 import dev.raftd.server.memory.MemoryPlan;
@@ -177,6 +178,10 @@ public final class Gate implements AutoCloseable {
     /// The known leader, 0 for none.
     public long leader() {
         return requests.leader();
+    }
+
+    public ServingRole servingRole() {
+        return requests.servingRole();
     }
 
     public boolean isLearner() {

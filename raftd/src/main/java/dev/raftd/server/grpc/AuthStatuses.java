@@ -21,13 +21,22 @@ public final class AuthStatuses {
     }
 
     /// The status for a failure of [dev.raftd.server.gate.Admission].
-    static GrpcStatus of(Failure refusal) {
+    public static GrpcStatus of(Failure refusal) {
+        GrpcStatus passing = TransientStatuses.of(refusal);
+        if (passing != null) {
+            return passing;
+        }
         return switch (refusal.rule()) {
             case NO_IDENTITY -> USER_EMPTY;
             case INVALID_TOKEN -> INVALID_TOKEN;
             case OLD_AUTH_REVISION -> OLD_REVISION;
             case UNKNOWN_CALLER -> USER_NOT_FOUND;
-            case null, default -> PERMISSION_DENIED;
+            case null, default -> switch (refusal.code()) {
+                case PERMISSION_DENIED, UNAUTHENTICATED -> PERMISSION_DENIED;
+                case STATE_DIFFERS, CORRUPT_ALARM -> GrpcStatus.CORRUPT;
+                // the member could not decide, so another one may admit the caller
+                default -> TransientStatuses.unavailable(refusal);
+            };
         };
     }
 

@@ -27,7 +27,7 @@ final class GrpcRouter {
         Budget splitRequests = gate.budgets().count("keep_alives", SPLIT_REQUESTS_MAX);
         declared.forEach((path, route) -> {
             services.add(service(path));
-            methods.put(path, new GrpcRoute(route.access(), routed(path, route.method(), splitRequests)));
+            methods.put(path, new GrpcRoute(route.access(), routed(path, route.method(), splitRequests), route.refuses()));
             if (route.isForwarded()) {
                 forwarded.add(path);
             }

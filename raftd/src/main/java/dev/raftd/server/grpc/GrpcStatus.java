@@ -12,6 +12,8 @@ public record GrpcStatus(GrpcCode code, String message, boolean isUnstarted) {
     public static final GrpcStatus INTERNAL_ERROR = new GrpcStatus(GrpcCode.UNKNOWN, "an internal error occurred; see the member's log");
     public static final GrpcStatus TOO_MANY_REQUESTS = new GrpcStatus(GrpcCode.RESOURCE_EXHAUSTED, "etcdserver: too many requests");
     public static final GrpcStatus LEADER_CHANGED = new GrpcStatus(GrpcCode.UNAVAILABLE, "etcdserver: leader changed");
+    public static final GrpcStatus TIMED_OUT = new GrpcStatus(GrpcCode.UNAVAILABLE, "etcdserver: request timed out");
+    public static final GrpcStatus CORRUPT = new GrpcStatus(GrpcCode.DATA_LOSS, "etcdserver: corrupt cluster");
     public static final GrpcStatus STOPPED = new GrpcStatus(GrpcCode.UNAVAILABLE, "etcdserver: server stopped");
     /// The member is shutting down, and the call has had no effect. Where possible, the stream is refused instead, because clients then
     /// retry even a write.
@@ -30,9 +32,8 @@ public record GrpcStatus(GrpcCode code, String message, boolean isUnstarted) {
             case GrpcException e -> e.status();
             case StreamedResponse.AbortedException e -> new GrpcStatus(switch (e.reason()) {
                 case CLIENT_GONE -> GrpcCode.CANCELLED;
-                case CLIENT_STALLED -> GrpcCode.DEADLINE_EXCEEDED;
-                // not ResourceExhausted, which tells clients that a write was not applied
-                case VIEW_REVOKED -> GrpcCode.UNAVAILABLE;
+                // ResourceExhausted would say that a write was not applied, and etcd's Go client repeats one after DeadlineExceeded
+                case CLIENT_STALLED, VIEW_REVOKED -> GrpcCode.UNAVAILABLE;
             }, "raftd: " + e.getMessage());
             default -> {
                 LoggerFactory.getLogger(GrpcStatus.class).error("cannot send a large response", failure);

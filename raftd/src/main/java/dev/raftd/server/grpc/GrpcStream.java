@@ -105,11 +105,11 @@ final class GrpcStream implements GrpcCall {
             metrics = grpc.metrics().of(path);
             metrics.started();
             Caller admitted = server.gate().admission().tryAdmit(caller, route.access());
-            if (admitted == null) {
-                awaitAdmission(route);
-            } else {
+            if (admitted != null) {
                 caller = admitted;
                 handler = route.method().open(this);
+            } else if (!route.refuses().test(this)) {
+                awaitAdmission(route);
             }
         } catch (GrpcException e) {
             finish(e.status());
@@ -541,15 +541,25 @@ final class GrpcStream implements GrpcCall {
     /// The status for a response that exceeds the memory limit. `ResourceExhausted` tells clients that nothing was changed, so only reads
     /// return it.
     static GrpcStatus memoryLimitStatus(String path) {
-        return path.endsWith("/Range") || path.endsWith("/RangeStream")
-                ? GrpcStatus.TOO_MANY_REQUESTS
-                : new GrpcStatus(GrpcStatus.GrpcCode.UNAVAILABLE, "etcdserver: request timed out");
+        return isRange(path) ? GrpcStatus.TOO_MANY_REQUESTS : GrpcStatus.TIMED_OUT;
     }
 
-    private void finish(GrpcStatus status) {
+    private static boolean isRange(String path) {
+        return path.endsWith("/Range") || path.endsWith("/RangeStream");
+    }
+
+    /// Clients reopen a watch stream after `Unavailable`, but end all of its watches after `ResourceExhausted`.
+    static GrpcStatus resumable(String path, GrpcStatus status) {
+        return status.equals(GrpcStatus.TOO_MANY_REQUESTS) && path.endsWith("/Watch")
+                ? new GrpcStatus(GrpcStatus.GrpcCode.UNAVAILABLE, status.message())
+                : status;
+    }
+
+    private void finish(GrpcStatus cause) {
         if (ended) {
             return;
         }
+        GrpcStatus status = resumable(path, cause);
         if (status.isUnstarted()) {
             // the connection's own announcement may still be queued, and must come first so that the retry goes elsewhere
             connection.announceShutdown();
@@ -560,7 +570,8 @@ final class GrpcStream implements GrpcCall {
             handler = null;
             markEnded(status.code());
             ChannelHandlerContext ctx = connection.context();
-            connection.resetStream(ctx, stream.id(), (isRetried ? Http2Error.REFUSED_STREAM : resetCode(status)).code(), ctx.newPromise());
+            Http2Error reset = isRetried ? Http2Error.REFUSED_STREAM : resetCode(path, status);
+            connection.resetStream(ctx, stream.id(), reset.code(), ctx.newPromise());
             if (!isRetried) {
                 LOG.info("reset the incomplete response of {} to {}: {}", path, caller.address(), status.message());
             }
@@ -572,10 +583,11 @@ final class GrpcStream implements GrpcCall {
     }
 
     /// A status cannot follow an incomplete message. REFUSED_STREAM and ENHANCE_YOUR_CALM would tell the client that a write was not
-    /// applied.
-    private static Http2Error resetCode(GrpcStatus status) {
+    /// applied, and etcd's Go client repeats even a write after CANCEL.
+    static Http2Error resetCode(String path, GrpcStatus status) {
         boolean isFault = status.code() == GrpcStatus.GrpcCode.UNKNOWN || status.code() == GrpcStatus.GrpcCode.INTERNAL;
-        return isFault ? Http2Error.INTERNAL_ERROR : Http2Error.CANCEL;
+        boolean mayWrite = path.startsWith("/etcdserverpb.KV/") && !isRange(path);
+        return isFault || mayWrite ? Http2Error.INTERNAL_ERROR : Http2Error.CANCEL;
     }
 
     private void markEnded(GrpcStatus.GrpcCode code) {

@@ -1,6 +1,7 @@
 package dev.raftd.server.grpc;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.raftd.api.Outcome;
 import dev.raftd.server.gate.Forwarder;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.transport.ForwardingClient;
@@ -123,11 +124,7 @@ final class LeaderCall extends ForwardingCall implements GrpcHandler, Forwarder.
 
     @Override
     public void failed(Failure failure) {
-        call.end(switch (failure.code()) {
-            case OVERLOADED -> GrpcStatus.TOO_MANY_REQUESTS;
-            // the leader has probably failed; etcd's clients give up their leases if they receive "no leader"
-            case LEADER_UNREACHABLE, LEADER_URL_UNKNOWN -> GrpcStatus.LEADER_CHANGED;
-            default -> new GrpcStatus(GrpcStatus.GrpcCode.UNAVAILABLE, "etcdserver: request timed out, possibly due to connection lost");
-        });
+        GrpcStatus unapplied = failure.outcome() == Outcome.NOT_APPLIED ? TransientStatuses.of(failure) : null;
+        call.end(unapplied == null ? TransientStatuses.timedOut("connection lost") : unapplied);
     }
 }

@@ -57,6 +57,21 @@ public record MemberView(StoreState store, Supplier<StoreView> reader, ConfState
         return isVoter(id) || isLearner(id);
     }
 
+    /// @param self this member; once it is removed, its requests fail with that reason
+    public ServingRole servingRole(long self) {
+        if (isVoter(self) || removed) {
+            return ServingRole.FULL;
+        }
+        MemberInfo info = store.members().get(self);
+        if (info == null) {
+            return ServingRole.CATCHING_UP;
+        }
+        if (!info.plannedRole().willBePromoted()) {
+            return ServingRole.LEARNER;
+        }
+        return info.clientUrls() == null ? ServingRole.CATCHING_UP : ServingRole.FULL;
+    }
+
     /// The members as an API response.
     public MembersResponse members(String clusterId) {
         return new MembersResponse(clusterId, store.appliedIndex(), members());

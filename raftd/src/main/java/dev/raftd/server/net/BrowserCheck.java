@@ -36,6 +36,11 @@ public final class BrowserCheck {
         return isFromPage(headers) || headers.contains(FETCH_SITE);
     }
 
+    /// Whether a browser may have sent this HTTP/1.1 request. Browsers add these headers even where they do not identify the page.
+    public static boolean mayBeFromBrowser(HttpHeaders headers) {
+        return headers.contains(HttpHeaderNames.CONNECTION) || headers.contains(HttpHeaderNames.ACCEPT_LANGUAGE);
+    }
+
     /// The name or address in a Host header, in lower case and without brackets; null if the header is malformed.
     public static @Nullable String host(String header) {
         int end = header.startsWith("[") ? header.indexOf(']') + 1 : header.indexOf(':');

@@ -69,8 +69,8 @@ public final class KeptCopies {
         RepairNote note = text == null ? null : RepairNote.decode(text);
         String replaced = DataDirRewrite.pendingReplacement(root);
         boolean isFilling = note != null && note.stage() == NoteStage.SETTING_ASIDE && files.copyPath(note.copy()).equals(root.path(name));
-        // a member deletes the note once it has opened its data
-        boolean hasUsableData = text == null && replaced == null && DataDirRewrite.hasData(root)
+        boolean isUndamaged = note == null ? text == null : !note.hasData();
+        boolean hasUsableData = isUndamaged && replaced == null && DataDirRewrite.hasData(root)
                 && DataDir.identityUnlessDamaged(root) != null && !DataDir.isMarkedRemoved(root);
         return new CopyStatus.Surroundings(isFilling || name.equals(replaced), hasUsableData);
     }

@@ -29,6 +29,7 @@ import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.lease.LeaseClock.LeaseTime;
 import dev.raftd.server.membership.MemberChange;
 import dev.raftd.server.membership.MemberView;
+import dev.raftd.server.membership.ServingRole;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
@@ -276,6 +277,11 @@ final class ClientRequests implements Requests {
     @Override
     public @Nullable String leaderPeerUrl() {
         return processor.view().leaderPeerUrl();
+    }
+
+    @Override
+    public ServingRole servingRole() {
+        return processor.view().servingRole(self);
     }
 
     @Override

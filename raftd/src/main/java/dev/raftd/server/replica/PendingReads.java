@@ -131,7 +131,9 @@ final class PendingReads {
     }
 
     /// Fails the reads that wait for further entries, because this member cannot append any for now.
-    void cannotCatchUp(Failure failure) {
+    /// Other members can serve them, so the failure is transient whatever its cause.
+    void cannotCatchUp(Failure cause) {
+        Failure failure = Failure.notApplied(cause.code(), Failure.Rule.TRANSIENT, cause.detail());
         confirmed.values().forEach(reads -> reads.forEach(read -> fail(read, failure)));
         confirmed.clear();
     }

@@ -40,21 +40,22 @@ final class PendingTransfers {
         if (leader == t.to) {
             t.reply.ok(new TransferResponse(leader, term));
         } else {
-            t.reply.failed(failed(
+            t.reply.failed(Failure.notApplied(ErrorCode.TRANSFER_FAILED, Failure.Rule.TRANSIENT,
                     MemberIds.member(leader) + " became the leader instead of " + MemberIds.member(t.to)));
         }
     }
 
-    private static Failure failed(String detail) {
-        return Failure.notApplied(ErrorCode.TRANSFER_FAILED, detail);
+    /// The target may still receive the request to campaign.
+    private static Failure timedOut(long to) {
+        return Failure.unknown(ErrorCode.TRANSFER_FAILED, MemberIds.member(to) + " did not become the leader in time");
     }
 
     void ticked(long tick) {
-        waiting.expire(tick, t -> fail(t, failed(MemberIds.member(t.to) + " did not become the leader in time")));
+        waiting.expire(tick, t -> fail(t, timedOut(t.to)));
     }
 
     void failAll(ErrorCode code, String detail) {
-        waiting.drain(t -> fail(t, Failure.notApplied(code, detail)));
+        waiting.drain(t -> fail(t, Failure.unknown(code, detail)));
     }
 
     private static void fail(PendingTransfer t, Failure failure) {

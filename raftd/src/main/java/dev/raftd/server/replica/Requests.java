@@ -10,13 +10,14 @@ import dev.raftd.server.kv.AuthState;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.kv.RequestId;
+import dev.raftd.server.kv.Requester;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.lease.LeaseClock.LeaseTime;
 import dev.raftd.server.membership.MemberChange;
+import dev.raftd.server.membership.ServingRole;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
-import dev.raftd.server.kv.Requester;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -122,6 +123,10 @@ public interface Requests {
 
     /// Whether this member has no vote.
     boolean isLearner();
+
+    default ServingRole servingRole() {
+        return isLearner() ? ServingRole.LEARNER : ServingRole.FULL;
+    }
 
     /// The known leader, 0 for none.
     long leader();

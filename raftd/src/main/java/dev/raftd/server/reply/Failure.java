@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 public record Failure(ErrorCode code, String detail, Outcome outcome, @Nullable Rule rule) {
     /// The rules for which etcd has its own errors.
     public enum Rule {
+        /// Unlike other failures with its code, this one may not occur on a retry or on another member.
+        TRANSIENT,
         TOO_MANY_OPERATIONS,
         TOO_MANY_RANGES,
         DUPLICATE_KEY,

@@ -6,6 +6,8 @@ import static dev.raftd.server.sim.RepairWorld.check;
 import dev.raftd.api.Bytes;
 import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.repair.CopyStatus;
+import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.repair.StartStep.KeepWaiting;
 import dev.raftd.server.reply.Result;
 import java.time.Instant;
@@ -96,6 +98,18 @@ public final class RepairSimulation {
         check(victim.disk().contents().entrySet().stream()
                 .anyMatch(e -> e.getKey().startsWith("set-aside-") && Arrays.equals(e.getValue(), damaged)),
                 "SET_ASIDE", victim.plan.name() + " has not kept its damaged " + file);
+        check(isCopyDisposable(victim.disk().copy()), "SET_ASIDE", victim.plan.name() + " cannot delete its copy after the repair");
+    }
+
+    /// Whether an operator can delete the first copy without accepting a loss.
+    private static boolean isCopyDisposable(SimDisk volume) {
+        return CopyStatus.of(false, KeptCopies.surroundings(volume, "set-aside-1")).permitsDeletion(CopyStatus.Confirmed.DELETION);
+    }
+
+    private void checkOnlyCopyIsKept(RepairMachine machine) {
+        SimDisk volume = machine.disk().copy();
+        check(volume.list().stream().anyMatch(file -> file.name().equals("identity")) || !isCopyDisposable(volume), "SET_ASIDE",
+                machine.plan.name() + " lets an operator delete its only data");
     }
 
     /// Restores copies from before the last start, or from before earlier repairs.
@@ -204,6 +218,7 @@ public final class RepairSimulation {
             }
             world.machines.stream().filter(_ -> random.percent(50)).forEach(RepairMachine::start);
             pass(random.scaled(SECOND / 20, 2 * SECOND));
+            world.machines.stream().filter(m -> m.member() == null).forEach(this::checkOnlyCopyIsKept);
         }
     }
 

@@ -47,6 +47,11 @@ public interface ClusterView {
         return null;
     }
 
+    /// The JSON for one of etcd's routes; null if not known yet. Must not block.
+    default @Nullable String document(EtcdPeerRoute route) {
+        return null;
+    }
+
     /// A starting member asks for a new id. Must not block; the answer may arrive on any thread.
     default void repair(RepairRequest request, Consumer<RepairAnswer> reply) {
         reply.accept(RepairAnswer.waiting("the leader does not accept repairs"));

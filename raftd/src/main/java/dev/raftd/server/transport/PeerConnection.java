@@ -45,6 +45,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.NetUtil;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
@@ -170,12 +171,16 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private void request(ChannelHandlerContext ctx, HttpRequest request) {
         admission.requestReceived(ctx.channel());
         boolean isPost = HttpMethod.POST.equals(request.method());
+        EtcdPeerRoute etcdRoute = EtcdPeerRoute.of(request.uri());
         if (BrowserCheck.isFromBrowser(request.headers())) {
             refuse(ctx, PeerRejection.ORIGIN_REFUSED, "the request comes from a web page");
         } else if (isPost && request.uri().equals(PeerPaths.STREAM)) {
             open(ctx, request, server.streams().messages(), PeerConnectionState.STREAM);
         } else if (isPost && request.uri().equals(PeerPaths.SNAPSHOT)) {
             open(ctx, request, server.streams().snapshots(), PeerConnectionState.SNAPSHOT);
+        } else if (etcdRoute != null && (namesThisMember(ctx, request) || !BrowserCheck.mayBeFromBrowser(request.headers()))) {
+            // an SRV record may give a name that is in no peer URL
+            respond(ctx, etcdDocument(request.method(), etcdRoute));
         } else if (!namesThisMember(ctx, request)) {
             // streams do not need this check, because no browser sends Expect
             refuse(ctx, PeerRejection.HOST_NOT_ALLOWED, "the Host header does not name a member");
@@ -500,6 +505,22 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         FullHttpResponse response = response(HttpResponseStatus.OK, "application/json", json(MEMBERS, members));
         response.headers().set(PeerPaths.MEMBER, Long.toUnsignedString(server.config().id()));
         respond(ctx, response);
+    }
+
+    private FullHttpResponse etcdDocument(HttpMethod method, EtcdPeerRoute route) {
+        if (!HttpMethod.GET.equals(method)) {
+            FullHttpResponse refusal = response(HttpResponseStatus.METHOD_NOT_ALLOWED, "text/plain; charset=utf-8",
+                    Unpooled.copiedBuffer("Method Not Allowed\n", StandardCharsets.UTF_8));
+            refusal.headers().set(HttpHeaderNames.ALLOW, "GET");
+            return refusal;
+        }
+        String json = server.member().view().document(route);
+        if (json == null) {
+            return problem(PeerRejection.UNAVAILABLE, "the members are not known yet");
+        }
+        FullHttpResponse found = response(HttpResponseStatus.OK, "application/json", Unpooled.copiedBuffer(json, StandardCharsets.UTF_8));
+        found.headers().set("X-Etcd-Cluster-Id", Long.toHexString(Long.parseUnsignedLong(server.config().clusterId(), 16)));
+        return found;
     }
 
     private void ownState(ChannelHandlerContext ctx, long asker) {

@@ -354,12 +354,25 @@ final class EtcdServicesTest {
     }
 
     @Test
+    void aLearnerRefusesEachClientWithAnErrorThatItRetries() throws InterruptedException {
+        requests.learner = true;
+        Map<String, GrpcStatus> writes = Map.of("3.4", LearnerRefusals.NO_CONNECTION, "3.5", LearnerRefusals.UNAVAILABLE, "3.6",
+                LearnerRefusals.FAILED_PRECONDITION, "3.10", LearnerRefusals.FAILED_PRECONDITION);
+        for (Map.Entry<String, GrpcStatus> write : writes.entrySet()) {
+            String version = "client-api-version=" + write.getKey();
+            assertThat(open("etcdserverpb.KV/Put", version).end()).isEqualTo(write.getValue());
+            assertThat(open("etcdserverpb.Watch/Watch", version).end()).isEqualTo(LearnerRefusals.UNAVAILABLE);
+            assertThat(open("etcdserverpb.Lease/LeaseKeepAlive", version).end()).isEqualTo(LearnerRefusals.UNAVAILABLE);
+        }
+    }
+
+    @Test
     void learnersServeOnlyLocalReads() throws InterruptedException {
         requests.learner = true;
         EtcdApi.RangeRequest.Builder range = EtcdApi.RangeRequest.newBuilder().setKey(NAME);
-        assertThat(open("etcdserverpb.KV/Range").request(range).end()).isEqualTo(EtcdErrors.NOT_FOR_LEARNERS);
+        assertThat(open("etcdserverpb.KV/Range").request(range).end()).isEqualTo(LearnerRefusals.UNAVAILABLE);
         assertThat(open("etcdserverpb.KV/Put").request(EtcdApi.PutRequest.newBuilder().setKey(NAME)).end())
-                .isEqualTo(EtcdErrors.NOT_FOR_LEARNERS);
+                .isEqualTo(LearnerRefusals.UNAVAILABLE);
         assertThat(call("etcdserverpb.KV/Range", range.setSerializable(true), EtcdApi.RangeResponse.class).getCount()).isZero();
         assertThat(call("etcdserverpb.Maintenance/Status", EtcdApi.StatusRequest.newBuilder(), EtcdApi.StatusResponse.class).getVersion())
                 .isNotEmpty();

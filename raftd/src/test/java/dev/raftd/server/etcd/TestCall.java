@@ -57,7 +57,7 @@ final class TestCall implements GrpcCall {
         this(route.method(), metadata);
     }
 
-    /// @param metadata names of the headers whose value is `true`
+    /// @param metadata names of the headers whose value is `true`, or `NAME=VALUE`
     TestCall(GrpcMethod method, String... metadata) {
         this.metadata = Set.of(metadata);
         CompletableFuture.runAsync(() -> handler = method.open(this), loop).join();
@@ -148,7 +148,8 @@ final class TestCall implements GrpcCall {
 
     @Override
     public @Nullable String metadata(String name) {
-        return metadata.contains(name) ? "true" : null;
+        return metadata.stream().filter(header -> header.startsWith(name + "=")).map(header -> header.substring(name.length() + 1))
+                .findFirst().orElse(metadata.contains(name) ? "true" : null);
     }
 
     @Override

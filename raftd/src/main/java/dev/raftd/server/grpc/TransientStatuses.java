@@ -1,0 +1,49 @@
+package dev.raftd.server.grpc;
+
+import dev.raftd.api.Outcome;
+import dev.raftd.server.grpc.GrpcStatus.GrpcCode;
+import dev.raftd.server.reply.Failure;
+import org.jspecify.annotations.Nullable;
+
+/// etcd's errors for an unknown outcome or a passing state. Every mapping of a failure starts here, because clients decide by the
+/// status whether to retry.
+public final class TransientStatuses {
+    private TransientStatuses() {}
+
+    /// Null if the failure is a final answer to the request.
+    public static @Nullable GrpcStatus of(Failure failure) {
+        if (failure.outcome() != Outcome.NOT_APPLIED) {
+            return ofUnknownOutcome(failure);
+        }
+        return switch (failure.code()) {
+            // etcd's clients give up their leases if they receive "no leader"
+            case LEADER_CHANGED, LEADER_UNREACHABLE, LEADER_URL_UNKNOWN -> GrpcStatus.LEADER_CHANGED;
+            // a request waits for a leader until its timeout, and etcd reports only the timeout
+            case NO_LEADER, NO_QUORUM, TIMEOUT, CHANGE_OUTCOME_UNKNOWN, REQUEST_TIMEOUT -> GrpcStatus.TIMED_OUT;
+            case OVERLOADED, RATE_LIMITED, TOO_MANY_WATCHES, TOO_MANY_CONNECTIONS -> GrpcStatus.TOO_MANY_REQUESTS;
+            case SHUTTING_DOWN -> GrpcStatus.STOPPED_BEFORE_START;
+            case MEMBER_REMOVED -> GrpcStatus.STOPPED;
+            case UPGRADE_PENDING -> new GrpcStatus(GrpcCode.UNAVAILABLE, "etcdserver: not capable");
+            case STORE_EMPTY, SNAPSHOT_REPLACED, ARCHIVE_UNREADABLE -> unavailable(failure);
+            default -> failure.rule() == Failure.Rule.TRANSIENT ? unavailable(failure) : null;
+        };
+    }
+
+    /// etcd returns "leader changed", "unhealthy cluster" and "too many requests" only for requests without an effect.
+    private static GrpcStatus ofUnknownOutcome(Failure failure) {
+        return switch (failure.code()) {
+            case LEADER_CHANGED -> timedOut("previous leader failure");
+            case SHUTTING_DOWN, MEMBER_REMOVED -> GrpcStatus.STOPPED;
+            case INTERNAL -> new GrpcStatus(GrpcCode.UNKNOWN, failure.detail());
+            default -> GrpcStatus.TIMED_OUT;
+        };
+    }
+
+    static GrpcStatus timedOut(String cause) {
+        return new GrpcStatus(GrpcCode.UNAVAILABLE, GrpcStatus.TIMED_OUT.message() + ", possibly due to " + cause);
+    }
+
+    static GrpcStatus unavailable(Failure failure) {
+        return new GrpcStatus(GrpcCode.UNAVAILABLE, "raftd: " + failure.detail());
+    }
+}
