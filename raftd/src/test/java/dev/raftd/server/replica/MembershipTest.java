@@ -1,5 +1,13 @@
 package dev.raftd.server.replica;
 
+import static dev.raftd.server.replica.TestCluster.begin;
+import static dev.raftd.server.replica.TestCluster.failure;
+import static dev.raftd.server.replica.TestCluster.ok;
+import static dev.raftd.server.replica.TestCluster.peerUrl;
+import static dev.raftd.server.replica.TestCluster.put;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
 import dev.raftd.api.ChangePreview;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.LogResponse;
@@ -13,18 +21,11 @@ import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.membership.MemberChange;
 import dev.raftd.server.membership.PeerProbe;
+import dev.raftd.server.membership.ServingRole;
 import dev.raftd.server.replica.TestCluster.PendingReply;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
-import static dev.raftd.server.replica.TestCluster.begin;
-import static dev.raftd.server.replica.TestCluster.failure;
-import static dev.raftd.server.replica.TestCluster.ok;
-import static dev.raftd.server.replica.TestCluster.peerUrl;
-import static dev.raftd.server.replica.TestCluster.put;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.tuple;
-
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -626,5 +627,21 @@ class MembershipTest {
         assertThat(failure(ask(cluster.leader(), new MemberChange.Add(65, peerUrl(65), true), true)).detail()).contains("64 members");
         ok(ask(cluster.leader(), new MemberChange.Replace(2, 65, peerUrl(65)), true));
         assertThat(failure(ask(cluster.leader(), new MemberChange.Replace(3, 66, peerUrl(66)), true)).detail()).contains("64 members");
+    }
+
+    @Test
+    void onlyALearnerByChoiceRefusesClientsAfterItHasCaughtUp() {
+        ok(add(cluster.leader(), 4, true));
+        cluster.join(4);
+        assertThat(cluster.replica(4).requests().servingRole()).isEqualTo(ServingRole.CATCHING_UP);
+        cluster.until("the learner", () -> cluster.replica(4).requests().servingRole() == ServingRole.LEARNER);
+
+        ok(add(cluster.leader(), 5, false));
+        cluster.join(5);
+        cluster.until("member 5 to serve", () -> {
+            ServingRole role = cluster.replica(5).requests().servingRole();
+            assertThat(role).isNotEqualTo(ServingRole.LEARNER);
+            return role == ServingRole.FULL;
+        });
     }
 }

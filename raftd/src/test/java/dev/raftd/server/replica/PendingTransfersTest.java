@@ -20,6 +20,17 @@ final class PendingTransfersTest {
         assertThat(answers).as("the election is still running").isEmpty();
         transfers.leaderChanged(3, 6);
         assertThat(answers).containsExactly(
-                new Result.Failed<>(Failure.notApplied(ErrorCode.TRANSFER_FAILED, "member 3 became the leader instead of member 2")));
+                new Result.Failed<>(Failure.notApplied(ErrorCode.TRANSFER_FAILED, Failure.Rule.TRANSIENT,
+                        "member 3 became the leader instead of member 2")));
+    }
+
+    @Test
+    void aTransferThatTimesOutMayStillHappen() {
+        PendingTransfers transfers = new PendingTransfers();
+        List<Result<TransferResponse>> answers = new ArrayList<>();
+        transfers.add(2, answers::add, 50);
+        transfers.ticked(51);
+        assertThat(answers).containsExactly(
+                new Result.Failed<>(Failure.unknown(ErrorCode.TRANSFER_FAILED, "member 2 did not become the leader in time")));
     }
 }
