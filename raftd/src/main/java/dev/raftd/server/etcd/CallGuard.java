@@ -19,7 +19,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 final class CallGuard {
     private static final String REQUIRE_LEADER_KEY = "hasleader";
     /// Learners serve ranges only if they are serializable; [KvService] checks that.
-    private static final Set<String> RANGES = Set.of("/etcdserverpb.KV/Range", "/etcdserverpb.KV/RangeStream");
+    /// Unlike in etcd, they forward renewals, because the Go client's `KeepAliveOnce` gives up after any of etcd's errors.
+    private static final Set<String> SERVED_BY_LEARNERS = Set.of("/etcdserverpb.KV/Range", "/etcdserverpb.KV/RangeStream",
+            "/etcdserverpb.Lease/LeaseKeepAlive");
     private static final Set<String> ALWAYS_SERVED = Set.of("/etcdserverpb.Maintenance/Status", "/etcdserverpb.Maintenance/Snapshot",
             "/grpc.health.v1.Health/Check", "/grpc.health.v1.Health/Watch");
     private static final Set<String> STREAMS = Set.of("/etcdserverpb.Watch/Watch", "/etcdserverpb.Lease/LeaseKeepAlive",
@@ -59,7 +61,7 @@ final class CallGuard {
         // other clients cannot retry a write, so their calls wait for the member
         if (role == ServingRole.CATCHING_UP && !ALWAYS_SERVED.contains(path) && LearnerRefusals.isGoClient(call)) {
             tooEarly.add(call);
-        } else if (role == ServingRole.LEARNER && !ALWAYS_SERVED.contains(path) && !RANGES.contains(path)) {
+        } else if (role == ServingRole.LEARNER && !ALWAYS_SERVED.contains(path) && !SERVED_BY_LEARNERS.contains(path)) {
             call.end(STREAMS.contains(path) ? LearnerRefusals.UNAVAILABLE : LearnerRefusals.ofUnary(call, false));
         } else if (gate.leader() == 0 && needsLeader(call)) {
             call.end(EtcdErrors.NO_LEADER);

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /// The refusals of a member without a vote. etcd's Go client continues with its next endpoint only after certain ones:
 ///
-///     a read or a stream, any version   any Unavailable
+///     a read or a watch, any version    any Unavailable
 ///     a write, any version              NO_CONNECTION
 ///     a unary call, late 3.5            UNAVAILABLE
 ///     a unary call, 3.6 and later       FAILED_PRECONDITION

@@ -362,7 +362,6 @@ final class EtcdServicesTest {
             String version = "client-api-version=" + write.getKey();
             assertThat(open("etcdserverpb.KV/Put", version).end()).isEqualTo(write.getValue());
             assertThat(open("etcdserverpb.Watch/Watch", version).end()).isEqualTo(LearnerRefusals.UNAVAILABLE);
-            assertThat(open("etcdserverpb.Lease/LeaseKeepAlive", version).end()).isEqualTo(LearnerRefusals.UNAVAILABLE);
         }
     }
 
