@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /// Runs the programs of the packaged distribution.
@@ -34,6 +34,10 @@ public final class Dist {
 
     /// Runs a command with the given standard input and waits for its end.
     public static Result run(String input, List<String> command) throws IOException, InterruptedException {
+        return run(input, command, Duration.ofSeconds(WAIT_SECONDS));
+    }
+
+    static Result run(String input, List<String> command, Duration timeout) throws IOException, InterruptedException {
         Path out = Files.createTempFile("out", ".txt");
         Path err = Files.createTempFile("err", ".txt");
         Process process = new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile()).start();
@@ -42,7 +46,7 @@ public final class Dist {
         } catch (IOException e) {
             // it exited without reading its input
         }
-        if (!process.waitFor(WAIT_SECONDS, TimeUnit.SECONDS)) {
+        if (!process.waitFor(timeout)) {
             process.destroyForcibly();
             throw new AssertionError(command + " did not exit; it printed " + Files.readString(out) + Files.readString(err));
         }
