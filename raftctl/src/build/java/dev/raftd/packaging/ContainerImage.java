@@ -17,7 +17,6 @@ import com.google.cloud.tools.jib.tar.TarExtractor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /// Writes the image as an OCI archive, without a base image: the distribution, and the few files that it needs from the build machine.
@@ -27,8 +26,6 @@ final class ContainerImage {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String HOME = "opt/raftd";
     private static final String DATA = "var/lib/raftd";
-    /// The commands on the PATH. They are scripts, because jib cannot write symbolic links.
-    private static final Map<String, String> COMMANDS = Map.of("raftd", "raftd", "raftctl", "raftctl", "etcd", "raftd etcd");
 
     private final Release release;
     private final SystemFiles system;
@@ -50,7 +47,7 @@ final class ContainerImage {
                 .addFileEntriesLayer(layer("raftd", programs()))
                 .addEnvironmentVariable("PATH", "/usr/local/bin:/usr/bin:/bin")
                 .addEnvironmentVariable("LANG", "C.UTF-8")
-                .setEntrypoint("raftd").setProgramArguments("--help")
+                .setEntrypoint("raftd").setProgramArguments("etcd")
                 .setWorkingDirectory(AbsoluteUnixPath.get("/" + DATA))
                 .addExposedPort(Port.tcp(2379)).addExposedPort(Port.tcp(2380))
                 .addLabel("org.opencontainers.image.title", "raftd")
@@ -86,12 +83,7 @@ final class ContainerImage {
     }
 
     private FileTree programs() throws IOException {
-        FileTree tree = new FileTree(work, release.time()).copy(HOME, release.dist());
-        for (Map.Entry<String, String> command : COMMANDS.entrySet()) {
-            tree.text("usr/local/bin/" + command.getKey(), FileTree.EXECUTABLE,
-                    "#!/bin/sh\nexec /" + HOME + "/bin/" + command.getValue() + " \"$@\"\n");
-        }
-        return tree;
+        return new FileTree(work, release.time()).copy(HOME, release.dist()).copy("usr/local/bin", release.deploy("image/bin"));
     }
 
     private FileEntriesLayer layer(String name, FileTree tree) {

@@ -22,9 +22,11 @@ import java.util.stream.Stream;
 /// @param owners       the packages that `files` come from
 /// @param dependencies the `Depends` of the distribution's machine code
 record SystemFiles(List<Path> files, List<Owner> owners, List<String> dependencies) {
-    /// The launchers run the first three. `raftctl` runs `stty` to read a password.
-    private static final List<Path> PROGRAMS = Stream.of("/bin/sh", "/usr/bin/dirname", "/usr/bin/readlink", "/bin/stty").map(Path::of)
-            .toList();
+    /// The launchers run the first four. `raftctl` runs `stty` to read a password, and `kubectl cp` runs `tar` and `test`. With the
+    /// others, an operator can examine and clean a volume.
+    private static final List<Path> PROGRAMS = Stream.of("/bin/sh", "/usr/bin/dirname", "/usr/bin/readlink", "/usr/bin/env", "/bin/stty",
+            "/bin/tar", "/usr/bin/test", "/bin/cat", "/usr/bin/du", "/bin/ls", "/bin/mkdir", "/bin/mv", "/bin/rm", "/bin/sleep")
+            .map(Path::of).toList();
     /// Without a locale, Java reads arguments and file names as ASCII.
     private static final Path LOCALE = Path.of("/usr/lib/locale/C.utf8");
     /// Before version 2.34, the C library loads these to resolve names.
