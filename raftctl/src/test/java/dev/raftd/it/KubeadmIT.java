@@ -2,195 +2,251 @@ package dev.raftd.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.raftd.TestPorts;
+import dev.raftd.ctl.command.Session;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the commands of docs/kubeadm.md on three nodes with kubeadm's certificates and manifests. Only the first has an API server.
+/// Pastes the blocks of docs/kubeadm.md into interactive shells on three control plane nodes. Each block gets a new shell.
 @Tag("full")
-@Tag("soak-programs")
+@Tag("alone")
+@Tag("soak-kubeadm")
 final class KubeadmIT {
-    /// kubeadm refuses to advertise a loopback address. This one is reserved for documentation; nothing connects to it.
-    private static final String ADDRESS = "192.0.2.1";
-    private static final String PREPARE = "1. Prepare and back up";
+    /// The version of etcd that raftd reports.
+    private static final String RAFTD = "3.6.14";
+    private static final String MANIFESTS = "/etc/kubernetes/manifests";
+    /// Changes if the member restarts, or its data is replaced.
+    private static final String MEMBER = "pgrep -f -- --data-dir=/var/lib/etcd; stat -c %w /var/lib/etcd/member";
+
+    private final String toRaftd = block("1. Prepare and back up", 0);
+    private final String definitions = block("1. Prepare and back up", 1);
+    private final String prepare = block("1. Prepare and back up", 2);
+    private final String stopApiServer = block("2. Stop the API servers", 0);
+    private final String saveSnapshot = block("3. Save the final snapshot", 0);
+    private final String replaceData = block("4. Replace the data", 0);
+    private final String startMember = block("5. Start the members and the API servers", 0);
+    private final String startApiServer = block("5. Start the members and the API servers", 1);
+    private final String check = block("6. Check", 0);
+    private final String cancel = block("Cancel a move", 0);
 
     private final Path dir;
-    private final List<ControlPlaneNode> nodes = new ArrayList<>();
+    private final List<KubernetesNode> nodes = new ArrayList<>();
+    /// The first block of the current move.
+    private String variables = toRaftd;
 
-    KubeadmIT(@TempDir Path dir) {
+    KubeadmIT(@TempDir Path dir) throws IOException {
         this.dir = dir;
     }
 
     @AfterEach
-    void close() {
-        nodes.forEach(ControlPlaneNode::close);
+    void close() throws IOException {
+        for (KubernetesNode node : nodes) {
+            node.close();
+        }
     }
 
     @Test
-    @Timeout(900)
-    void objectsSurviveACancelledMoveTheMoveToRaftdAndTheMoveBack() throws Exception {
-        KubernetesTools.assumeInstalled("kubeadm", "kubectl", ApiServer.PROGRAM, "etcd", "etcdctl", "etcdutl");
+    @Timeout(3000)
+    void objectsSurviveMistakesACancelledMoveTheMoveAnUpgradeAJoinAndTheMoveBack() throws Exception {
         createCluster();
-        ControlPlaneNode first = nodes.getFirst();
         String onEtcd = create("on-etcd");
-        String toRaftd = block(PREPARE, 0);
-        String restoreRaftd = block("4. Replace the data", 0);
 
-        replaceMembers(toRaftd.replace("to-raftd", "cancelled"), restoreRaftd);
-        onEachNode(block("Cancel a move", 0));
-        onEachNode("until etcdctl endpoint health; do sleep 0.2; done");
-        assertThat(first.shell("etcdctl endpoint status")).doesNotContain("3.6.14");
+        variables = toRaftd.replace("to-raftd", "cancelled move").replaceFirst("WORK=(.*)", "WORK='$1'");
+        aMoveDoesNotBeginWithoutWhatItNeeds();
+        noSnapshotIsFinalWhileAnApiServerRuns();
+        dataStaysUnderAMemberThatMayRun();
+        aMoveIsCancelledFromAnyStep();
+        assertThat(read("on-etcd")).isEqualTo(onEtcd);
 
-        replaceMembers(toRaftd, restoreRaftd);
-        assertThat(startApiServers()).contains("3.6.14");
-        // a busy member may miss the command's own time limit, or be in an election
-        first.shell("until " + block("6. Check", 1).strip() + " | grep -w leader; do sleep 1; done");
+        assertThat(move(toRaftd)).contains(RAFTD);
+        assertThat(paste(first(), "export " + Session.SLOW_CLOCK_VARIABLE + "=1\n" + block("6. Check", 1))).contains("leader");
         assertThat(read("on-etcd")).isEqualTo(onEtcd);
         String onRaftd = create("on-raftd");
+        for (String late : List.of(prepare, stopApiServer, saveSnapshot, replaceData, startMember, startApiServer, cancel)) {
+            assertRefused(late, "is in the state 'finished'");
+        }
+        anUpgradeKeepsTheMembers();
+        aNodeLeavesAndJoinsWithThePatch();
 
-        replaceMembers(block("Move back to etcd", 0), block("Move back to etcd", 1));
-        assertThat(startApiServers()).doesNotContain("3.6.14");
+        assertThat(move(block("Move back to etcd", 0))).doesNotContain(RAFTD);
         assertThat(List.of(read("on-etcd"), read("on-raftd"))).containsExactly(onEtcd, onRaftd);
         create("on-etcd-again");
+        assertRefused("timeout 60 etcd --data-dir $WORK/old-data --listen-peer-urls http://127.0.0.1:3380"
+                + " --{listen,advertise}-client-urls=http://127.0.0.1:3379", "not a directory");
+    }
 
-        etcdRefusesTheDataOfRaftd(first.root.resolve("var/lib/etcd-move/to-etcd/old-data"));
-        first.shell(block("Later kubeadm commands", 0));
-        // kubeadm does not accept --patches beside --config
-        Path config = dir.resolve("kubeadm.yaml");
-        Files.writeString(config,
-                Files.readString(config).replace("---", "patches: {directory: " + first.root + "/etc/kubernetes/patches}\n---"));
-        assertThat(manifest("etcd", "etcd", "local")).contains("image: raftd:0.4.0", "--peer-cert-file");
+    private void aMoveDoesNotBeginWithoutWhatItNeeds() throws Exception {
+        assertRefused("IMAGE=raftd:0.4.0\n" + prepare, "the tag must begin with 99.0.0-");
+        assertRefused("WORK=/var/lib/etcd/move\n" + prepare, "choose a WORK outside /var/lib/etcd");
+        assertRefused("PATH=/usr/bin\n" + prepare, "install the missing programs");
+        for (String early : List.of(stopApiServer, saveSnapshot, replaceData, startMember, startApiServer, cancel)) {
+            assertRefused(early, "is in the state 'new'");
+        }
+    }
+
+    private void noSnapshotIsFinalWhileAnApiServerRuns() throws Exception {
+        onEachNode(prepare);
+        first().shell("echo '# edited' >>" + MANIFESTS + "/kube-apiserver.yaml");
+        assertRefused(stopApiServer, "has changed since step 1");
+        paste(first(), prepare);
+        paste(first(), stopApiServer);
+        assertRefused(saveSnapshot, "the API server of node2 may be running");
+        onEachNode(stopApiServer);
+        assertRefused(replaceData, "final.db': No such file");
+        distributeSnapshot();
+    }
+
+    private void dataStaysUnderAMemberThatMayRun() throws Exception {
+        assertRefused("PATH=/none\nstop_pod etcd", "pgrep finds no kubelet");
+        // A paused kubelet does not notice that the manifest is gone.
+        String kubelet = first().shell("pgrep -ox kubelet");
+        first().shell("kill -STOP " + kubelet);
+        assertRefused("WAIT_SECONDS=1\n" + replaceData, "etcd may still run");
+        assertRefused("in_state replacing; pgrep() { return 3; }; replace_data new-data", "etcd may still run");
+        assertRefused(startMember, "is in the state 'replacing'");
+        first().shell("kill -CONT " + kubelet);
+    }
+
+    /// The first node has started raftd, the second has replaced its data, and the third still runs etcd.
+    private void aMoveIsCancelledFromAnyStep() throws Exception {
+        paste(first(), replaceData);
+        paste(first(), startMember);
+        paste(nodes.get(1), replaceData);
+        paste(nodes.get(1), replaceData);
+        first().await("pgrep -x java");
+        onEachNode(cancel);
+        onEachNode(cancel);
+        onEachNode(block("Cancel a move", 1));
+        onEachNode("wait_for curl -fks https://127.0.0.1:6443/readyz");
+        assertThat(paste(first(), check)).doesNotContain(RAFTD);
+    }
+
+    private void anUpgradeKeepsTheMembers() throws Exception {
+        assertKeepsMember(first(), "kubeadm upgrade apply --yes $(kubeadm version -o short) --skip-phases preflight,addon");
+        assertKeepsMember(nodes.get(1), "kubeadm upgrade node --skip-phases preflight,addon");
+    }
+
+    private static void assertKeepsMember(KubernetesNode node, String upgrade) throws Exception {
+        String member = MEMBER + "; cat " + MANIFESTS + "/etcd.yaml";
+        String before = node.shell(member);
+        assertThat(node.shell(upgrade + " 2>&1")).contains("Skipping etcd upgrade");
+        assertThat(node.shell(member)).isEqualTo(before);
+    }
+
+    private void aNodeLeavesAndJoinsWithThePatch() throws Exception {
+        KubernetesNode last = nodes.getLast();
+        last.shell("kubeadm reset --force; kill $(pgrep -ox kubelet)");
+        assertThat(paste(first(), "etcdctl member list")).hasLineCount(2);
+        first().shell("kubectl delete node " + last.name());
+        paste(last, block("Later kubeadm commands", 0));
+        join(last, "--patches /etc/kubernetes/patches");
+        last.shell("touch /var/lib/etcd/member");
+        assertThat(paste(last, "etcdctl endpoint status --cluster").lines()).hasSize(3).allMatch(line -> line.contains(RAFTD));
+    }
+
+    /// Returns the output of the check.
+    private String move(String firstBlock) throws Exception {
+        variables = firstBlock;
+        onEachNode(prepare);
+        onEachNode(stopApiServer);
+        distributeSnapshot();
+        onEachNode(replaceData);
+        onEachNode(startMember);
+        paste(nodes.getLast(), startApiServer);
+        nodes.getLast().await("curl -fks https://127.0.0.1:6443/readyz");
+        assertRefused(cancel, "the API server of node3 may be running");
+        paste(first(), startApiServer);
+        paste(nodes.get(1), startApiServer);
+        return paste(first(), check);
+    }
+
+    private void distributeSnapshot() throws Exception {
+        paste(first(), saveSnapshot);
+        paste(first(), "cp \"$WORK/final.db\" .");
+        for (KubernetesNode other : nodes.subList(1, nodes.size())) {
+            paste(other, "cp " + other.copy(first().home().resolve("final.db")) + " \"$WORK\"");
+        }
+    }
+
+    private void createCluster() throws Exception {
+        for (int number = 1; number <= 3; number++) {
+            KubernetesNode node = KubernetesNode.unjoined(dir, number);
+            nodes.add(node);
+            node.shell("tar -C /opt -xf " + node.copy(BuiltPackages.file("*.tar.gz")) + "; ln -s /opt/raftd-*/bin/* /usr/local/bin");
+        }
+        onEachNode(block("Before you start", 0));
+        first().shell("kube-node init");
+        for (KubernetesNode other : nodes.subList(1, nodes.size())) {
+            first().link(other);
+            first().shell("ip link set " + other.name() + " master bridge0 up");
+            other.shell("ip link set " + first().name() + " master bridge0 up");
+            join(other, "");
+        }
+    }
+
+    private void join(KubernetesNode node, String flags) throws Exception {
+        first().shell("tar -cf keys.tar /etc/kubernetes/pki/{ca,sa,front-proxy-ca,etcd/ca}.*");
+        node.shell("tar -C / -xf " + node.copy(first().home().resolve("keys.tar")));
+        node.shell(first().shell("kubeadm token create --print-join-command").strip() + " --control-plane --skip-phases preflight"
+                + " --apiserver-advertise-address 10.200.0." + (nodes.indexOf(node) + 1) + " " + flags);
+        node.await("curl -fks https://127.0.0.1:6443/readyz");
+    }
+
+    private String create(String name) throws Exception {
+        first().shell("kubectl create secret generic " + name + " --from-literal=key=value");
+        return read(name);
+    }
+
+    private String read(String name) throws Exception {
+        String object = first().shell("kubectl get secret " + name + " -o json");
+        assertThat(object).contains("resourceVersion", "uid", "dmFsdWU=");
+        return object;
+    }
+
+    private KubernetesNode first() {
+        return nodes.getFirst();
     }
 
     private static String block(String heading, int index) throws IOException {
         return KubernetesTools.commands("docs/kubeadm.md", heading).get(index);
     }
 
-    private void onEachNode(String commands) throws IOException, InterruptedException {
-        for (ControlPlaneNode node : nodes) {
-            node.shell(commands);
+    /// The commands fail on the first node, and leave its member alone.
+    private void assertRefused(String commands, String reason) throws Exception {
+        String before = first().shell(MEMBER);
+        Dist.Result result = first().run(interactively(first(), commands));
+        assertThat(result.status()).as("%s: %s", commands, result).isNotZero();
+        assertThat(result.out()).as(commands).contains(reason);
+        assertThat(first().shell(MEMBER)).as(commands).isEqualTo(before);
+    }
+
+    private void onEachNode(String commands) throws Exception {
+        List<Callable<String>> pastes = nodes.stream().<Callable<String>>map(node -> () -> paste(node, commands)).toList();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Future<String> result : threads.invokeAll(pastes)) {
+                result.get();
+            }
         }
     }
 
-    /// The steps up to the start of the new members.
-    private void replaceMembers(String variables, String restore) throws IOException, InterruptedException {
-        onEachNode(variables + block(PREPARE, 1));
-        onEachNode(block("2. Stop the API servers", 0));
-        nodes.getFirst().shell(block("3. Save the final snapshot", 0));
-        Path snapshot = Path.of(nodes.getFirst().shell("echo $WORK/final.db").strip());
-        for (ControlPlaneNode other : nodes.subList(1, nodes.size())) {
-            Files.copy(snapshot, other.root.resolve(nodes.getFirst().root.relativize(snapshot)));
-        }
-        onEachNode(restore);
-        onEachNode(block("5. Start the members and the API servers", 0));
+    private String paste(KubernetesNode node, String commands) throws Exception {
+        return node.shell(interactively(node, commands));
     }
 
-    /// Returns the output of the check.
-    private String startApiServers() throws IOException, InterruptedException {
-        onEachNode(block("5. Start the members and the API servers", 1));
-        return nodes.getFirst().shell(block("6. Check", 0));
-    }
-
-    private String create(String name) throws IOException, InterruptedException {
-        // an attempt that fails during an election may still have created the object
-        nodes.getFirst().shell("export KUBECONFIG=/etc/kubernetes/admin.conf; until kubectl get --raw /readyz; do sleep 0.2; done\n"
-                + "until kubectl -n kube-system get secret " + name + "; do\n kubectl -n kube-system create secret generic " + name
-                + " --from-literal=key=value || sleep 0.2\ndone");
-        return read(name);
-    }
-
-    private String read(String name) throws IOException, InterruptedException {
-        String object = nodes.getFirst().shell("kubectl -n kube-system get secret " + name + " -o json");
-        assertThat(object).contains("resourceVersion", "uid", "dmFsdWU=");
-        return object;
-    }
-
-    private static void etcdRefusesTheDataOfRaftd(Path data) throws IOException, InterruptedException {
-        String url = TestPorts.reserveUrl();
-        Dist.Result etcd = Dist.run("", List.of("etcd", "--data-dir", data.toString(), "--listen-client-urls", url,
-                "--advertise-client-urls", url, "--listen-peer-urls", TestPorts.reserveUrl()));
-        assertThat(etcd.status()).isNotZero();
-        assertThat(etcd.err()).contains("not a directory");
-    }
-
-    /// All nodes share the loopback address, so they differ in their ports and can share the certificates.
-    private void createCluster() throws IOException, InterruptedException {
-        Files.writeString(dir.resolve("kubeadm.yaml"), """
-                apiVersion: kubeadm.k8s.io/v1beta4
-                kind: InitConfiguration
-                localAPIEndpoint: {advertiseAddress: %s, bindPort: %d}
-                nodeRegistration: {name: node, criSocket: "unix://DIR/none.sock"}
-                ---
-                apiVersion: kubeadm.k8s.io/v1beta4
-                kind: ClusterConfiguration
-                kubernetesVersion: %s
-                certificatesDir: DIR/pki
-                encryptionAlgorithm: ECDSA-P256
-                apiServer: {certSANs: [127.0.0.1], extraArgs: [{name: bind-address, value: 127.0.0.1}]}
-                etcd: {local: {imageTag: %s-0}}
-                """.formatted(ADDRESS, TestPorts.reserve(), KubernetesTools.output(List.of("kubeadm", "version", "-o", "short")).strip(),
-                KubernetesTools.output(List.of("etcd", "--version")).split("\\s+", -1)[2]).replace("DIR", dir.toString()));
-        kubeadm("certs", "all");
-        kubeadm("kubeconfig", "super-admin", "--kubeconfig-dir", dir.toString());
-        String etcd = manifest("etcd", "etcd", "local").replace(ADDRESS, "127.0.0.1");
-        List<Integer> peerPorts = Dist.freePorts(3);
-        List<String> members = new ArrayList<>();
-        for (int i = 0; i < peerPorts.size(); i++) {
-            members.add("node" + i + "=https://127.0.0.1:" + peerPorts.get(i));
-        }
-        for (int i = 0; i < peerPorts.size(); i++) {
-            ControlPlaneNode node = new ControlPlaneNode(dir.resolve("node" + i), TestPorts.reserve());
-            nodes.add(node);
-            Files.createSymbolicLink(node.root.resolve("etc/kubernetes/pki"), dir.resolve("pki"));
-            install(node, "etcd", etcd.replaceAll(":2379\\b", ":" + node.clientPort).replaceAll(":2380\\b", ":" + peerPorts.get(i))
-                    .replaceAll(":2381\\b", ":" + TestPorts.reserve()).replace("--name=node", "--name=node" + i)
-                    .replace("/var/lib/etcd", node.root + "/var/lib/etcd")
-                    .replaceFirst("--initial-cluster=.*", "--initial-cluster=" + String.join(",", members)));
-        }
-        ControlPlaneNode first = nodes.getFirst();
-        Files.writeString(first.root.resolve("etc/kubernetes/admin.conf"),
-                Files.readString(dir.resolve("super-admin.conf")).replace(ADDRESS, "127.0.0.1"));
-        String apiServer = manifest("kube-apiserver", "control-plane", "apiserver").replace(":2379", ":" + first.clientPort);
-        for (int i = 0; i < nodes.size(); i++) {
-            ControlPlaneNode node = nodes.get(i);
-            RealCluster.await("etcd", () -> Files.exists(node.root.resolve("etcd.log")) && node.log().contains("ready to serve"),
-                    node::log);
-            install(node, "kube-apiserver", i == 0 ? apiServer : "- command:\n- sleep\n- infinity\n");
-            // kubeadm lists only the members that existed when the node joined
-            install(node, "etcd", Files.readString(node.manifest("etcd")).replaceFirst("--initial-cluster=.*", "--initial-cluster="
-                    + String.join(",", members.subList(0, i + 1)) + (i == 0 ? "" : "\n    - --initial-cluster-state=existing")));
-        }
-    }
-
-    private void install(ControlPlaneNode node, String pod, String manifest) throws IOException {
-        Files.move(Files.writeString(dir.resolve("manifest"), manifest), node.manifest(pod), StandardCopyOption.ATOMIC_MOVE);
-    }
-
-    /// A dry run writes the manifest below the test's directory instead of /etc/kubernetes.
-    private String manifest(String pod, String... phase) throws IOException, InterruptedException {
-        Path output = kubeadm(Stream.concat(Stream.of(phase), Stream.of("--dry-run")).toArray(String[]::new));
-        try (Stream<Path> files = Files.walk(output)) {
-            return Files.readString(files.filter(file -> file.endsWith(pod + ".yaml")).findFirst().orElseThrow());
-        }
-    }
-
-    /// Returns the directory of a dry run.
-    private Path kubeadm(String... phase) throws IOException, InterruptedException {
-        Path output = Files.createTempDirectory(dir, "dry-run");
-        List<String> command = new ArrayList<>(List.of("env", "KUBEADM_INIT_DRYRUN_DIR=" + output, "kubeadm", "init", "phase"));
-        command.addAll(List.of(phase));
-        command.addAll(List.of("--config", dir.resolve("kubeadm.yaml").toString()));
-        KubernetesTools.output(command);
-        return output;
+    /// An interactive shell continues after an error. Without line editing and prompts, it prints only the output of the commands.
+    private String interactively(KubernetesNode node, String commands) throws IOException {
+        Files.writeString(node.home().resolve("input"), "exec 2>&1\n" + variables + definitions + commands + "\nexit 2>/dev/null\n");
+        return "PS1= PS2= ETCDCTL_DIAL_TIMEOUT=20s ETCDCTL_COMMAND_TIMEOUT=20s setsid --wait bash --norc --noediting -i <input";
     }
 }
