@@ -38,7 +38,7 @@ final class Packages {
         SystemFiles system = SystemFiles.of(release.dist());
         String name = "raftd-" + release.version();
         String architecture = Release.architecture();
-        new FileTree(work, release.time()).copy("raftd", release.deploy("chart/raftd")).writeCompressedTar(out.resolve(name + ".tgz"));
+        chart().writeCompressedTar(out.resolve(name + ".tgz"));
         for (String suffix : List.of(".jar", "-sources.jar", "-javadoc.jar")) {
             String jar = "common-" + release.version() + suffix;
             Files.copy(release.top().resolve("common/target").resolve(jar), out.resolve(jar));
@@ -52,6 +52,14 @@ final class Packages {
                 () -> new ContainerImage(release, system, work).write(out.resolve(name + "-" + architecture + ".oci.tar")));
         Checksums.write(out);
         delete(work);
+    }
+
+    /// The chart selects the nodes that can run this build's image.
+    private FileTree chart() throws IOException {
+        Path sources = release.deploy("chart/raftd");
+        String values = Files.readString(sources.resolve("values.yaml")).replace("architecture: amd64",
+                "architecture: " + Release.architecture());
+        return new FileTree(work, release.time()).copy("raftd", sources).text("raftd/values.yaml", FileTree.READABLE, values);
     }
 
     private interface Job {

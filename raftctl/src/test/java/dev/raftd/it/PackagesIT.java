@@ -34,21 +34,18 @@ final class PackagesIT {
     void theTarballRunsAnywhereWithoutTheCheckout() throws Exception {
         Path tarball = file("*.tar.gz");
         String home = "/opt/my programs/raftd-" + BuiltPackages.version();
-        try (PrivateRoot root = PrivateRoot.overlay(dir)) {
-            List<String> variables = List.of("PATH=/usr/bin:/bin");
-            output("tar", "-xf", tarball.toString(), "-C", Files.createDirectories(root.path("/opt/my programs")).toString());
-            output(root.command("0:0", variables, List.of("sh", "-ec", """
-                    for hidden in "$1" "$2"; do if [ -d "$hidden" ]; then mount -t tmpfs none "$hidden"; fi; done
-                    ln -s "$3" "/opt/current version"
-                    ln -sf "../../opt/current version/bin/raftctl" /usr/bin/raftctl
-                    """, "sh", BuiltPackages.TOP.toRealPath().toString(), System.getProperty("java.home"), home)));
+        String asNamelessUser = "cd /; setpriv --reuid 54321 --regid 54321 --clear-groups env -i PATH=/usr/bin ";
+        try (PrivateMachine machine = PrivateMachine.withSystemd(dir)) {
+            machine.shell("""
+                    mkdir "/opt/my programs"
+                    tar -xf %s -C "/opt/my programs"
+                    ln -s "%s" "/opt/current version"
+                    ln -s "../../opt/current version/bin/raftctl" /usr/bin/raftctl
+                    """.formatted(machine.copy(tarball), home));
 
-            Dist.Result result = Dist.run("put greeting hello\nget greeting\n",
-                    root.command("54321:54321", variables, List.of("raftctl", "--timeout", "60s", "dev", "--members", "1")));
-
-            assertThat(result.status()).as(result.err()).isZero();
-            assertThat(result.out()).endsWith("\nhello\n");
-            assertThat(output(root.command("54321:54321", variables, List.of(home + "/bin/raftd", "version"))))
+            assertThat(machine.shell(asNamelessUser + "raftctl --timeout 60s dev --members 1 <<<'put greeting hello\nget greeting'"))
+                    .endsWith("\nhello\n");
+            assertThat(machine.shell(asNamelessUser + "'" + home + "/bin/raftd' version"))
                     .isEqualTo(Dist.run("raftd", "version").out());
         }
     }
@@ -83,7 +80,7 @@ final class PackagesIT {
     void theChartsArchiveHoldsTheChartOfThisVersion() throws Exception {
         output("tar", "-xf", file("*.tgz").toString(), "-C", dir.toString());
 
-        output("diff", "-r", dir.resolve("raftd").toString(), BuiltPackages.TOP.resolve("raftd/deploy/chart/raftd").toString());
+        output("diff", "--ignore-matching-lines=^  architecture:", "-r", dir.resolve("raftd").toString(), BuiltPackages.TOP.resolve("raftd/deploy/chart/raftd").toString());
         assertThat(Files.readString(dir.resolve("raftd/Chart.yaml")).replace("\"", "").lines())
                 .contains("version: " + BuiltPackages.version(), "appVersion: " + BuiltPackages.version());
     }
