@@ -134,6 +134,7 @@ public final class Raftd {
 
         // 4. The ports. Clients wait until the last step.
         started.add(parts.transport);
+        entry.requireListedCluster(identity, replica.view().store(), files.recovered().log());
         ClientServer clients = started.add(parts.clientPort(disk, tls));
         atStop(clients::awaitQuiet);
         addresses.selfSign(disk);
@@ -161,6 +162,7 @@ public final class Raftd {
         atStop(clients::drain);
         StopSignal.onSignal(() -> stopAfterSignal(parts.transport.peerUrls()));
         replica.recovered().thenRunAsync(() -> {
+            entry.warnAboutList(replica.view().store());
             clients.accept();
             LOG.info("serving client traffic");
             checks.reportReady(System.nanoTime());

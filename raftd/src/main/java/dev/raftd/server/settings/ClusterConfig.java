@@ -122,6 +122,19 @@ public record ClusterConfig(long id, String name, SortedMap<Long, Address> peers
         return Stream.concat(founders, join.stream()).map(Address::url).toList();
     }
 
+    /// Like [#otherPeerUrls], but also for a member whose stored id is not the one that follows from the list.
+    public List<String> otherListedUrls() {
+        if (launch.listed().size() <= 1) {
+            return join.stream().map(Address::url).toList();
+        }
+        return launch.listed().entrySet().stream().filter(e -> !e.getValue().equals(launch.key())).map(Map.Entry::getKey).sorted().toList();
+    }
+
+    /// Whether the other listed members join this one if they are empty: with self-repair, or with the state `existing`.
+    public boolean expectsOthersToJoin() {
+        return repair != null || (!join.isEmpty() && launch.listed().size() > 1);
+    }
+
     /// Checks that the list of members has this one. Only the first start needs this; later, its peer URL may have changed.
     public void requireSelfInPeers() throws UsageException {
         if (named != null) {

@@ -1,8 +1,10 @@
 package dev.raftd.server.sim;
 
 import dev.raftd.api.Member;
+import dev.raftd.api.MembersResponse;
 import dev.raftd.server.archive.ArchiveFinding;
 import dev.raftd.server.archive.ArchiveProbe;
+import dev.raftd.server.repair.ListRules;
 import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairPlan;
@@ -31,6 +33,8 @@ final class RepairMachine {
 
     /// The options for the next process.
     RepairPlan plan;
+    /// Without `--self-repair`, a member founds the listed cluster or continues its own at once.
+    boolean repairsItself = true;
     private final RepairWorld world;
     private SimDisk disk = new SimDisk();
     /// Increases when a process ends, which cancels its events.
@@ -120,6 +124,13 @@ final class RepairMachine {
 
     private void survey() {
         SelfRepair current = Objects.requireNonNull(repair);
+        if (!repairsItself) {
+            Identity stored = DataDir.identityOf(disk);
+            open(current, stored == null
+                    ? new RunMember(plan.founderId(), plan.clusterId(), StartStep.StartKind.FOUND)
+                    : new RunMember(stored.memberId(), stored.clusterId(), StartStep.StartKind.CONTINUE));
+            return;
+        }
         long id = current.inspect();
         Map<String, PeerState> answers = new TreeMap<>();
         for (String url : plan.others()) {
@@ -171,6 +182,10 @@ final class RepairMachine {
             after(PAUSE_NANOS, this::survey);
             return;
         }
+        if (isNew && run.kind() == StartStep.StartKind.FOUND && list(run).objectionToFounding(plan.peerUrl()) != null) {
+            restart();
+            return;
+        }
         DataDir dir = DataDir.open(disk, new Identity(run.id(), run.clusterId()));
         Recovery.Recovered recovered;
         try {
@@ -198,7 +213,19 @@ final class RepairMachine {
         }
         waiting = null;
         member = new RepairMember(world, this, dir, recovered, bootstrap);
+        if (ListRules.wasAlwaysAlone(run.id(), member.replica.view().store(), recovered.log())
+                && list(run).objectionToRunningAlone(repairsItself) != null) {
+            restart();
+            return;
+        }
         world.started(this, run, isNew);
+    }
+
+    private ListRules list(RunMember run) {
+        Map<String, MembersResponse> answers = new TreeMap<>();
+        world.running().stream().filter(other -> world.isConnected(this, other.machine))
+                .forEach(other -> answers.put(other.machine.plan.peerUrl(), other.replica.membersNow()));
+        return new ListRules(run.clusterId(), plan.others(), answers);
     }
 
     private void giveUp(DataDir dir, Runnable note) {

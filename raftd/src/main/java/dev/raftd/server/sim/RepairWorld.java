@@ -64,8 +64,8 @@ final class RepairWorld {
     SimBackup backup;
     /// The highest format level of the members that start from now on.
     int levelMax = FormatLevel.NEWEST;
+    int founderCount;
     private final long seed;
-    private final int founderCount;
     private long clusterId;
     private final Set<Long> startedIds = new TreeSet<>();
     private final Map<Long, Admission> admissions = new TreeMap<>();

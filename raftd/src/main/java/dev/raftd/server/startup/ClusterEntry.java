@@ -2,16 +2,23 @@ package dev.raftd.server.startup;
 
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
+import dev.raftd.raft.Storage;
 import dev.raftd.raftpb.HardState;
+import dev.raftd.server.kv.MemberInfo;
+import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.process.LostDataException;
 import dev.raftd.server.process.RemovedException;
 import dev.raftd.server.process.UnavailableException;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.recovery.PrintedCommand;
+import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.repair.ListRules;
 import dev.raftd.server.replica.Bootstrap;
 import dev.raftd.server.settings.Address;
 import dev.raftd.server.settings.DerivedIds;
 import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.storage.DataDir;
+import dev.raftd.server.storage.DataDirRewrite;
 import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.RealDisk;
@@ -20,9 +27,12 @@ import dev.raftd.server.transport.ClusterClient;
 import dev.raftd.server.transport.FanOut;
 import dev.raftd.server.transport.PeerDialer;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -71,17 +81,61 @@ public record ClusterEntry(MemberConfig config, PeerDialer dialer) {
                     + " is empty; specify the members of a new cluster with --peers, or members of an existing cluster with --join");
         }
         Identity founder = new Identity(config.id(), DerivedIds.cluster(config.cluster().peers(), config.cluster().token()));
-        requireNeverStarted(Identity.hex(founder.clusterId()));
+        ListRules list = askOthers(founder, config.cluster().otherPeerUrls());
+        for (MembersResponse answer : list.answers().values()) {
+            // in a new cluster, the others are not running yet or have no record of this member
+            if (answer.clusterId().equals(Identity.hex(founder.clusterId()))) {
+                LostDataException.throwIfStartedBefore(config.id(), answer, config.storage().dataDir());
+            }
+        }
+        String objection = list.objectionToFounding(Objects.requireNonNull(config.cluster().peers().get(config.id())).url());
+        if (objection != null) {
+            throw new UnavailableException("wrong_cluster", objection + ", so this member does not found a second one; to keep that "
+                    + "cluster, add this member with 'raftctl members add', and start it with --initial-cluster-state existing; "
+                    + "otherwise stop that member, and run 'raftd recover set-aside' on its data directory");
+        }
         return founder;
     }
 
-    /// Asks the other members whether this member has run before. In a new cluster, they are not running yet or have no record of it.
-    private void requireNeverStarted(String clusterId) throws LostDataException, InterruptedException {
-        for (var answer : FanOut.ask(config.cluster().otherPeerUrls(), LOOKUP_TIMEOUT,
-                url -> ClusterClient.members(dialer, url, FOUNDER_TIMEOUT_MILLIS))) {
-            if (answer.value() != null && answer.value().clusterId().equals(clusterId)) {
-                LostDataException.throwIfStartedBefore(config.id(), answer.value(), config.storage().dataDir());
+    private ListRules askOthers(Identity identity, List<String> urls) throws InterruptedException {
+        Map<String, MembersResponse> answers = new TreeMap<>();
+        for (var answer : FanOut.ask(urls, LOOKUP_TIMEOUT, url -> ClusterClient.members(dialer, url, FOUNDER_TIMEOUT_MILLIS))) {
+            if (answer.value() != null) {
+                answers.put(answer.member(), answer.value());
             }
+        }
+        return new ListRules(identity.clusterId(), urls, answers);
+    }
+
+    /// Refuses the data of a cluster of one if the settings describe another cluster. Call it before the replica runs.
+    public void requireListedCluster(Identity identity, StoreState store, Storage log) throws RecoveryException, InterruptedException {
+        Path dir = config.storage().dataDir();
+        List<String> others = config.cluster().otherListedUrls();
+        // Data from etcd does not tell its former members. The first start after a restore has its own check.
+        boolean isRestored = RealDisk.exists(dir.resolve(DataDirRewrite.REPORT));
+        if (others.isEmpty() || isRestored || !ListRules.wasAlwaysAlone(config.id(), store, log)) {
+            return;
+        }
+        String objection = askOthers(identity, others).objectionToRunningAlone(config.cluster().expectsOthersToJoin());
+        if (objection != null) {
+            throw RecoveryException.otherMembers(dir + " holds a cluster that has only ever had this member, but " + objection
+                    + "; to keep the data, list only this member, and add the others with 'raftctl members add'; "
+                    + "to start in the listed cluster without this data, run: "
+                    + PrintedCommand.join("raftd", "recover", "set-aside", dir.toString()));
+        }
+    }
+
+    /// Warns if this member is alone although the settings list others, or if they list more members than the cluster has ever had.
+    public void warnAboutList(StoreState store) {
+        List<String> others = config.cluster().otherListedUrls();
+        List<String> actual = store.members().values().stream().map(MemberInfo::peerUrl).toList();
+        List<String> absent = others.stream().filter(url -> !actual.contains(url)).toList();
+        boolean isLonger = others.size() >= actual.size() + store.membership().removed().size();
+        if (store.members().containsKey(config.id()) && !absent.isEmpty() && (actual.size() == 1 || isLonger)) {
+            LOG.warn("the settings list {}, but the cluster in {} consists only of {}; {}", String.join(", ", absent),
+                    config.storage().dataDir(), String.join(", ", actual), config.cluster().repair() != null
+                            ? "the others join when they start empty with --self-repair, and can reach these members"
+                            : "add the others with 'raftctl members add' before they start, or remove them from the list");
         }
     }
 

@@ -1,0 +1,88 @@
+package dev.raftd.server.repair;
+
+import dev.raftd.api.Member;
+import dev.raftd.api.MembersResponse;
+import dev.raftd.quorum.MajorityConfig;
+import dev.raftd.raft.Storage;
+import dev.raftd.raftpb.ConfState;
+import dev.raftd.raftpb.Entry;
+import dev.raftd.raftpb.EntryType;
+import dev.raftd.server.kv.StateMachine;
+import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.storage.Identity;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the members of one list from running as two clusters. An outdated list is normal, so only evidence stops a member.
+///
+/// @param others  the peer URLs of the other listed members
+/// @param answers what they report, by peer URL; a member that did not answer is missing
+public record ListRules(long clusterId, List<String> others, Map<String, MembersResponse> answers) {
+    private static final long READ_BYTES = 1 << 20;
+
+    /// Whether the cluster has never had another member. Also reads uncommitted entries, because a crash can lose the commit index.
+    ///
+    /// @param store the state after which the log continues
+    public static boolean wasAlwaysAlone(long self, StoreState store, Storage log) {
+        if (!store.membership().removed().isEmpty() || store.members().keySet().stream().anyMatch(id -> id != self)) {
+            return false;
+        }
+        ConfState alone = ConfState.of(List.of(self));
+        long next = store.appliedIndex() + 1;
+        while (next <= log.lastIndex()) {
+            for (Entry entry : log.entries(next, log.lastIndex() + 1, READ_BYTES)) {
+                StateMachine.Transition change = entry.type() == EntryType.NORMAL ? null : StateMachine.transition(alone, entry);
+                if (change != null && !change.after().equals(alone)) {
+                    return false;
+                }
+                next++;
+            }
+        }
+        // A crash can cut the founders' entries short. Only an election proves that they were complete.
+        return log.term(log.lastIndex()) > 1;
+    }
+
+    /// Why a member that [was always alone][#wasAlwaysAlone] must not run; null if it may.
+    ///
+    /// @param othersJoin whether empty members with the same settings would join this one, instead of founding a cluster
+    public @Nullable String objectionToRunningAlone(boolean othersJoin) {
+        if (!othersJoin && !others.isEmpty()) {
+            return "the settings also list " + String.join(", ", others);
+        }
+        return foreign().stream().filter(this::acceptsWrites).findFirst().map(this::describe).orElse(null);
+    }
+
+    /// Why an empty member must not found the cluster; null if it may. As in etcd, a founder does not wait for silent members.
+    public @Nullable String objectionToFounding(String ownUrl) {
+        List<String> foreign = foreign();
+        boolean exists = others.stream().anyMatch(url -> !foreign.contains(url) && acceptsWrites(url));
+        int size = others.size() + 1;
+        // A founder that cannot get a quorum, or that the other cluster misses as a voter, runs so that 'raftctl why' can compare its list.
+        if (exists || size - foreign.size() < MajorityConfig.quorum(size)) {
+            return null;
+        }
+        return foreign.stream().filter(this::acceptsWrites)
+                .filter(url -> membersAt(url).stream().noneMatch(member -> !member.learner() && member.peerUrl().equals(ownUrl)))
+                .findFirst().map(this::describe).orElse(null);
+    }
+
+    private List<String> foreign() {
+        return others.stream().filter(url -> answers.containsKey(url) && !answers.get(url).clusterId().equals(Identity.hex(clusterId)))
+                .toList();
+    }
+
+    private boolean acceptsWrites(String url) {
+        return membersAt(url).size() == 1 || membersAt(url).stream().anyMatch(Member::leader);
+    }
+
+    private List<Member> membersAt(String url) {
+        MembersResponse answer = answers.get(url);
+        return answer == null ? List.of() : answer.members();
+    }
+
+    private String describe(String url) {
+        return "the listed member at " + url + " runs another cluster, which consists of "
+                + String.join(", ", membersAt(url).stream().map(Member::peerUrl).toList());
+    }
+}

@@ -1,0 +1,51 @@
+package dev.raftd.server.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.api.Member;
+import dev.raftd.api.MembersResponse;
+import dev.raftd.server.storage.Identity;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// The member at `b` lists `a` and `c`, and belongs to cluster 7.
+final class ListRulesTest {
+    private static ListRules rules(Map<String, MembersResponse> answers) {
+        return new ListRules(7, List.of("a", "c"), answers);
+    }
+
+    /// @param members their URLs, followed by `*` for the leader and by `?` for a learner
+    private static MembersResponse cluster(long id, String... members) {
+        return new MembersResponse(Identity.hex(id), 9,
+                Stream.of(members).map(m -> new Member(m.charAt(0), m.substring(0, 1), null, m.endsWith("?"), m.endsWith("*"))).toList());
+    }
+
+    @Test
+    void noClusterIsFoundedBesideOneThatAcceptsWrites() {
+        for (MembersResponse other : List.of(cluster(8, "a"), cluster(8, "a", "x*", "y"), cluster(8, "a*", "b?", "c?"))) {
+            assertThat(rules(Map.of("a", other)).objectionToFounding("b")).startsWith("the listed member at a runs another cluster");
+        }
+    }
+
+    @Test
+    void aSilentOrMistakenMemberDoesNotStopTheFounders() {
+        assertThat(rules(Map.of()).objectionToFounding("b")).isNull();
+        assertThat(rules(Map.of("a", cluster(8, "a", "x", "c"))).objectionToFounding("b")).isNull();
+        assertThat(rules(Map.of("a", cluster(8, "a*"), "c", cluster(7, "a", "b", "c*"))).objectionToFounding("b")).isNull();
+    }
+
+    @Test
+    void aFounderThatTheDiagnosisReportsMayRun() {
+        assertThat(rules(Map.of("a", cluster(8, "a*", "c"), "c", cluster(8, "a*", "c"))).objectionToFounding("b")).isNull();
+        assertThat(rules(Map.of("a", cluster(8, "a*", "b", "x"))).objectionToFounding("b")).isNull();
+    }
+
+    @Test
+    void aSingleMemberRunsOnlyIfTheOthersCanStillJoinIt() {
+        assertThat(rules(Map.of()).objectionToRunningAlone(false)).isEqualTo("the settings also list a, c");
+        assertThat(rules(Map.of()).objectionToRunningAlone(true)).isNull();
+        assertThat(rules(Map.of("c", cluster(8, "c*"))).objectionToRunningAlone(true)).contains("c runs another cluster");
+    }
+}
