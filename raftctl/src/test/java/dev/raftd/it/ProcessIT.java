@@ -3,7 +3,6 @@ package dev.raftd.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What service managers, containers and monitors expect of the process.
 @Timeout(900)
@@ -56,6 +56,31 @@ final class ProcessIT {
             assertThat(member.stop()).isZero();
             systemd.awaitOut("STOPPING=1");
         }
+    }
+
+    /// A script's `&` ignores SIGINT, and `nohup` ignores SIGHUP.
+    @Test
+    void signalsStopBothProgramsAlthoughTheirParentIgnoresThem() throws Exception {
+        try (Member member = Member.alone(dir, Map.of(), "--request-timeout", "60s").withCommand(ProcessIT::ignoringSignals, Map.of())) {
+            member.start();
+            member.awaitStartOrExit();
+            assertThat(Dist.run("", List.of("sh", "-c", "kill -HUP " + member.pid())).status()).isZero();
+            assertThat(member.put("k", "seen", "first").statusCode()).isEqualTo(200);
+            for (String signal : List.of("INT", "TERM")) {
+                try (BackgroundProcess watch = new BackgroundProcess(ignoringSignals(
+                        Dist.command("raftctl", "--endpoints", "http://127.0.0.1:" + member.clientPort(), "watch", "k", "--rev", "1")))) {
+                    watch.awaitOut("seen").signal(signal);
+                    assertThat(watch.status()).as(watch.err()).isEqualTo(signal.equals("INT") ? 0 : 143);
+                }
+            }
+            assertThat(Dist.run("", List.of("sh", "-c", "kill -INT " + member.pid())).status()).isZero();
+            assertThat(member.awaitExit()).isZero();
+            assertThat(member.output()).contains("Raftd: stopped");
+        }
+    }
+
+    private static List<String> ignoringSignals(List<String> command) {
+        return Stream.concat(Stream.of("sh", "-c", "trap '' INT TERM HUP; exec \"$@\"", "sh"), command.stream()).toList();
     }
 
     @Test

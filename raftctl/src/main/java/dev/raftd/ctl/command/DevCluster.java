@@ -10,6 +10,7 @@ import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.MemberConnections;
 import dev.raftd.ctl.client.TlsFiles;
 import dev.raftd.ctl.shell.ShellWords;
+import dev.raftd.signal.IgnoredSignals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -171,6 +172,7 @@ final class DevCluster implements AutoCloseable {
     private synchronized void launch(Path raftd, DevPorts ports) throws IOException {
         boolean tls = certificates != null;
         Runtime.getRuntime().addShutdownHook(shutdownHook);
+        IgnoredSignals.restore();
         for (int id = 1; id <= ports.members().size() && !stopped; id++) {
             DevPorts.MemberPorts member = ports.members().get(id - 1);
             Path memberDir = memberDir(id);
@@ -184,6 +186,7 @@ final class DevCluster implements AutoCloseable {
             ProcessBuilder builder = new ProcessBuilder(command);
             // the settings of a real member, such as its backup target, must not reach a cluster for experiments
             builder.environment().keySet().removeIf(name -> name.matches("RAFTD_(?!JAVA_OPTS$|LOG(_LEVEL)?$).*"));
+            builder.environment().merge("RAFTD_JAVA_OPTS", " -D" + IgnoredSignals.KEEP_PROPERTY + "=true", String::concat);
             Process process = builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
             process.getOutputStream().close();
             members.add(new DevMember(id, process, log, new Endpoint(member.clientUrl(tls))));

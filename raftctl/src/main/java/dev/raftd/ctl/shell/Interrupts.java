@@ -1,5 +1,6 @@
 package dev.raftd.ctl.shell;
 
+import dev.raftd.signal.IgnoredSignals;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.Terminal.Signal;
@@ -28,12 +29,14 @@ public final class Interrupts {
 
     /// Runs the action whenever the process receives the signal, until the registration is closed.
     public static Registration onSignal(Signal signal, Runnable action) {
+        IgnoredSignals.restore();
         Object previous = Signals.register(signal.name(), action);
         return () -> Signals.unregister(signal.name(), previous);
     }
 
     /// Runs the action on SIGTERM instead of terminating the process, until the registration is closed.
     public static Registration onTermination(Runnable action) {
+        IgnoredSignals.restore();
         Object previous = Signals.register("TERM", action);
         return () -> Signals.unregister("TERM", previous);
     }

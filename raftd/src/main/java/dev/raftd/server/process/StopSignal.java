@@ -1,5 +1,7 @@
 package dev.raftd.server.process;
 
+import dev.raftd.signal.IgnoredSignals;
+
 /// Ends the process with status 0 after SIGTERM or SIGINT, at any stage of its start. The JVM would exit with 143, which systemd counts as
 /// a failure. Thread-safe.
 public final class StopSignal {
@@ -19,6 +21,7 @@ public final class StopSignal {
                 }
             }
         });
+        IgnoredSignals.restore();
     }
 
     /// Replaces what the process does before it ends.
