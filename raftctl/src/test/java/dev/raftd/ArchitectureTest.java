@@ -126,13 +126,14 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule onlyRealDiskAccessesFiles = noClasses()
-            .that(resideInAPackage(SERVER + "..")).and().haveNameNotMatching(".*\\.(RealDisk|DirectoryTarget)(\\$.*)?")
+            .that(resideInAPackage(SERVER + "..")).and()
+            .haveNameNotMatching(".*\\.(RealDisk|DirectoryTarget|RotatingLog|JournalStream)(\\$.*)?")
             .should().dependOnClassesThat().haveFullyQualifiedName("java.nio.file.Files")
             .orShould().dependOnClassesThat().haveFullyQualifiedName("java.nio.channels.FileChannel")
             .orShould().dependOnClassesThat().haveFullyQualifiedName("java.io.RandomAccessFile")
             .orShould().dependOnClassesThat().haveFullyQualifiedName("java.io.FileOutputStream")
             .orShould().dependOnClassesThat().haveFullyQualifiedName("java.io.FileInputStream")
-            .because("the simulated disk must be able to replace every file operation of a member; an archive has its own seam");
+            .because("the simulated disk must be able to replace every file operation of a member, except for its archive and its logging");
 
     @ArchTest
     static final ArchRule onlyThePortsUseNetty = noClasses()

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(900)
 final class ProcessIT {
     /// Prints the datagrams that arrive at a socket. Java has no such sockets.
-    static final String RECEIVER = """
+    private static final String RECEIVER = """
             import socket, sys
             s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
             s.bind(sys.argv[1].replace("@", "\\0"))
@@ -51,11 +51,24 @@ final class ProcessIT {
         try (BackgroundProcess systemd = new BackgroundProcess(List.of("python3", "-c", RECEIVER, socket)).awaitOut("bound");
                 Member member = Member.alone(dir, Map.of("NOTIFY_SOCKET", socket), "--request-timeout", "60s")) {
             member.start();
-            systemd.awaitOut("READY=1");
+            assertThat(systemd.awaitOut("READY=1").out()).containsSubsequence("STATUS=reading the data", "STATUS=serving as the leader");
             assertThat(member.put("k", "v", "first").statusCode()).isEqualTo(200);
             assertThat(member.stop()).isZero();
             systemd.awaitOut("STOPPING=1");
         }
+    }
+
+    @Test
+    void onlyTheStreamThatIsTheJournalGetsPriorities() throws Exception {
+        Files.createFile(Files.createDirectories(dir.resolve("member/snap")).resolve("db"));
+        List<String> start = Dist.command("raftd", "etcd", "--max-wals=1", "--log-outputs=stdout,stderr", "--data-dir=" + dir);
+        String script = "JOURNAL_STREAM=$(stat -L -c %d:%i /proc/self/fd/2) exec \"$@\"";
+
+        Dist.Result result = Dist.run("", Stream.concat(Stream.of("sh", "-c", script, "sh"), start.stream()).toList());
+
+        assertThat(result.err()).contains("<6>{\"level\":\"info\"", "<4>{\"level\":\"warn\"", "<3>raftd: etcd_data: ", "<3>  raftd restore");
+        assertThat(result.err().lines()).allMatch(line -> line.matches("<[346]>.+"));
+        assertThat(result.out().lines()).isNotEmpty().allMatch(line -> line.startsWith("{"));
     }
 
     /// A script's `&` ignores SIGINT, and `nohup` ignores SIGHUP.

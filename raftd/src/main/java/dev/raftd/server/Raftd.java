@@ -114,6 +114,7 @@ public final class Raftd {
         ComponentConfigs configs = new ComponentConfigs(config, config.memoryPlan(), identity.clusterId());
 
         // 2. The files.
+        ServiceManager.status("reading the data in " + config.storage().dataDir());
         Disk disk = config.storage().fsync()
                 ? RealDisk.open(config.storage().dataDir())
                 : RealDisk.openUnsynced(config.storage().dataDir());
@@ -165,6 +166,7 @@ public final class Raftd {
             entry.warnAboutList(replica.view().store());
             clients.accept();
             LOG.info("serving client traffic");
+            checks.reportStatus();
             checks.reportReady(System.nanoTime());
         }, parts.background);
         return "raftd " + config.id() + " ready: cluster " + Identity.hex(identity.clusterId()) + ", clients "
@@ -210,8 +212,10 @@ public final class Raftd {
     private void stopAfterSignal(Collection<String> peerUrls) {
         LOG.info("stopping");
         ServiceManager.notify("STOPPING=1");
+        ServiceManager.finalStatus("stopping");
         stop(_ -> exit.reportStopped(peerUrls));
         LOG.info("stopped");
+        ServiceManager.finalStatus("stopped");
     }
 
     /// Stops a removed member. By now, it has reported the removal to its clients for a while, and the others can work without it.

@@ -7,6 +7,7 @@ import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.settings.Dialect;
 import dev.raftd.server.settings.EffectiveSetting;
+import dev.raftd.server.settings.LogOutputs;
 import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.settings.Sources;
 import java.io.IOException;
@@ -65,6 +66,7 @@ final class ConfigCommand {
             List<EffectiveSetting> settings;
             try {
                 var _ = EtcdLog.level(sources.get(LOG_LEVEL));
+                var _ = LogOutputs.of(sources);
                 MemberConfig config = command.config();
                 settings = EffectiveSetting.all(sources, config);
                 StartChecks.dryRun(config).forEach(sources::warn);

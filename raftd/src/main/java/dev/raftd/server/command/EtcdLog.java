@@ -13,13 +13,20 @@ import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.raftd.server.process.JournalStream;
+import dev.raftd.server.process.RotatingLog;
+import dev.raftd.server.process.RotatingLog.Rotation;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.settings.LogOutputs;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.KeyValuePair;
 
@@ -32,11 +39,9 @@ final class EtcdLog extends LayoutBase<ILoggingEvent> {
     EtcdLog() {}
 
     /// Configures the format, the level and the outputs of the process's log.
-    ///
-    /// @param outputs `default`, `stderr`, `stdout`, `systemd/journal` or files
-    static void configure(String format, String level, List<String> outputs) throws UsageException {
+    static void configure(String format, String level, LogOutputs outputs) throws UsageException {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-        if (format.equals("text") && outputs.equals(List.of("stderr"))) {
+        if (format.equals("text") && outputs.names().equals(List.of("stderr")) && !JournalStream.ERR.isConnected()) {
             // as in logback.xml
             context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).setLevel(level(level));
         } else {
@@ -44,7 +49,7 @@ final class EtcdLog extends LayoutBase<ILoggingEvent> {
         }
     }
 
-    static void configure(LoggerContext context, String format, String level, List<String> outputs) throws UsageException {
+    static void configure(LoggerContext context, String format, String level, LogOutputs outputs) throws UsageException {
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         Layout<ILoggingEvent> layout = layout(format, root);
         layout.setContext(context);
@@ -52,18 +57,17 @@ final class EtcdLog extends LayoutBase<ILoggingEvent> {
         root.setLevel(level(level));
         // logback.xml's other appender stays attached: it keeps the recent lines for 'raftctl bundle'
         root.detachAppender("STDERR");
-        for (String output : outputs) {
-            OutputStreamAppender<ILoggingEvent> appender = appender(output);
+        for (String output : outputs.names()) {
+            OutputStreamAppender<ILoggingEvent> appender = appender(context, output, outputs.rotation());
             LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
             encoder.setContext(context);
-            encoder.setLayout(layout);
+            encoder.setLayout(LogOutputs.isFile(output) ? layout : withPriorities(layout, output));
             appender.setContext(context);
             appender.setEncoder(encoder);
             encoder.start();
             appender.start();
             if (!appender.isStarted()) {
-                throw new UsageException(
-                        "--log-outputs: cannot write to '" + output + "'; specify a file in an existing directory, or stderr");
+                throw unwritable(output);
             }
             root.addAppender(appender);
         }
@@ -92,16 +96,43 @@ final class EtcdLog extends LayoutBase<ILoggingEvent> {
         };
     }
 
-    private static OutputStreamAppender<ILoggingEvent> appender(String output) {
-        if (output.equals("stdout") || output.equals("stderr") || output.equals("default") || output.equals("systemd/journal")) {
+    private static Layout<ILoggingEvent> withPriorities(Layout<ILoggingEvent> layout, String output) {
+        JournalStream stream = output.equals("stdout") ? JournalStream.OUT : JournalStream.ERR;
+        return new LayoutBase<>() {
+            @Override
+            public String doLayout(ILoggingEvent event) {
+                return stream.mark(org.slf4j.event.Level.valueOf(event.getLevel().toString()), layout.doLayout(event));
+            }
+        };
+    }
+
+    private static OutputStreamAppender<ILoggingEvent> appender(LoggerContext context, String output, @Nullable Rotation rotation)
+            throws UsageException {
+        if (!LogOutputs.isFile(output)) {
             ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
             console.setTarget(output.equals("stdout") ? "System.out" : "System.err");
             return console;
         }
-        FileAppender<ILoggingEvent> file = new FileAppender<>();
         // etcd also accepts a file's URL
-        file.setFile(output.replaceFirst("^file://(localhost)?/", "/"));
-        return file;
+        String path = output.replaceFirst("^file://(localhost)?/", "/");
+        if (rotation == null) {
+            FileAppender<ILoggingEvent> file = new FileAppender<>();
+            file.setFile(path);
+            return file;
+        }
+        try {
+            OutputStreamAppender<ILoggingEvent> rotating = new OutputStreamAppender<>();
+            rotating.setContext(context);
+            rotating.setOutputStream(new RotatingLog(Path.of(path), rotation,
+                    Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("log-rotation").factory())));
+            return rotating;
+        } catch (IOException e) {
+            throw unwritable(output);
+        }
+    }
+
+    private static UsageException unwritable(String output) {
+        return new UsageException("--log-outputs: cannot write to '" + output + "'; specify a file in an existing directory, or stderr");
     }
 
     @Override

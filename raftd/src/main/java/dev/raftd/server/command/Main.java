@@ -7,7 +7,6 @@ import dev.raftd.server.process.ExitReason;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.StopSignal;
 import dev.raftd.server.recovery.RecoveryException;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -62,10 +61,9 @@ public final class Main {
     }
 
     private static int usageError(ParameterException e, String[] args) {
-        PrintWriter err = e.getCommandLine().getErr();
-        err.println("raftd: usage: " + withSources(usageMessage(e), e.getCommandLine()) + "; see '"
-                + e.getCommandLine().getCommandSpec().qualifiedName()
-                + " --help'");
+        CommandLine command = e.getCommandLine();
+        String message = withSources(usageMessage(e), command) + "; see '" + command.getCommandSpec().qualifiedName() + " --help'";
+        ErrorLine.print(command.getErr(), "usage", message, List.of(), null);
         return ExitStatus.USAGE;
     }
 

@@ -4,7 +4,6 @@ import static dev.raftd.server.settings.SettingTable.DATA_DIR;
 import static dev.raftd.server.settings.SettingTable.FORCE_NEW_CLUSTER;
 import static dev.raftd.server.settings.SettingTable.LOG_FORMAT;
 import static dev.raftd.server.settings.SettingTable.LOG_LEVEL;
-import static dev.raftd.server.settings.SettingTable.LOG_OUTPUTS;
 import static dev.raftd.server.settings.SettingTable.WAL_DIR;
 
 import dev.raftd.server.Raftd;
@@ -14,6 +13,7 @@ import dev.raftd.server.process.UnavailableException;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.settings.Dialect;
+import dev.raftd.server.settings.LogOutputs;
 import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.settings.Sources;
 import java.util.Map;
@@ -33,7 +33,7 @@ abstract class MemberCommand extends SettingsCommand {
     @Override
     public final Integer call() throws Exception {
         Sources sources = sources();
-        EtcdLog.configure(sources.get(LOG_FORMAT), sources.get(LOG_LEVEL), sources.get(LOG_OUTPUTS));
+        EtcdLog.configure(sources.get(LOG_FORMAT), sources.get(LOG_LEVEL), LogOutputs.of(sources));
         Logger log = LoggerFactory.getLogger(getClass());
         Consumer<String> announce = logStarted(log);
         return Raftd.run(prepare(), announce.andThen(_ -> log.info("version {}, heap {} MiB, arguments: {}", BuildVersion.NUMBER,

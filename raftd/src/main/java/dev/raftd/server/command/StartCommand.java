@@ -3,11 +3,13 @@ package dev.raftd.server.command;
 import static dev.raftd.server.settings.SettingTable.LOG_FORMAT;
 
 import dev.raftd.server.process.ErrorLine;
+import dev.raftd.server.process.JournalStream;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.settings.Dialect;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 import picocli.CommandLine.Command;
 
 /// `raftd start`: runs a member, and reads its settings by raftd's rules.
@@ -34,7 +36,7 @@ final class StartCommand extends MemberCommand {
     @Override
     Consumer<String> logStarted(Logger log) throws UsageException {
         if (!sources().get(LOG_FORMAT).equals("json")) {
-            return System.out::println;
+            return line -> System.out.println(JournalStream.OUT.mark(Level.INFO, line));
         }
         ErrorLine.useLog();
         return log::info;

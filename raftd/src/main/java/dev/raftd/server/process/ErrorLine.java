@@ -1,9 +1,11 @@
 package dev.raftd.server.process;
 
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Prints the error with which the process ends. Thread-safe.
 public final class ErrorLine {
@@ -20,16 +22,18 @@ public final class ErrorLine {
     /// @param bug    the cause, if its stack trace is of interest
     public static void print(PrintWriter err, String code, String message, List<String> script, @Nullable Throwable bug) {
         String line = "raftd: " + code + ": " + message;
+        ServiceManager.finalStatus(code + ": " + message);
         if (isLogged) {
             LoggerFactory.getLogger("raftd").atError().addKeyValue("code", code).setCause(bug)
                     .log(script.isEmpty() ? line : line + "\n" + String.join("\n", script));
             return;
         }
-        err.println(line);
-        script.forEach(command -> err.println("  " + command));
+        StringWriter text = new StringWriter().append(line).append('\n');
+        script.forEach(command -> text.append("  ").append(command).append('\n'));
         if (bug != null) {
-            bug.printStackTrace(err);
+            bug.printStackTrace(new PrintWriter(text));
         }
+        err.print(JournalStream.ERR.mark(Level.ERROR, text.toString()));
         err.flush();
     }
 }

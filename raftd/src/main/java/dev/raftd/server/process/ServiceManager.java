@@ -9,20 +9,38 @@ import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Reports the process's state to systemd, as a unit with `Type=notify` expects. Does nothing unless `NOTIFY_SOCKET` is set.
 ///
 /// The JDK has no datagram sockets of the Unix domain, so this calls the C library.
 public final class ServiceManager {
-    private static final Logger LOG = LoggerFactory.getLogger(ServiceManager.class);
     private static final short AF_UNIX = 1;
     private static final int SOCK_DGRAM = 2;
     private static final int MSG_DONTWAIT = 0x40;
     private static final int PATH_BYTES_MAX = 108;
+    /// systemd drops a message of more than 4,096 bytes.
+    private static final int STATUS_CHARS_MAX = 1_000;
+
+    private static String status = "";
+    private static boolean isEnding;
 
     private ServiceManager() {}
+
+    /// Sets the line that `systemctl status` shows, unless the process is ending.
+    public static synchronized void status(String text) {
+        if (!isEnding && !text.equals(status)) {
+            status = text;
+            notify("STATUS=" + text.substring(0, Math.min(text.length(), STATUS_CHARS_MAX)).replace('\n', ' '));
+        }
+    }
+
+    /// Like [#status], but the periodic reports of a member that is still running do not replace it.
+    public static synchronized void finalStatus(String text) {
+        isEnding = false;
+        status(text);
+        isEnding = true;
+    }
 
     /// @param state such as `READY=1`
     public static void notify(String state) {
@@ -33,7 +51,8 @@ public final class ServiceManager {
         try {
             send(socket, state);
         } catch (Throwable e) {
-            LOG.warn("cannot send {} to systemd at NOTIFY_SOCKET={}: {}", state, socket, e.getMessage());
+            LoggerFactory.getLogger(ServiceManager.class).warn("cannot send {} to systemd at NOTIFY_SOCKET={}: {}", state, socket,
+                    e.getMessage());
         }
     }
 

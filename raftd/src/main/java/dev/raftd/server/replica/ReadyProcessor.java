@@ -35,6 +35,7 @@ import dev.raftd.server.kv.KvStore;
 import dev.raftd.server.kv.MemberInfo;
 import dev.raftd.server.kv.Proposal;
 import dev.raftd.server.kv.ProposalOrigin;
+import dev.raftd.server.kv.Requester;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.lease.LeaseClock;
@@ -47,7 +48,6 @@ import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
 import dev.raftd.server.statecheck.HashRing;
-import dev.raftd.server.kv.Requester;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -594,14 +594,11 @@ final class ReadyProcessor implements ReadyHandler {
 
     private void apply(List<Entry> entries) {
         parts.instruments.loop().applying(entries.getFirst().index());
-        boolean spaceAlarm = view.store().spaceAlarm();
+        StoreState before = view.store();
         List<ApplyResult> results = applier.apply(entries);
         // update the peers after any configuration change, even one that only changes a member's URL
         publish(entries.stream().anyMatch(e -> e.type() != EntryType.NORMAL));
-        if (view.store().spaceAlarm() != spaceAlarm) {
-            // update the status before answering the client that set the alarm
-            upkeep.reportFullStore(view.store());
-        }
+        upkeep.applied(before, view.store());
         journeys.applied(entries);
         for (CommitClock commitClock : commitClocks) {
             commitClock.applied(view.store());

@@ -24,6 +24,7 @@ final class StoreUpkeep {
     private final long self;
     private final Applier applier;
     private final AutoCompaction compaction;
+    private final long startCommit;
     private boolean announcing;
     private boolean compacting;
 
@@ -33,6 +34,7 @@ final class StoreUpkeep {
         this.applier = applier;
         config = parts.config();
         self = config.self().id();
+        startCommit = parts.raft().logState().committed();
         compaction = new AutoCompaction(config.history(), config.timing().tickMillis());
     }
 
@@ -44,7 +46,18 @@ final class StoreUpkeep {
         reportFullStore(store);
     }
 
-    void reportFullStore(StoreState store) {
+    /// Call it after entries were applied, and before their clients get an answer.
+    void applied(StoreState before, StoreState after) {
+        if (before.spaceAlarm() != after.spaceAlarm() || before.appliedIndex() < startCommit) {
+            reportFullStore(after);
+        }
+    }
+
+    private void reportFullStore(StoreState store) {
+        // the replay at a start passes through alarms that were cleared long ago
+        if (store.appliedIndex() < startCommit) {
+            return;
+        }
         if (store.spaceAlarm()) {
             boolean hasSpace = 2 * store.usage().bytes() < store.quotaBytes();
             parts.instruments().alarms().raise(new Alarm(STORE_FULL, "the NOSPACE alarm is active, so puts are rejected",

@@ -25,7 +25,7 @@ final class EtcdFlags implements Dialect.Syntax {
 
     /// Flags that need no value and have no effect.
     private static final Set<String> SWITCHES = Set.of("compact-hash-check-enabled", "debug", "discovery-insecure-skip-tls-verify",
-            "discovery-insecure-transport", "enable-distributed-tracing", "enable-grpc-gateway", "enable-log-rotation", "enable-pprof",
+            "discovery-insecure-transport", "enable-distributed-tracing", "enable-grpc-gateway", "enable-pprof",
             "enable-v2", "initial-corrupt-check", "initial-election-tick-advance", "memory-mlock", "pre-vote", "socket-reuse-address",
             "socket-reuse-port", "stop-grpc-service-on-defrag", "txn-mode-write-with-shared-buffer");
 
@@ -44,7 +44,7 @@ final class EtcdFlags implements Dialect.Syntax {
             "discovery-srv-name", "discovery-token", "discovery-user", "distributed-tracing-address", "distributed-tracing-instance-id",
             "distributed-tracing-sampling-rate", "distributed-tracing-service-name", "downgrade-check-time", "enable-v2v3", "feature-gates",
             "grpc-keepalive-interval", "grpc-keepalive-min-time", "grpc-keepalive-timeout", "log-output", "log-package-levels",
-            "log-rotation-config-json", "logger", "max-wals", "metrics", "proxy-dial-timeout", "proxy-failure-wait", "proxy-read-timeout",
+            "logger", "max-wals", "metrics", "proxy-dial-timeout", "proxy-failure-wait", "proxy-read-timeout",
             "proxy-refresh-interval",
             "proxy-write-timeout", "raft-read-timeout", "raft-write-timeout", "warning-apply-duration");
 

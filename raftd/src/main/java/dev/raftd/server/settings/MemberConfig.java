@@ -98,11 +98,24 @@ public record MemberConfig(ClusterConfig cluster, ListenerConfig listeners, Timi
     /// @param removedStatus exit status after the member was removed from its cluster
     public record ProcessOptions(Duration readyTimeout, Duration slowRequest, int removedStatus) {}
 
+    private static void warnIfWithout(Sources sources, Setting<?> setting, Setting<?> needed) throws UsageException {
+        GivenValue given = sources.given(setting);
+        Object value = sources.find(needed);
+        if (given != null && (value == null || value.equals(false))) {
+            sources.warn(given.where() + " has no effect without --" + needed.name());
+        }
+    }
+
     /// Throws for the first invalid setting, and adds warnings to the sources. Changes no file, and contacts no member.
     public static MemberConfig of(Sources sources) throws UsageException {
         for (Setting<?> setting : SettingTable.all()) {
             var _ = sources.parse(setting, sources.given(setting));
         }
+        warnIfWithout(sources, LOG_ROTATION_CONFIG_JSON, ENABLE_LOG_ROTATION);
+        warnIfWithout(sources, SELF_REPAIR_LIMIT, SELF_REPAIR);
+        warnIfWithout(sources, BACKUP_RETENTION, BACKUP_TO);
+        warnIfWithout(sources, AUDIT_LOG_SIZE, AUDIT_LOG);
+        warnIfWithout(sources, RECORD_SIZE, RECORD);
         ClusterConfig cluster = ClusterConfig.of(sources);
         ListenerConfig listeners = ListenerConfig.of(sources);
         StorageConfig storage = StorageConfig.of(sources, cluster.defaultDataDir());

@@ -40,7 +40,7 @@ public final class SettingTable {
     static final Setting<String> NAME = add("name", text("NAME"), "Name of this member (default: member-ID with --id, else 'default')");
     static final Setting<List<String>> PEERS = add("peers", list("MEMBER=URL"),
             "All members of a new cluster with their peer URLs: by id with --id, else by name. Must be the same on every "
-                    + "member. Ignored if the member has run before")
+                    + "member. Does not change the members of a cluster that has run before")
             .etcd("initial-cluster");
     static final Setting<List<String>> JOIN = add("join", list("URL"),
             "Peer URLs of some members of an existing cluster to join. Add this member to the cluster first: raftctl members add ID=URL");
@@ -261,6 +261,9 @@ public final class SettingTable {
             "Log format: text or console for plain lines, json for one object per line").byDefault("text", "json");
     public static final Setting<List<String>> LOG_OUTPUTS = add("log-outputs", list("FILE"), "Log destinations: stderr, stdout or files")
             .byDefault("stderr");
+    static final Setting<Boolean> ENABLE_LOG_ROTATION = add("enable-log-rotation", SWITCH, "Rotate the files in --log-outputs by size");
+    static final Setting<String> LOG_ROTATION_CONFIG_JSON = add("log-rotation-config-json", text("JSON"),
+            "Object with maxsize in MiB, maxage in days, maxbackups, localtime and compress (default: files of 100 MiB, all kept)");
     static final Setting<Duration> WARNING_UNARY_REQUEST_DURATION = add("warning-unary-request-duration", TIME_OR_ZERO,
             "Log requests to etcd's API that take longer than this; 0s to disable").byDefault("0s", "300ms");
     static final Setting<Integer> JOURNEY_ENTRIES = add("journey-entries", INT,

@@ -198,7 +198,7 @@ public final class SelfRepairStart {
             } else {
                 LOG.info("self-repair: {}{}", detail, silent);
             }
-            ServiceManager.notify("STATUS=" + detail);
+            ServiceManager.status(detail);
         }
     }
 
@@ -247,6 +247,7 @@ public final class SelfRepairStart {
         addresses.bind(new WaitingPorts(lost,
                 Problem.of(503, code.toString(), SelfRepair.REMOVED_UNTIL_RESTART, Outcome.NOT_APPLIED, code.next()))::port);
         LOG.warn("self-repair: {}", SelfRepair.REMOVED_UNTIL_RESTART);
+        ServiceManager.finalStatus(SelfRepair.REMOVED_UNTIL_RESTART);
     }
 
     /// What the member's history should say about this start.

@@ -1,10 +1,15 @@
 package dev.raftd.server.upkeep;
 
+import static java.util.stream.Collectors.joining;
+
+import dev.raftd.MemberIds;
 import dev.raftd.api.IncidentsResponse.Incident;
+import dev.raftd.quorum.MajorityConfig;
 import dev.raftd.server.gate.WorkloadGate;
 import dev.raftd.server.http.ClientServer;
 import dev.raftd.server.inspect.HistoryFiles;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.membership.MemberView;
 import dev.raftd.server.net.EventLoops;
 import dev.raftd.server.process.HeapWarning;
 import dev.raftd.server.process.LostDataException;
@@ -130,6 +135,25 @@ public record MemberChecks(MemberConfig config, Replica replica, PeerDialer dial
         }
     }
 
+    /// Keeps systemd's status line up to date.
+    public void reportStatus() {
+        schedule.every(Schedule.SECOND, Duration.ZERO, Lane.TIMER, "the report to systemd", () -> ServiceManager.status(status()));
+    }
+
+    private String status() {
+        MemberView view = replica.view();
+        String alarms = replica.instruments().alarms().list().stream().map(alarm -> "; alarm " + alarm.code()).collect(joining());
+        int voters = view.conf().voters().size();
+        if (view.leader() == 0) {
+            String need = voters == 0 ? "" : ", which needs a quorum of " + MajorityConfig.quorum(voters) + " of " + voters + " voters";
+            return "waiting for a leader" + need + "; see 'raftctl why'" + alarms;
+        }
+        if (view.leads()) {
+            return "serving as the leader" + alarms;
+        }
+        return (view.isVoter(config.id()) ? "serving as a follower of " : "learning from ") + MemberIds.member(view.leader()) + alarms;
+    }
+
     /// Logs once that this member can serve all requests. Programs that start members wait for this line.
     ///
     /// @param startNanos when the member began to serve clients
@@ -145,6 +169,7 @@ public record MemberChecks(MemberConfig config, Replica replica, PeerDialer dial
             LOG.warn("startEtcd: timed out waiting for the ready notification; until there is a leader, only serializable reads succeed");
         }
         LOG.info("ready to serve client requests");
+        ServiceManager.status(status());
         ServiceManager.notify("READY=1");
     }
 }

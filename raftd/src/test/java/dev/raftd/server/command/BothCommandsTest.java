@@ -52,7 +52,7 @@ final class BothCommandsTest {
             """.replace("PEERS", PEERS).lines().map(line -> line.split(" ", 2)).collect(Collectors.toMap(w -> "--" + w[0], w -> w[1]));
     /// These are not part of the configuration, or only work together; other tests cover them.
     private static final String ELSEWHERE = "--(help|version|config-file|force-new-cluster|wal-dir|i-accept-plaintext|log-.*|"
-            + ".*-persist|backup-s3-.*|.*(cert|key)-file)";
+            + "enable-log-rotation|.*-persist|backup-s3-.*|.*(cert|key)-file)";
 
     private static MemberConfig config(SettingsCommand command, String line) throws UsageException {
         new CommandLine(command).parseArgs(line.strip().split(" +"));

@@ -12,10 +12,17 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.joran.spi.JoranException;
+import dev.raftd.server.process.UsageException;
+import dev.raftd.server.settings.Dialect;
+import dev.raftd.server.settings.LogOutputs;
+import dev.raftd.server.settings.MemberConfig;
+import dev.raftd.server.settings.Sources;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.event.KeyValuePair;
@@ -48,7 +55,7 @@ final class EtcdLogTest {
     @Test
     void recentLinesAreKeptForTheBundle(@TempDir Path dir) throws Exception {
         LoggerContext context = logbackXml();
-        EtcdLog.configure(context, "json", "info", List.of(dir.resolve("etcd.log").toString()));
+        EtcdLog.configure(context, "json", "info", new LogOutputs(List.of(dir.resolve("etcd.log").toString()), null));
         Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         assertThat(root.getAppender("RECENT").isStarted()).isTrue();
         assertThat(root.getAppender("STDERR")).isNull();
@@ -72,7 +79,7 @@ final class EtcdLogTest {
     @Test
     void theConsoleFormatUsesTheLevelAndTheOutputs(@TempDir Path dir) throws Exception {
         LoggerContext context = logbackXml();
-        EtcdLog.configure(context, "console", "warn", List.of(dir.resolve("etcd.log").toString()));
+        EtcdLog.configure(context, "console", "warn", new LogOutputs(List.of(dir.resolve("etcd.log").toString()), null));
         Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.info("hidden");
         root.warn("shown");
@@ -80,9 +87,47 @@ final class EtcdLogTest {
         assertThat(dir.resolve("etcd.log")).content().hasLineCount(1).endsWith(" WARN  ROOT: shown\n");
     }
 
+    private static Sources flags(String... words) throws UsageException {
+        Sources sources = new Sources(Dialect.ETCD, Map.of());
+        sources.readFlags(new ArrayDeque<>(List.of(words)));
+        return sources;
+    }
+
+    @Test
+    void etcdsFlagsRotateTheFile(@TempDir Path dir) throws Exception {
+        Sources sources = flags("--enable-log-rotation", "--log-outputs=" + dir.resolve("etcd.log"),
+                "--log-rotation-config-json={\"MaxSize\": 1, \"maxage\": null, \"size\": 2}");
+        LoggerContext context = logbackXml();
+        EtcdLog.configure(context, "json", "info", LogOutputs.of(sources));
+        for (int i = 0; i < 11; i++) {
+            context.getLogger("test").info("x".repeat(100_000));
+        }
+        context.stop();
+        assertThat(dir.resolve("etcd.log")).content().hasLineCount(1);
+        assertThat(dir).isDirectoryContaining("glob:**/etcd-*.log");
+        assertThat(sources.warnings()).singleElement().asString().contains("'size' has no effect");
+    }
+
+    @Test
+    void aRotationThatCannotWorkIsRejected() {
+        assertThatThrownBy(() -> LogOutputs.of(flags("--enable-log-rotation"))).hasMessageContaining("add a file to --log-outputs");
+        for (String json : List.of("{", "[]", "{} x", "{\"maxsize\": true}", "{\"maxage\": -1}", "{\"maxsize\": 0.5}", "{\"compress\": 1}")) {
+            assertThatThrownBy(() -> LogOutputs.of(flags("--enable-log-rotation", "--log-outputs=a", "--log-rotation-config-json=" + json)))
+                    .as(json).isInstanceOf(UsageException.class).hasMessageStartingWith("--log-rotation-config-json: ");
+        }
+    }
+
+    @Test
+    void aSettingWithoutItsFeatureGetsAWarning() throws Exception {
+        Sources sources = flags("--log-rotation-config-json={}", "--backup-retention=1h", "--record-size=1GiB", "--record=a");
+        var _ = MemberConfig.of(sources);
+        assertThat(sources.warnings()).containsExactly("--log-rotation-config-json has no effect without --enable-log-rotation",
+                "--backup-retention has no effect without --backup-to");
+    }
+
     @Test
     void anUnknownFormatIsRejected() {
-        assertThatThrownBy(() -> EtcdLog.configure(logbackXml(), "xml", "info", List.of("stderr")))
+        assertThatThrownBy(() -> EtcdLog.configure(logbackXml(), "xml", "info", new LogOutputs(List.of("stderr"), null)))
                 .hasMessage("--log-format: 'xml' is not json or console");
     }
 }
