@@ -43,6 +43,7 @@ public final class OptionValues {
 
     static Path pathAsGiven(String flag, String text) throws UsageException {
         check(!text.isEmpty(), flag + ": is empty; specify a path");
+        check(!text.equals("-"), flag + ": cannot be standard input or output; specify a path, or ./- for a file named -");
         try {
             return Path.of(text);
         } catch (InvalidPathException e) {

@@ -1,10 +1,18 @@
 package dev.raftd.server.replica;
 
+import static dev.raftd.server.replica.TestCluster.failure;
+import static dev.raftd.server.replica.TestCluster.ok;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.raftd.api.Alarm;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Outcome;
 import dev.raftd.api.WriteResponse;
+import dev.raftd.server.inspect.Alarms;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.KeyWrite;
@@ -16,12 +24,9 @@ import dev.raftd.server.kv.Write;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
-import static dev.raftd.server.replica.TestCluster.failure;
-import static dev.raftd.server.replica.TestCluster.ok;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class QuotaTest {
     private static final long QUOTA_BYTES = 100_000;
@@ -161,6 +166,44 @@ class QuotaTest {
         cluster.until("the alarm", () -> !cluster.replica(1).instruments().alarms().list().isEmpty());
         assertThat(cluster.replica(1).instruments().alarms().list().getFirst().next())
                 .isEqualTo("less than half of the quota is used, so clear the alarm: etcdctl alarm disarm");
+    }
+
+    @Test
+    void aRestartLogsOnlyAnAlarmThatIsStillActive() {
+        cluster.bootstrap(1);
+        cluster.leader();
+        StoreAlarm alarm = new StoreAlarm(1, StoreAlarm.AlarmCause.NO_SPACE);
+        for (boolean isActive : new boolean[]{true, false}) {
+            ok(command(new Command.SetAlarm(alarm, isActive)));
+            // the replay takes several batches
+            for (int i = 0; i < 20; i++) {
+                ok(command(Write.of(new Operation.Delete(KeyRange.of(Bytes.of(new byte[500_000])), false))));
+            }
+            cluster.kill(1);
+            assertThat(alarmsLoggedByAStart()).isEqualTo(isActive ? 1 : 0);
+        }
+    }
+
+    private long alarmsLoggedByAStart() {
+        Thread test = Thread.currentThread();
+        ListAppender<ILoggingEvent> log = new ListAppender<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                if (test.equals(Thread.currentThread())) {
+                    super.append(event);
+                }
+            }
+        };
+        Logger logger = (Logger) LoggerFactory.getLogger(Alarms.class);
+        log.start();
+        logger.addAppender(log);
+        try {
+            cluster.start(1);
+            cluster.leader();
+            return log.list.size();
+        } finally {
+            logger.detachAppender(log);
+        }
     }
 
     /// The put is rejected because of the alarm, and answered when the alarm is no longer active.
