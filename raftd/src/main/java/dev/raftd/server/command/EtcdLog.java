@@ -132,7 +132,7 @@ final class EtcdLog extends LayoutBase<ILoggingEvent> {
     }
 
     private static UsageException unwritable(String output) {
-        return new UsageException("--log-outputs: cannot write to '" + output + "'; specify a file in an existing directory, or stderr");
+        return new UsageException("--log-outputs: cannot write to '" + output + "'; specify a file in a writable directory, or stderr");
     }
 
     @Override

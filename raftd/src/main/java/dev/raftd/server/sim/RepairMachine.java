@@ -182,7 +182,7 @@ final class RepairMachine {
             after(PAUSE_NANOS, this::survey);
             return;
         }
-        if (isNew && run.kind() == StartStep.StartKind.FOUND && list(run).objectionToFounding(plan.peerUrl()) != null) {
+        if (isNew && !repairsItself && list(run).objectionToFounding(plan.peerUrl()) != null) {
             restart();
             return;
         }
