@@ -8,6 +8,8 @@ image:
   # Default: the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
+  # The pods run only on nodes with this kubernetes.io/arch. Leave it empty for an image with several architectures.
+  architecture: amd64
 imagePullSecrets: []
 
 # Name of the StatefulSet and prefix of all other names. Default: the release's name, followed by -raftd unless it contains raftd.
@@ -53,7 +55,7 @@ tls:
     clients: []
 
 auth:
-  # A secret with root's password in the key 'password'. Shrinking needs it if users are enabled and clients have no certificates.
+  # A secret with root's password in the key 'password'. The hooks need it if users are enabled and clients have no certificates.
   rootPasswordSecret: ""
 
 backup:
@@ -81,8 +83,10 @@ serviceAccount:
   # Such as {eks.amazonaws.com/role-arn: "arn:aws:iam::111122223333:role/raftd"}.
   annotations: {}
 
-# Only for 'helm install' with one replica.
+# Replaces the data with a backup, during 'helm install' or 'helm upgrade'. The old data is set aside.
 restore:
+  # A name for this restore, such as today's date. Each name runs once. Without one, only empty volumes are filled.
+  id: ""
   # s3://BUCKET/PREFIX, or a backup file or an archive below /restore.
   from: ""
   # A claim to mount at /restore.
@@ -102,6 +106,10 @@ monitoring:
   dashboardLabels:
     grafana_dashboard: "1"
 
+# Refuses an upgrade or a rollback if restarting the pods would cost the quorum.
+quorumCheck: true
+# How long a deleted pod may keep running while the quorum depends on it.
+terminationGracePeriodSeconds: 3600
 # Keeps a quorum during evictions. With one or two replicas, it blocks all evictions.
 podDisruptionBudget: true
 # Keeps the members on different nodes: preferred, required or none.

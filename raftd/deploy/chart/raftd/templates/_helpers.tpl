@@ -27,6 +27,29 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: member
 {{- end -}}
 
+{{/* Takes a list: the root context and the pod's component. */}}
+{{- define "raftd.podLabels" -}}
+{{- $root := first . -}}
+{{- merge (dict "app.kubernetes.io/component" (last .)) (include "raftd.memberLabels" $root | fromYaml) $root.Values.podLabels | toYaml -}}
+{{- end -}}
+
+{{- define "raftd.statefulSet" -}}
+{{- include (print .Template.BasePath "/statefulset.yaml") . -}}
+{{- end -}}
+
+{{/* Changes if an upgrade restarts the members. */}}
+{{- define "raftd.podHash" -}}
+{{- (include "raftd.statefulSet" . | fromYaml).spec.template | toJson | sha256sum -}}
+{{- end -}}
+
+{{/* The value of a quantity such as 1.5Gi, 250m or 1e9. */}}
+{{- define "raftd.quantity" -}}
+{{- $units := dict "m" 1e-3 "k" 1e3 "K" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "Ki" 0x1p10 "Mi" 0x1p20 "Gi" 0x1p30 "Ti" 0x1p40 "Pi" 0x1p50 "" 1 -}}
+{{- $unit := toString . | regexFind "[A-Za-z]*$" -}}
+{{- if not (hasKey $units $unit) }}{{ fail (printf "%q is no quantity of Kubernetes; use a unit such as Mi or Gi" .) }}{{ end -}}
+{{- mulf (toString . | trimSuffix $unit | float64) (get $units $unit) -}}
+{{- end -}}
+
 {{- define "raftd.image" -}}
 image: {{ print .Values.image.repository ":" (.Values.image.tag | default .Chart.AppVersion) | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy | quote }}
@@ -34,13 +57,20 @@ securityContext:
   {{- toYaml .Values.securityContext | nindent 2 }}
 {{- end -}}
 
-{{/* What the members' pods and the hook's pod have in common. */}}
+{{/* What the members' pods and the hooks' pods have in common. */}}
 {{- define "raftd.pod" -}}
 enableServiceLinks: false
-automountServiceAccountToken: false
 securityContext:
   {{- toYaml .Values.podSecurityContext | nindent 2 }}
-{{- range $key := list "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" }}
+{{- $selector := deepCopy (.Values.nodeSelector | default dict) }}
+{{- with .Values.image.architecture }}
+{{- $selector = merge $selector (dict "kubernetes.io/arch" . "kubernetes.io/os" "linux") }}
+{{- end }}
+{{- with $selector }}
+nodeSelector:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- range $key := list "imagePullSecrets" "tolerations" "priorityClassName" }}
 {{- with get $.Values $key }}
 {{ dict $key . | toYaml }}
 {{- end }}
@@ -84,13 +114,7 @@ securityContext:
 {{- end -}}
 {{- end -}}
 
-{{- define "raftd.memberEnv" -}}
-- name: POD_NAME
-  valueFrom:
-    fieldRef: {fieldPath: metadata.name}
-- name: MEMBERS
-  valueFrom:
-    configMapKeyRef: {name: {{ include "raftd.name" . | quote }}, key: members}
+{{- define "raftd.s3Env" -}}
 {{- with .Values.s3.credentialsSecret }}
 {{- $secret := . }}
 {{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" }}
@@ -101,13 +125,12 @@ securityContext:
 {{- end }}
 {{- end -}}
 
-{{/* The flags that 'raftd etcd' and 'raftd restore' must agree on. */}}
+{{/* The flags that 'raftd etcd' and 'raftd restore' must agree on. Takes a list: the root context and a pod's name. */}}
 {{- define "raftd.identityArgs" -}}
-- --name=$(POD_NAME)
-- --data-dir=/var/lib/raftd/data
-- --initial-cluster=$(MEMBERS)
-- {{ print "--initial-cluster-token=" .Release.Namespace "/" (include "raftd.name" .) | quote }}
-- {{ print "--initial-advertise-peer-urls=" (include "raftd.url" (list . "$(POD_NAME)" "peer")) | quote }}
+{{- $root := first . -}}
+- --name={{ last . }}
+- {{ print "--initial-cluster-token=" $root.Release.Namespace "/" (include "raftd.name" $root) | quote }}
+- {{ print "--initial-advertise-peer-urls=" (include "raftd.url" (append . "peer")) | quote }}
 {{- end -}}
 
 {{/* Empty for the default account. After 'helm upgrade --reuse-values' from an older chart, the section is missing. */}}
@@ -140,19 +163,35 @@ securityContext:
 {{- end }}
 {{- end -}}
 
+{{/* A line of shell that lets a hook log in. Unlike a variable, the file follows changes of the secret. */}}
+{{- define "raftd.login" -}}
+{{- if .Values.auth.rootPasswordSecret -}}
+IFS= read -r RAFTCTL_PASSWORD </etc/raftd/root/password; export RAFTCTL_PASSWORD RAFTCTL_USER=root
+{{- end -}}
+{{- end -}}
+
 {{- define "raftd.clientMounts" -}}
 - {name: tmp, mountPath: /tmp}
+{{- if .Values.auth.rootPasswordSecret }}
+- {name: root-password, mountPath: /etc/raftd/root, readOnly: true}
+{{- end }}
 {{- if include "raftd.memberSecret" . }}
 - {name: client-tls, mountPath: /etc/raftd/client, readOnly: true}
 {{- end }}
 {{- end -}}
 
+{{/* The secrets are optional, because Argo CD runs the hook before it creates them. */}}
 {{- define "raftd.clientVolumes" -}}
 - name: tmp
   emptyDir: {}
+{{- with .Values.auth.rootPasswordSecret }}
+- name: root-password
+  secret: {secretName: {{ quote . }}, optional: true}
+{{- end }}
 {{- if include "raftd.memberSecret" . }}
 - name: client-tls
   secret:
+    optional: true
     secretName: {{ include "raftd.rootSecret" . | default (include "raftd.memberSecret" .) | quote }}
     {{- if not (include "raftd.rootSecret" .) }}
     items: [{key: ca.crt, path: ca.crt}]

@@ -25,17 +25,71 @@
 {{- end }}
 {{- end }}
 
-{{- if and .Values.restore.from .Release.IsUpgrade }}
-{{- fail "restore.from works only with 'helm install'; upgrade with --set restore.from= --set restore.claim=" }}
+{{- /* A limit or an S3 target that a release already runs with stays allowed. */}}
+{{- $running := dig "spec" "template" "spec" "containers" (list dict) (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "raftd.name" .)) | first }}
+{{- $resources := .Values.resources | default dict }}
+{{- with ($resources.limits).memory }}
+{{- $bytes := include "raftd.quantity" . }}
+{{- $minimum := ternary 5e8 1e9 (toJson $.Values.extraEnv | regexMatch "-Xmx|MaxRAMPercentage") }}
+{{- if and (lt (float64 $bytes) $minimum) (ne $bytes (include "raftd.quantity" (dig "resources" "limits" "memory" 0 $running))) }}
+{{- fail (printf "resources.limits.memory is %v, which is too small for a member's heap; set it to 1Gi or more" .) }}
 {{- end }}
-{{- if and .Values.restore.from (ne (int .Values.replicas) 1) }}
-{{- fail "restore.from restores one member; install with replicas=1, then upgrade to more" }}
+{{- end }}
+{{- range $resource, $limit := $resources.limits }}
+{{- $request := get ($resources.requests | default dict) $resource }}
+{{- if and $limit $request (gt (include "raftd.quantity" $request | float64) (include "raftd.quantity" $limit | float64)) }}
+{{- fail (printf "resources.requests.%s is %v, which exceeds the limit of %v; lower the request or raise the limit" $resource $request $limit) }}
+{{- end }}
+{{- end }}
+{{- if and (not $running) (lt (include "raftd.quantity" .Values.persistence.size | float64) 25e7) }}
+{{- fail (printf "persistence.size is %s, which is too small for a member's log; set it to 1Gi or more" .Values.persistence.size) }}
+{{- end }}
+
+{{- $account := .Values.serviceAccount | default dict }}
+{{- $hasRole := ternary $account.annotations $account.name (eq (toString $account.create) "true") }}
+{{- range $key, $use := dict "backup.to" (list .Values.backup.to .Values.extraArgs) "restore.from" (list .Values.restore.from .Values.restore.args) }}
+{{- $place := first $use | default "" }}
+{{- if hasPrefix "s3://" $place }}
+{{- if not (regexMatch "^s3://[^/ ]+(/|$)" $place) }}
+{{- fail (printf "%s is %q, which names no bucket; use s3://BUCKET/PREFIX" $key $place) }}
+{{- end }}
+{{- $hasOwnKeys := toJson (list (last $use) $.Values.extraEnv) | regexMatch "(?i)AWS_ACCESS_KEY_ID|AWS_ROLE_ARN|backup.s3.(access.key|credentials.file)" }}
+{{- $runsWithoutKeys := and (has (print "--backup-to=" $place) ($running.args | default list)) (not (toJson $running | contains "AWS_")) }}
+{{- if not (or $.Values.s3.credentialsSecret $hasRole $hasOwnKeys $runsWithoutKeys) }}
+{{- fail (printf "%s is %q, but the pods have no credentials for S3; set s3.credentialsSecret, or a serviceAccount with a role" $key $place) }}
+{{- end }}
+{{- if not (regexMatch "^((?i)https?://.+)?$" ($.Values.s3.endpoint | default "")) }}
+{{- fail (printf "s3.endpoint is %q, which is no URL; use https://HOST or http://HOST, optionally with a port" $.Values.s3.endpoint) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if and .Values.backup.to (not (regexMatch "^([0-9.]+(ns|us|ms|s|m|h|d))*$" (.Values.backup.retention | default ""))) }}
+{{- fail (printf "backup.retention is %q, which is no duration; use a value such as 12h or 7d" .Values.backup.retention) }}
+{{- end }}
+
+{{- if ne (values .Values.ports | toStrings | uniq | len) 3 }}
+{{- fail (printf "ports is %s; use three different ports" (toJson .Values.ports)) }}
+{{- end }}
+{{- range .Values.extraVolumes }}
+{{- with (.persistentVolumeClaim).claimName }}
+{{- if has . (list $.Values.backup.claim $.Values.restore.claim) }}
+{{- fail (printf "extraVolumes repeats the claim %s, and a pod with one claim in two volumes never starts; remove that volume" .) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- range .Values.extraArgs }}
+{{- if and (gt (int $.Values.replicas) 1) (regexMatch "^--?force-new-cluster(=true)?$" .) }}
+{{- fail (printf "extraArgs has %s, which would turn each pod into a cluster of its own; use restore.from instead" .) }}
+{{- end }}
+{{- if and $.Values.restore.from (regexMatch "^--?data-dir(=|$)" .) }}
+{{- fail (printf "extraArgs has %s, so the members would not find the restored data; remove it" .) }}
+{{- end }}
 {{- end }}
 
 {{- if .Release.IsUpgrade }}
 {{- $deployed := dig "data" "members" "" (lookup "v1" "ConfigMap" .Release.Namespace (include "raftd.name" .)) | splitList "," | first }}
 {{- $wanted := include "raftd.members" . | splitList "," | first }}
 {{- if and $deployed (ne $deployed $wanted) }}
-{{- fail (printf "this upgrade would change the peer URLs from %s to %s; keep the scheme, clusterDomain and ports.peer, or restore a backup into a new release" $deployed $wanted) }}
+{{- fail (printf "this upgrade would change the peer URLs from %s to %s; keep the scheme, clusterDomain and ports.peer, or uninstall the release and install it with a restore" $deployed $wanted) }}
 {{- end }}
 {{- end }}

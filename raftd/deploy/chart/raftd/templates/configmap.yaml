@@ -7,3 +7,8 @@ data:
   members: {{ include "raftd.members" . | quote }}
   replicas: {{ .Values.replicas | int | quote }}
   endpoints: {{ include "raftd.clientUrls" . | quote }}
+  podHash: {{ include "raftd.podHash" . | quote }}
+  {{- if .Values.restore.from }}
+  # If the restore was skipped, empty members must wait instead of starting an empty cluster.
+  state: existing
+  {{- end }}

@@ -1,4 +1,4 @@
-# Removes members before Kubernetes deletes their pods. If it fails, Helm changes nothing.
+# Refuses a restart that would cost the quorum, and removes members before Kubernetes deletes their pods. If it fails, Helm changes nothing.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -6,6 +6,7 @@ metadata:
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
 spec:
   backoffLimit: 0
   # A pod that could not start must not remove members long after Helm has given up.
@@ -13,33 +14,38 @@ spec:
   template:
     metadata:
       labels:
-        {{- merge (dict "app.kubernetes.io/component" "shrink") (include "raftd.memberLabels" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
+        {{- include "raftd.podLabels" (list . "shrink") | nindent 8 }}
     spec:
       restartPolicy: Never
       {{- include "raftd.pod" . | nindent 6 }}
+      automountServiceAccountToken: false
       containers:
         - name: shrink
           {{- include "raftd.image" . | nindent 10 }}
-          command: [raftctl, members, shrink]
+          command: [/bin/sh, -c]
           args:
-            - {{ include "raftd.name" . | quote }}
-            - --from=$(DEPLOYED_REPLICAS)
-            - --to={{ int .Values.replicas }}
-            - --yes
+            - |
+              # There is no ConfigMap after a restore, or when Argo CD runs this hook before the first installation.
+              [ -n "$DEPLOYED_REPLICAS" ] || exit 0
+              {{- include "raftd.login" . | nindent 14 }}
+              # The image may be older than the chart.
+              if raftctl help chart >/dev/null 2>&1; then
+                drain=--drain=12s
+                {{- if ne (toString .Values.quorumCheck) "false" }}
+                [ "$DEPLOYED_POD_HASH" = {{ include "raftd.podHash" . }} ] || raftctl chart pre-roll "$DEPLOYED_REPLICAS" || exit
+                {{- end }}
+              fi
+              exec raftctl members shrink {{ include "raftd.name" . }} --from="$DEPLOYED_REPLICAS" --to={{ int .Values.replicas }} --yes $drain
           env:
             # The hook runs before Helm updates the ConfigMap.
-            - name: DEPLOYED_REPLICAS
+            {{- range $variable, $key := dict "DEPLOYED_REPLICAS" "replicas" "DEPLOYED_POD_HASH" "podHash" }}
+            - name: {{ $variable }}
               valueFrom:
-                configMapKeyRef: {name: {{ include "raftd.name" . | quote }}, key: replicas}
+                configMapKeyRef: {name: {{ include "raftd.name" $ | quote }}, key: {{ $key }}, optional: true}
+            {{- end }}
             - name: RAFTCTL_ENDPOINTS
               value: {{ include "raftd.clientUrls" . | quote }}
             {{- include "raftd.clientEnv" . | indent 12 }}
-            {{- with .Values.auth.rootPasswordSecret }}
-            - {name: RAFTCTL_USER, value: root}
-            - name: RAFTCTL_PASSWORD
-              valueFrom:
-                secretKeyRef: {name: {{ quote . }}, key: password}
-            {{- end }}
           resources:
             requests: {cpu: 100m, memory: 256Mi}
             limits: {memory: 256Mi}

@@ -8,7 +8,7 @@ metadata:
 spec:
   replicas: {{ int .Values.replicas }}
   serviceName: {{ print $name "-headless" | quote }}
-  # No member is ready before the others run. A rolling update still replaces one pod at a time.
+  # No member is ready before the others run. A rolling update then ignores broken pods with lower ordinals; see preStop.
   podManagementPolicy: Parallel
   minReadySeconds: 5
   selector:
@@ -17,13 +17,15 @@ spec:
   template:
     metadata:
       labels:
-        {{- merge dict $memberLabels .Values.podLabels | toYaml | nindent 8 }}
+        {{- include "raftd.podLabels" (list . "member") | nindent 8 }}
       {{- with .Values.podAnnotations }}
       annotations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
       {{- include "raftd.pod" . | nindent 6 }}
+      automountServiceAccountToken: false
+      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds | default 3600 | int }}
       {{- with include "raftd.serviceAccount" . }}
       serviceAccountName: {{ quote . }}
       {{- end }}
@@ -42,40 +44,6 @@ spec:
       topologySpreadConstraints:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- if .Values.restore.from }}
-      initContainers:
-        - name: restore
-          {{- include "raftd.image" . | nindent 10 }}
-          command: [raftd, restore]
-          args:
-            - {{ .Values.restore.from | quote }}
-            {{- include "raftd.identityArgs" . | nindent 12 }}
-            {{- if hasPrefix "s3://" .Values.restore.from }}
-            {{- include "raftd.s3Args" . | indent 12 }}
-            {{- end }}
-            {{- range .Values.restore.args }}
-            - {{ quote . }}
-            {{- end }}
-          env:
-            {{- include "raftd.memberEnv" . | nindent 12 }}
-            {{- with .Values.extraEnv }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
-          resources:
-            {{- toYaml .Values.resources | nindent 12 }}
-          volumeMounts:
-            - {name: data, mountPath: /var/lib/raftd}
-            - {name: tmp, mountPath: /tmp}
-            {{- if .Values.restore.claim }}
-            - {name: restore, mountPath: /restore, readOnly: true}
-            {{- end }}
-            {{- if .Values.s3.caSecret }}
-            - {name: s3-ca, mountPath: /etc/raftd/s3, readOnly: true}
-            {{- end }}
-            {{- with .Values.extraVolumeMounts }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
-      {{- end }}
       containers:
         - name: raftd
           {{- include "raftd.image" . | nindent 10 }}
@@ -84,7 +52,9 @@ spec:
             - --self-repair
             # Shrinking keeps the claims, so a pod that is added again finds the data of a removed member.
             - --self-repair-rejoin
-            {{- include "raftd.identityArgs" . | nindent 12 }}
+            {{- include "raftd.identityArgs" (list . "$(POD_NAME)") | nindent 12 }}
+            - --data-dir=/var/lib/raftd/data
+            - --initial-cluster=$(MEMBERS)
             - {{ print "--advertise-client-urls=" (include "raftd.url" (list . "$(POD_NAME)" "client")) | quote }}
             - --listen-client-urls={{ $scheme }}://0.0.0.0:{{ int .Values.ports.client }}
             - --listen-peer-urls={{ $scheme }}://0.0.0.0:{{ int .Values.ports.peer }}
@@ -117,7 +87,18 @@ spec:
             - {{ quote . }}
             {{- end }}
           env:
-            {{- include "raftd.memberEnv" . | nindent 12 }}
+            - name: POD_NAME
+              valueFrom:
+                fieldRef: {fieldPath: metadata.name}
+            - name: MEMBERS
+              valueFrom:
+                configMapKeyRef: {name: {{ quote $name }}, key: members}
+            {{- if not (toJson (list .Values.extraArgs .Values.extraEnv) | regexMatch "(?i)initial.cluster.state") }}
+            - name: ETCD_INITIAL_CLUSTER_STATE
+              valueFrom:
+                configMapKeyRef: {name: {{ quote $name }}, key: state, optional: true}
+            {{- end }}
+            {{- include "raftd.s3Env" . | indent 12 }}
             - name: RAFTCTL_ENDPOINTS
               value: {{ include "raftd.url" (list . "$(POD_NAME)" "client") | quote }}
             {{- include "raftd.clientEnv" . | indent 12 }}
@@ -128,6 +109,11 @@ spec:
             {{- range $portName, $port := .Values.ports }}
             - {name: {{ $portName }}, containerPort: {{ int $port }}}
             {{- end }}
+          # The member keeps running until the Service has dropped it, and until the others have a quorum without it.
+          lifecycle:
+            preStop:
+              exec:
+                command: [/bin/sh, -c, {{ list (include "raftd.login" .) "exec raftctl chart pre-stop" | compact | join "; " | quote }}]
           # Only readiness depends on a quorum, because a restart does not help a member that waits for the others.
           startupProbe:
             httpGet: {path: /livez, port: metrics}
@@ -169,11 +155,9 @@ spec:
           secret: {secretName: {{ quote $secret }}}
         {{- end }}
         {{- end }}
-        {{- range $volume, $claim := dict "backup" .Values.backup.claim "restore" .Values.restore.claim }}
-        {{- if $claim }}
-        - name: {{ $volume }}
-          persistentVolumeClaim: {claimName: {{ quote $claim }}}
-        {{- end }}
+        {{- with .Values.backup.claim }}
+        - name: backup
+          persistentVolumeClaim: {claimName: {{ quote . }}}
         {{- end }}
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}

@@ -26,6 +26,7 @@ package dev.raftd.api;
 ///     POST   /v1/members/{id}/promote                         -> MembersResponse   likewise
 ///     DELETE /v1/members/{id}                                 -> MembersResponse   likewise
 ///     POST   /v1/transfer               TransferRequest       -> TransferResponse
+///     POST   /v1/drain                                        -> DrainResponse, also for GET
 ///     GET    /v1/why                                          -> Evidence          ?index=I, ?leader=true: forward to the leader
 ///     GET    /v1/incidents                                    -> IncidentsResponse ?since=MILLIS, since 1970
 ///     GET    /v1/incidents/cluster      the incidents of all members               ?since=MILLIS
@@ -74,6 +75,7 @@ public final class Paths {
     /// Query parameter of membership changes: return a [ChangePreview] instead of making the change.
     public static final String DRY_RUN = "dryRun";
     public static final String TRANSFER = "/v1/transfer";
+    public static final String DRAIN = "/v1/drain";
     public static final String WHY = "/v1/why";
     public static final String RECOVERY = "/v1/recovery";
     /// Query parameter of [#WHY]: forward the request to the leader.

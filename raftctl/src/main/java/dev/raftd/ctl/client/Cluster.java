@@ -9,6 +9,7 @@ import dev.raftd.api.ClientsResponse;
 import dev.raftd.api.CompactRequest;
 import dev.raftd.api.CountResponse;
 import dev.raftd.api.DeleteResponse;
+import dev.raftd.api.DrainResponse;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
 import dev.raftd.api.GetResponse;
@@ -25,8 +26,8 @@ import dev.raftd.api.Paths;
 import dev.raftd.api.Problem;
 import dev.raftd.api.PutRequest;
 import dev.raftd.api.RangeResponse;
-import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.api.ReadyResponse;
+import dev.raftd.api.ReadyResponse.ReadyTrace;
 import dev.raftd.api.RecoveryAdvice;
 import dev.raftd.api.RevisionResponse;
 import dev.raftd.api.SessionResponse;
@@ -439,6 +440,22 @@ public final class Cluster {
     /// Succeeds if the member can serve a linearizable read. Needs no permission.
     public void checkHealth() throws RequestException {
         send(ApiRequest.read(Paths.HEALTH, Void.class));
+    }
+
+    /// Lets one member send its clients elsewhere for a while.
+    public void drain(Endpoint member) throws RequestException {
+        with(List.of(member), timeout).send(new ApiRequest<>("POST", Paths.DRAIN, new byte[0], Void.class, Safety.READ, null));
+    }
+
+    /// Whether the member answers that it is a voter with a quorum. Needs no permission.
+    public boolean isServing(Endpoint member) {
+        return transport.attempt(member, ApiRequest.read("/readyz?exclude=draining", Void.class), timeout) instanceof Attempt.Answered;
+    }
+
+    /// Whether the member answers that it sends its clients elsewhere.
+    public boolean isDraining(Endpoint member) {
+        Attempt<DrainResponse> attempt = transport.attempt(member, ApiRequest.read(Paths.DRAIN, DrainResponse.class), timeout);
+        return attempt instanceof Attempt.Answered<DrainResponse>(DrainResponse answer) && answer.draining();
     }
 
     public RevisionResponse compact(long revision) throws RequestException {

@@ -58,6 +58,7 @@ public final class CommandTree implements CommandRunner {
         commands.put("bundle", BundleCommand::new);
         commands.put("top", TopCommand::new);
         commands.put("members", MembersCommand::new);
+        commands.put("chart", ChartHookCommand::new);
         commands.put("transfer", TransferCommand::new);
         commands.put("limit", LimitsCommand::new);
         commands.put("user", UserCommand::new);

@@ -6,12 +6,14 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
 import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.MembershipChange;
 import dev.raftd.ctl.client.RequestException;
 import dev.raftd.ctl.output.Printable;
 import dev.raftd.ctl.shell.Interrupts.Registration;
 import dev.raftd.ctl.view.MembersView;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -44,11 +46,18 @@ final class MembersShrinkCommand implements Callable<Integer> {
             description = "Time to wait for a leader and a healthy quorum (default: 1m).")
     private Duration patience = Duration.ofMinutes(1);
 
+    @Option(names = "--drain", paramLabel = "TIME", converter = DurationConverter.OrZero.class, //
+            description = "Time for which the members report that they are not ready before they are removed, so that a load balancer "
+                    + "stops using them (default: 0s).")
+    private Duration drainTime = Duration.ZERO;
+
     @Option(names = "--dry-run", description = "Show the members to remove without removing them.")
     private boolean dryRun;
 
     @Option(names = {"-y", "--yes"}, description = "Do not ask for confirmation.")
     private boolean confirmed;
+
+    private boolean hasDrained;
 
     MembersShrinkCommand(Invocation invocation) {
         this.invocation = invocation;
@@ -64,7 +73,7 @@ final class MembersShrinkCommand implements Callable<Integer> {
             report(name + " does not shrink; nothing was changed");
             return ExitCode.OK;
         }
-        long deadlineNanos = System.nanoTime() + patience.toNanos();
+        long deadlineNanos = System.nanoTime() + patience.plus(drainTime).toNanos();
         while (true) {
             try {
                 MembersResponse result = step(cluster);
@@ -100,7 +109,8 @@ final class MembersShrinkCommand implements Callable<Integer> {
     /// Removes at most one member. Each step plans anew, so a lost response or a new leader needs no special case.
     ///
     /// @return the members if nothing is left to do
-    private @Nullable MembersResponse step(Cluster cluster) throws CommandException, RequestException, ShrinkPlan.NotNow {
+    private @Nullable MembersResponse step(Cluster cluster)
+            throws CommandException, RequestException, ShrinkPlan.NotNow, InterruptedException {
         MembersResponse members = cluster.members();
         // only a preview has the leader's view of the members' health
         ConfigStage now = cluster.preview(MembershipChange.remove(members.members().getFirst().id())).stages().getFirst();
@@ -114,6 +124,11 @@ final class MembersShrinkCommand implements Callable<Integer> {
             return members;
         }
         confirm(removals);
+        if (drainTime.isPositive() && !hasDrained) {
+            drain(cluster, plan.removals().stream().filter(member -> now.healthy().contains(member.id())).toList());
+            hasDrained = true;
+            return null;
+        }
         if (plan.newLeader() != 0) {
             cluster.transfer(plan.newLeader());
             report("moved the leadership to " + MemberIds.member(plan.newLeader()));
@@ -122,6 +137,32 @@ final class MembersShrinkCommand implements Callable<Integer> {
         cluster.change(MembershipChange.remove(next.id()), false);
         report("removed " + describe(next));
         return null;
+    }
+
+    /// Repeats the request, because clients connect again until the load balancer has noticed.
+    private void drain(Cluster cluster, List<Member> members) throws CommandException, InterruptedException {
+        long endNanos = System.nanoTime() + drainTime.toNanos();
+        List<Member> draining = members;
+        do {
+            draining = draining.stream().filter(member -> tryDrain(cluster, member)).toList();
+            if (!sleep()) {
+                throw new CommandException(ExitCode.INTERRUPTED, "interrupted", "no member was removed", "run the command again");
+            }
+        } while (!draining.isEmpty() && System.nanoTime() - endNanos < 0);
+    }
+
+    /// A member of an earlier release cannot drain, and is removed without that.
+    private boolean tryDrain(Cluster cluster, Member member) {
+        String url = member.clientUrl();
+        try {
+            if (url != null) {
+                cluster.drain(new Endpoint(url));
+            }
+            return url != null;
+        } catch (RequestException e) {
+            report("cannot drain " + describe(member) + ": " + e.getMessage());
+            return false;
+        }
     }
 
     private void confirm(String removals) throws CommandException {
@@ -145,9 +186,14 @@ final class MembersShrinkCommand implements Callable<Integer> {
 
     /// Returns false if the time is up, or after Ctrl-C.
     private boolean pause(long deadlineNanos) throws InterruptedException {
+        return System.nanoTime() - deadlineNanos < 0 && sleep();
+    }
+
+    /// Returns false after Ctrl-C.
+    private boolean sleep() throws InterruptedException {
         CountDownLatch interrupted = new CountDownLatch(1);
         try (Registration _ = invocation.session().interrupts().on(interrupted::countDown)) {
-            return System.nanoTime() - deadlineNanos < 0 && !interrupted.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            return !interrupted.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -41,7 +41,9 @@ final class WordCompleter {
 
     private static Stream<String> names(CommandSpec command) {
         boolean isRoot = command.parent() == null;
-        return Stream.concat(command.subcommands().keySet().stream(), isRoot ? Stream.of("exit") : Stream.of());
+        Stream<String> names = command.subcommands().entrySet().stream()
+                .filter(entry -> !entry.getValue().getCommandSpec().usageMessage().hidden()).map(Map.Entry::getKey);
+        return Stream.concat(names, isRoot ? Stream.of("exit") : Stream.of());
     }
 
     private CompletionContext walk(List<String> before) {

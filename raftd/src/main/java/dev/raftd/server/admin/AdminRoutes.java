@@ -27,7 +27,7 @@ public final class AdminRoutes {
         InspectEndpoint inspect = new InspectEndpoint(gate, config.limits(), context.metrics());
         JourneyEndpoint journeys = new JourneyEndpoint(config.id(), gate, new JourneyClient(config, gate));
         SnapshotEndpoint snapshots = new SnapshotEndpoint(gate, counts.snapshotsMax(), Thread::startVirtualThread);
-        HealthEndpoint health = new HealthEndpoint(config.id(), gate, registry);
+        HealthEndpoint health = new HealthEndpoint(config.id(), gate, registry, context.departure());
         ClientsEndpoint clients = new ClientsEndpoint(config, gate);
         List<Route> routes = new ArrayList<>(List.of(
                 Route.get(Paths.STATUS, "status", Access.IDENTITY, inspect::status),
@@ -44,6 +44,8 @@ public final class AdminRoutes {
                 Route.get(Paths.READY_STREAM, "ready_stream", Access.ROOT, inspect::stream),
                 Route.get(Paths.SNAPSHOT, "snapshot", Access.ROOT, snapshots::save),
                 Route.get(Paths.RECORD, "record", Access.ROOT, snapshots::record),
+                Route.get(Paths.DRAIN, "draining", Access.IDENTITY, health::draining),
+                Route.post(Paths.DRAIN, "drain", Access.ROOT, false, health::drain),
                 Route.probe(Paths.VERSION, "version", health::version),
                 Route.probe("/debug/vars", "debug_vars", health::debugVars),
                 Route.probe(Paths.METRICS, "metrics", health::metrics).alsoFor(ListenerRole.METRICS),

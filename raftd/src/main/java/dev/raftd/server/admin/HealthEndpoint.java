@@ -1,11 +1,13 @@
 package dev.raftd.server.admin;
 
 import dev.raftd.api.Alarm;
+import dev.raftd.api.DrainResponse;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.server.gate.Caller;
 import dev.raftd.server.gate.Gate;
 import dev.raftd.server.http.BadRequestException;
 import dev.raftd.server.http.ClientRequest;
+import dev.raftd.server.http.Departure;
 import dev.raftd.server.http.Exchange;
 import dev.raftd.server.http.JsonBodies;
 import dev.raftd.server.http.Route;
@@ -41,6 +43,8 @@ final class HealthEndpoint {
         SERIALIZABLE_READ,
         LINEARIZABLE_READ,
         NON_LEARNER,
+        /// etcd has no such check, so a report lists it only if it fails.
+        DRAINING,
         /// The serializable read of `/livez`. It passes if the member rejects reads on purpose.
         LIVENESS;
 
@@ -59,11 +63,22 @@ final class HealthEndpoint {
     private final Gate gate;
     private final PrometheusRegistry registry;
     private final EtcdMetrics etcdMetrics;
+    private final Departure departure;
 
-    HealthEndpoint(long self, Gate gate, PrometheusRegistry registry) {
+    HealthEndpoint(long self, Gate gate, PrometheusRegistry registry, Departure departure) {
+        this.departure = departure;
         this.gate = gate;
         this.registry = registry;
         etcdMetrics = new EtcdMetrics(self);
+    }
+
+    void drain(ClientRequest request, Exchange exchange) {
+        gate.members().drain(exchange.caller(), departure::begin, exchange.reply(_ -> draining(request, exchange)));
+    }
+
+    void draining(ClientRequest request, Exchange exchange) {
+        exchange.respondLater(200, JsonBodies.MEDIA_TYPE,
+                JsonBodies.bytes(JsonBodies.writer(DrainResponse.class), new DrainResponse(departure.isActive())));
     }
 
     void version(ClientRequest request, Exchange exchange) {
@@ -142,7 +157,7 @@ final class HealthEndpoint {
         Map<String, Route.Handler> probes = new HashMap<>();
         addProbes("/livez", List.of(HealthCheck.LIVENESS), probes);
         addProbes("/readyz", List.of(HealthCheck.DATA_CORRUPTION, HealthCheck.SERIALIZABLE_READ, HealthCheck.LINEARIZABLE_READ,
-                HealthCheck.NON_LEARNER), probes);
+                HealthCheck.NON_LEARNER, HealthCheck.DRAINING), probes);
         return probes;
     }
 
@@ -182,7 +197,9 @@ final class HealthEndpoint {
             return;
         }
         run(caller, check, fault -> {
-            report.append(fault == null ? "[+]" + check.text() + " ok\n" : "[-]" + check.text() + " failed: " + fault + "\n");
+            if (fault != null || check != HealthCheck.DRAINING) {
+                report.append(fault == null ? "[+]" + check.text() + " ok\n" : "[-]" + check.text() + " failed: " + fault + "\n");
+            }
             probe(caller, remaining, excluded, report, anyFailed || fault != null, done);
         });
     }
@@ -198,6 +215,7 @@ final class HealthEndpoint {
             case SERIALIZABLE_READ -> read(caller, true, raised -> outcome.accept(null), outcome::accept);
             case LIVENESS -> read(caller, true, raised -> outcome.accept(null), fault -> outcome.accept(onlyVotes() ? null : fault));
             case LINEARIZABLE_READ -> read(caller, false, raised -> outcome.accept(null), outcome::accept);
+            case DRAINING -> outcome.accept(departure.isActive() ? "the member is about to stop or to be removed" : null);
             case NON_LEARNER -> outcome.accept(gate.isLearner() ? "not supported for learner" : null);
         }
     }

@@ -31,7 +31,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class Main {
     private static final List<Class<?>> COMMANDS = List.of(StartCommand.class, EtcdCommand.class, ConfigCommand.class,
             LogFilesCommand.class, RecoverCommand.class, RestoreCommand.class, ArchiveCommand.class, CertsCommand.class,
-            SimulateCommand.class, DaemonVersionCommand.class);
+            SimulateCommand.class, ChartVolumeCommand.class, DaemonVersionCommand.class);
     /// The commands that run a member. They start faster without the models of the other commands.
     private static final Map<String, Class<?>> MEMBER_COMMANDS = Map.of("start", StartCommand.class, "etcd", EtcdCommand.class);
 

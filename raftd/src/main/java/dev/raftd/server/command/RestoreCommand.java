@@ -7,6 +7,7 @@ import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.BackupRestore;
 import dev.raftd.server.recovery.BackupRestore.EtcdChecks;
 import dev.raftd.server.recovery.BackupRestore.HashPolicy;
+import dev.raftd.server.recovery.Founders;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.TargetDirectory;
 import dev.raftd.server.restore.ArchiveReader;
@@ -84,6 +85,15 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(names = {"-w", "--write-out"}, hidden = true)
     private String unusedFormat = "";
 
+    private boolean isSeed;
+
+    /// Restores one member, which the other members join by self-repair.
+    static RestoreCommand ofSeed() {
+        RestoreCommand command = new RestoreCommand();
+        command.isSeed = true;
+        return command;
+    }
+
     @Override
     public Integer call() throws Exception {
         CommandLine line = spec.commandLine();
@@ -120,7 +130,7 @@ final class RestoreCommand implements Callable<Integer> {
         Path directory = directory();
         // a URL is no part of the data directory
         Path source = ArchiveAccess.isUrl(file) ? directory.getRoot() : RealDisk.resolve(OptionValues.path("FILE", file));
-        TargetDirectory target = newCluster.target(directory, members.founders(), List.of(source), members.options());
+        TargetDirectory target = newCluster.target(directory, founders(), List.of(source), members.options());
         Path existing = directory;
         while (!RealDisk.isDirectory(existing) && existing.getParent() != null) {
             existing = existing.getParent();
@@ -140,8 +150,12 @@ final class RestoreCommand implements Callable<Integer> {
             throw new UsageException("FILE: " + given + " is a directory; specify a backup file or the archive of --backup-to, "
                     + "or use 'raftd recover' for a data directory");
         }
-        TargetDirectory target = newCluster.target(directory(), members.founders(), List.of(path), members.options());
+        TargetDirectory target = newCluster.target(directory(), founders(), List.of(path), members.options());
         return BackupRestore.run(RealDisk.openReadOnly(parent), path.getFileName().toString(), checks(path), target, progress);
+    }
+
+    private Founders founders() throws UsageException {
+        return isSeed ? members.founders().asSeed(NewClusterOptions.newClusterId()) : members.founders();
     }
 
     private Path directory() throws UsageException {

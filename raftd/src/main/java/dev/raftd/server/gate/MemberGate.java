@@ -39,6 +39,14 @@ public final class MemberGate {
         guard.run(caller, Action.Administration.CHANGE_MEMBERS, reply, requests -> requests.preview(change, reply));
     }
 
+    /// Runs `begin` if the caller may send this member's clients elsewhere. Every member serves this call.
+    public void drain(Caller caller, Runnable begin, Reply<Boolean> reply) {
+        guard.administer(caller, Action.Administration.CHANGE_MEMBERS, "drain this member", reply, (_, audited) -> {
+            begin.run();
+            audited.ok(true);
+        });
+    }
+
     public void transfer(Caller caller, long to, Reply<TransferResponse> reply) {
         guard.administer(caller, Action.Administration.TRANSFER_LEADERSHIP, "to " + MemberIds.member(to), reply,
                 (requests, audited) -> requests.transfer(to, audited));

@@ -394,7 +394,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     /// @return whether the connection is closed after the response
     private boolean startResponse(Exchange answered, HttpResponse response, boolean last) {
         server.metrics().answered(answered.route(), response.status().code(), System.nanoTime() - answered.startNanos());
-        keepAlive &= !last && !server.draining().get();
+        keepAlive &= !last && !server.draining().get() && !server.departure().isActive();
         if (!keepAlive) {
             response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         }

@@ -88,6 +88,9 @@ public final class ClientServer implements ForwardedConnections, AutoCloseable {
     private void tick() {
         context.gate().tick();
         context.largeResponses().tick();
+        if (context.departure().tick()) {
+            channels.forEach(channel -> channel.eventLoop().execute(() -> http2.announceShutdown(channel)));
+        }
     }
 
     /// Raises an alarm while new clients are rejected. Clears it later, so that it does not flap. Only one thread may call this.

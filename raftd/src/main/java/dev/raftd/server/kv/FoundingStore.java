@@ -21,6 +21,11 @@ public final class FoundingStore {
     /// @param revisions     how far to advance the store's revision; the keys keep their revisions
     /// @param markCompacted whether to compact at the new revision, which ends every watch that resumes from an earlier one
     public static KvStore of(KvStore former, List<MemberInfo> founders, long revisions, boolean markCompacted) {
+        return of(former, founders, revisions, markCompacted, true);
+    }
+
+    /// @param keepsFormerIds false to forget the former and the removed members
+    public static KvStore of(KvStore former, List<MemberInfo> founders, long revisions, boolean markCompacted, boolean keepsFormerIds) {
         Invariant.check(revisions >= 0, "the revision must not be advanced by %d", revisions);
         Position before = former.publish().position();
         SnapshotLoader loader = new SnapshotLoader(before);
@@ -28,7 +33,7 @@ public final class FoundingStore {
             copy(store.view(), loader);
         }
         Versions versions = loader.finish();
-        replaceMembers(versions, founders, before.index());
+        replaceMembers(versions, founders, before.index(), keepsFormerIds);
         long revision = Math.addExact(before.revision(), revisions);
         long compacted = markCompacted ? revision : before.compacted();
         versions.compact(compacted, 0);
@@ -59,7 +64,7 @@ public final class FoundingStore {
         });
     }
 
-    private static void replaceMembers(Versions versions, List<MemberInfo> founders, long index) {
+    private static void replaceMembers(Versions versions, List<MemberInfo> founders, long index, boolean keepsFormerIds) {
         Contents contents = new Contents(versions, 0);
         Membership membership;
         try (View view = versions.writerView()) {
@@ -67,6 +72,9 @@ public final class FoundingStore {
         }
         for (long id : List.copyOf(membership.members().keySet())) {
             membership = membership.without(contents, id, index);
+        }
+        if (!keepsFormerIds) {
+            membership.removed().keySet().forEach(id -> contents.set(SystemTable.REMOVED, Contents.id(id), null));
         }
         for (MemberInfo founder : founders) {
             contents.set(SystemTable.REMOVED, Contents.id(founder.id()), null);

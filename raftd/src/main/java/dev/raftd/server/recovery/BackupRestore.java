@@ -121,7 +121,8 @@ public final class BackupRestore {
             throws RecoveryException {
         ClusterSeed seed = ClusterSeed.of(former.store(), former.term(), target);
         List<String> report = target.report(former.source(), former.clusterId(), seed, former.details());
-        NewCluster.make(target, seed, FoundersOrigin.of(former.store(), seed), report,
+        FoundersOrigin origin = target.founders().isSeed() ? FoundersOrigin.SURVIVOR : FoundersOrigin.of(former.store(), seed);
+        NewCluster.make(target, seed, origin, report,
                 bytes -> progress.accept(new ArchiveProgress("writing the data directory", bytes, 0)));
         return report;
     }

@@ -26,7 +26,9 @@ record ClusterSeed(Identity identity, KvStore store, long term) {
         for (Founder founder : target.founders().all()) {
             members.add(member(state, founder));
         }
-        KvStore store = FoundingStore.of(former, members, target.bump().revisions(), target.bump().markCompacted());
+        // Removed ids count towards the limit of repairs per hour, which would keep the other members out after a few restores.
+        boolean keepsFormerIds = !target.founders().isSeed();
+        KvStore store = FoundingStore.of(former, members, target.bump().revisions(), target.bump().markCompacted(), keepsFormerIds);
         return new ClusterSeed(new Identity(target.founders().self().id(), target.founders().clusterId().applyAsLong(store.hash())), store,
                 term);
     }

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param self      the member whose data directory is created
 /// @param clusterId computes the cluster's id from the hash of its first store
-public record Founders(Founder self, List<Founder> all, LongUnaryOperator clusterId) {
+/// @param isSeed    whether the only founder starts with a longer list of members, which join it by self-repair
+public record Founders(Founder self, List<Founder> all, LongUnaryOperator clusterId, boolean isSeed) {
     private static final String ANY_URL = "*";
 
     /// @param name    the name from which the id was derived; empty if the operator chose the id
@@ -22,6 +23,14 @@ public record Founders(Founder self, List<Founder> all, LongUnaryOperator cluste
         if (!all.contains(self)) {
             throw new IllegalArgumentException(self + " is not one of " + all);
         }
+    }
+
+    public Founders(Founder self, List<Founder> all, LongUnaryOperator clusterId) {
+        this(self, all, clusterId, false);
+    }
+
+    public Founders asSeed(long newClusterId) {
+        return new Founders(self, List.of(self), _ -> newClusterId, true);
     }
 
     /// A cluster with one member.

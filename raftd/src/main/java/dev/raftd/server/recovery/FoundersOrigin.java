@@ -18,7 +18,7 @@ public enum FoundersOrigin {
     CHOSEN,
     /// The founders have the peer URLs of the former members. Their lists may be as outdated as they were before.
     FORMER_MEMBERS,
-    /// One member was recovered from its log. With self-repair, the other listed members join it.
+    /// One member was recovered from its log, or restored by the chart. With self-repair, the other listed members join it.
     SURVIVOR;
 
     /// Contains the name of a constant, and is missing for [#CHOSEN]. It applies only together with the file `founders`.

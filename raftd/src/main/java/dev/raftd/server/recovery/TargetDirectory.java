@@ -56,7 +56,9 @@ public record TargetDirectory(String path, DirectoryOpener opener, Founders foun
         if (state.members().size() > 1) {
             lines.add("members: " + String.join(",", state.members().values().stream().map(TargetDirectory::peer).toList()));
         }
-        lines.add("next: " + next(Objects.requireNonNull(state.members().get(founders.self().id()))));
+        if (!founders.isSeed()) {
+            lines.add("next: " + next(Objects.requireNonNull(state.members().get(founders.self().id()))));
+        }
         return lines;
     }
 

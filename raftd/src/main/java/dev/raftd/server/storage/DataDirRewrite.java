@@ -108,6 +108,19 @@ public final class DataDirRewrite implements AutoCloseable {
         write(UNFINISHED, "");
     }
 
+    /// Begins a creation with the files of another data directory. If it is interrupted, neither directory is usable.
+    public void beginWith(Disk source) throws IOException {
+        if (hasData(root)) {
+            throw new IOException(root.path("") + " holds data");
+        }
+        begin();
+        clear();
+        write(source, UNFINISHED, "");
+        keepAllButIdentity(source, root);
+        source.move(DataDir.IDENTITY, root);
+        root.sync();
+    }
+
     /// Decides that the data will be replaced. From then on, only a completed replacement makes the directory usable again.
     ///
     /// @param name name for the subdirectory that keeps the former data; gets a number if it is taken

@@ -1,0 +1,83 @@
+package dev.raftd.ctl.chart;
+
+import dev.raftd.ctl.chart.RestoreSite.Step;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether a restore runs, and orders its steps. After a failure at any step, it can run again.
+///
+/// @param id     the chart's `restore.id`; empty for a restore that must not replace data
+/// @param source the backup and the moment in it
+/// @param seed   the claim that receives the restored data
+record ReleaseRestore(String id, String source, int seed) {
+    enum Verdict {
+        RESTORE,
+        ALREADY_DONE,
+        NEEDS_ID,
+        ID_IS_TAKEN
+    }
+
+    /// @param recorded the source of the completed restore with this id, null for none
+    Verdict decide(@Nullable String recorded, boolean hasStatefulSet, boolean hasClaims) {
+        // The record outlives a release. It no longer applies once the release is uninstalled and all its claims are deleted.
+        if (!hasStatefulSet && !hasClaims) {
+            return Verdict.RESTORE;
+        }
+        if (recorded == null) {
+            return id.isEmpty() && hasStatefulSet ? Verdict.NEEDS_ID : Verdict.RESTORE;
+        }
+        if (recorded.equals(source)) {
+            return Verdict.ALREADY_DONE;
+        }
+        return id.isEmpty() ? Verdict.NEEDS_ID : Verdict.ID_IS_TAKEN;
+    }
+
+    /// Returns false if this restore was completed earlier.
+    boolean run(RestoreSite site) throws HookException {
+        String recorded = site.recordedSource();
+        boolean hasStatefulSet = site.hasStatefulSet();
+        return switch (decide(recorded, hasStatefulSet, !site.claims().isEmpty())) {
+            case ALREADY_DONE -> false;
+            case NEEDS_ID -> throw new HookException("restoring " + source + " would replace the data of this release",
+                    "nothing was changed; to confirm, set restore.id to a name for this restore, or else clear restore.from");
+            case ID_IS_TAKEN -> throw new HookException("the restore '" + id + "' has already run, from " + recorded,
+                    "nothing was changed; to restore " + source + ", set another restore.id");
+            case RESTORE -> {
+                site.record(null);
+                if (hasStatefulSet) {
+                    site.rehearse();
+                }
+                site.stopMembers();
+                boolean isReplaced = replaceData(site);
+                site.record(source);
+                yield isReplaced;
+            }
+        };
+    }
+
+    private boolean replaceData(RestoreSite site) throws HookException {
+        // this includes the claims of removed members, which return when the release grows
+        Set<Integer> claims = new TreeSet<>(site.claims());
+        if (claims.add(seed)) {
+            site.createClaim(seed);
+        }
+        if (site.check(claims)) {
+            return false;
+        }
+        claims.remove(seed);
+        runWhileStopped(site, Step.STAGE, Set.of(seed));
+        runWhileStopped(site, Step.SET_ASIDE, claims);
+        runWhileStopped(site, Step.ACTIVATE, Set.of(seed));
+        site.forgetMembers();
+        return true;
+    }
+
+    private static void runWhileStopped(RestoreSite site, Step step, Set<Integer> claims) throws HookException {
+        if (site.hasStatefulSet()) {
+            throw new HookException("the StatefulSet was created again during the restore",
+                    "pause the program that created it, and repeat the restore");
+        }
+        site.run(step, claims);
+    }
+}

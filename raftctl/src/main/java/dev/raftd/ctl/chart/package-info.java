@@ -1,0 +1,23 @@
+/// The hooks of the Helm chart: they restore a release, and keep a restart from costing the quorum.
+///
+///     ReleaseRestore ── RestoreSite ── KubernetesSite ── KubernetesApi    a pod per volume runs 'raftd chart-volume'
+///     RestartRules
+///
+/// 1. A restore runs once for each id. A ConfigMap outside the release and a file on the restored volume both record it.
+/// 2. No old data is moved before every volume was checked and the restored data is complete on its volume.
+/// 3. The restored data becomes usable only after the old data of all volumes is set aside, so two clusters never run together.
+/// 4. A restore ends when another Helm operation begins.
+///
+/// Threads: the rules are pure functions. The other classes are confined to one thread.
+///
+/// ## Decisions
+///
+/// - *The members' pods know nothing of a restore.* So no restart, lost volume or rollback can repeat one, and the backup's claim is free
+///   afterwards. An init container would also need a rolling update, during which the old and the new cluster both run.
+/// - *The restore deletes the StatefulSet instead of scaling it.* Helm creates it again. A change of `replicas` would give that field
+///   another owner, which makes the next server-side apply fail.
+/// - *One member is restored, and the others join it by self-repair.* Only one pod reads the backup, so the members cannot disagree on it.
+@NullMarked
+package dev.raftd.ctl.chart;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,58 @@
+package dev.raftd.ctl.command;
+
+import dev.raftd.ctl.chart.HookException;
+import dev.raftd.ctl.chart.KubernetesSite;
+import dev.raftd.ctl.chart.RestartGuard;
+import dev.raftd.ctl.output.Printable;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "chart", hidden = true, description = "Runs the hooks of the Helm chart.")
+final class ChartHookCommand {
+    private final Invocation invocation;
+
+    ChartHookCommand(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    @Command(name = "restore", description = "Runs the restore that the ConfigMap NAME-restore describes.")
+    int restore(@Parameters(paramLabel = "NAME", description = "Name of the StatefulSet.") String name,
+            @Parameters(paramLabel = "HOST", description = "Address of the API server.") String host,
+            @Parameters(paramLabel = "PORT", description = "Port of the API server.") int port) throws CommandException {
+        try {
+            new KubernetesSite(host, port, name, this::report).restore();
+            return ExitCode.OK;
+        } catch (HookException e) {
+            throw refusal("restore_failed", e);
+        }
+    }
+
+    @Command(name = "pre-roll", description = "Fails if a rolling update of the endpoints would cost the quorum.")
+    int preRoll(@Parameters(paramLabel = "N", description = "Current number of replicas.") int size,
+            @Option(names = "--wait", paramLabel = "TIME", converter = DurationConverter.OrZero.class, defaultValue = "45s", //
+                    description = "Time to wait for members that are down (default: 45s).") Duration patience)
+            throws CommandException, InterruptedException {
+        try {
+            new RestartGuard(invocation.cluster(), this::report).awaitRoll(size, patience);
+            return ExitCode.OK;
+        } catch (HookException e) {
+            throw refusal("quorum_at_risk", e);
+        }
+    }
+
+    @Command(name = "pre-stop", description = "Drains the member at the endpoint, and waits until the others have a quorum without it.")
+    int preStop() throws CommandException, InterruptedException {
+        new RestartGuard(invocation.cluster(), this::report).awaitStop();
+        return ExitCode.OK;
+    }
+
+    private static CommandException refusal(String code, HookException e) {
+        return new CommandException(ExitCode.REFUSED, code, String.valueOf(e.getMessage()), e.next());
+    }
+
+    private void report(String text) {
+        invocation.session().err().line(Printable.line(text));
+    }
+}
