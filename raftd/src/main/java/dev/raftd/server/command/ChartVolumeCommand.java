@@ -77,7 +77,10 @@ final class ChartVolumeCommand implements Callable<Integer> {
             if (id.isEmpty()) {
                 throw RecoveryException.exists("the volume holds data; to replace it, set restore.id to a name for this restore");
             }
-            var _ = KeptCopies.freeNumber(data, ChartVolumeCommand::exists);
+            if (KeptCopies.isFull(data, ChartVolumeCommand::exists)) {
+                throw RecoveryException.exists("the volume holds too many copies of old data; run 'helm rollback', "
+                        + "and delete one with 'raftd recover delete-copy'");
+            }
         }
         return ExitStatus.OK;
     }

@@ -26,6 +26,11 @@ public final class KeptCopies {
         return files.copyPath(nextNumber(files, exists));
     }
 
+    /// Whether [#setAside] would fail because all numbers are taken.
+    public static boolean isFull(Disk root, Predicate<String> exists) {
+        return nextNumber(new RepairFiles(root), exists) > NUMBER_MAX;
+    }
+
     private static int nextNumber(RepairFiles files, Predicate<String> exists) {
         int number = RepairFiles.COPIES + 1;
         while (exists.test(files.copyPath(number))) {
