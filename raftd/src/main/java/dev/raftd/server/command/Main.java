@@ -6,6 +6,7 @@ import dev.raftd.server.process.ErrorLine;
 import dev.raftd.server.process.ExitReason;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.StopSignal;
+import dev.raftd.tls.JdkTls;
 import dev.raftd.server.recovery.RecoveryException;
 import java.util.List;
 import java.util.Locale;
@@ -41,6 +42,7 @@ public final class Main {
             StopSignal.install();
             NameCache.shorten();
         }
+        JdkTls.setProperties();
         Locale.setDefault(Locale.ROOT);
         String invalid = ProcessText.firstInvalid(args);
         if (invalid != null) {
