@@ -8,7 +8,6 @@ import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.StopSignal;
 import dev.raftd.tls.JdkTls;
 import dev.raftd.server.recovery.RecoveryException;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -32,7 +31,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class Main {
     private static final List<Class<?>> COMMANDS = List.of(StartCommand.class, EtcdCommand.class, ConfigCommand.class,
             LogFilesCommand.class, RecoverCommand.class, RestoreCommand.class, ArchiveCommand.class, CertsCommand.class,
-            SimulateCommand.class, DaemonVersionCommand.class);
+            SimulateCommand.class, ChartVolumeCommand.class, DaemonVersionCommand.class);
     /// The commands that run a member. They start faster without the models of the other commands.
     private static final Map<String, Class<?>> MEMBER_COMMANDS = Map.of("start", StartCommand.class, "etcd", EtcdCommand.class);
 
@@ -70,10 +69,9 @@ public final class Main {
     }
 
     private static int usageError(ParameterException e, String[] args) {
-        PrintWriter err = e.getCommandLine().getErr();
-        err.println("raftd: usage: " + withSources(usageMessage(e), e.getCommandLine()) + "; see '"
-                + e.getCommandLine().getCommandSpec().qualifiedName()
-                + " --help'");
+        CommandLine command = e.getCommandLine();
+        String message = withSources(usageMessage(e), command) + "; see '" + command.getCommandSpec().qualifiedName() + " --help'";
+        ErrorLine.print(command.getErr(), "usage", message, List.of(), null);
         return ExitStatus.USAGE;
     }
 
