@@ -1,4 +1,6 @@
 /// Lets both programs receive the signals that stop them, however they were started.
+///
+/// Threads: everything here is thread-safe.
 @NullMarked
 package dev.raftd.signal;
 
