@@ -66,7 +66,8 @@ final class ProcessIT {
 
         Dist.Result result = Dist.run("", Stream.concat(Stream.of("sh", "-c", script, "sh"), start.stream()).toList());
 
-        assertThat(result.err()).contains("<6>{\"level\":\"info\"", "<4>{\"level\":\"warn\"", "<3>raftd: etcd_data: ", "<3>  raftd restore");
+        assertThat(result.err()).contains("<6>{\"level\":\"info\"", "<4>{\"level\":\"warn\"", "<3>raftd: etcd_data: ",
+                "<3>  raftd restore");
         assertThat(result.err().lines()).allMatch(line -> line.matches("<[346]>.+"));
         assertThat(result.out().lines()).isNotEmpty().allMatch(line -> line.startsWith("{"));
     }

@@ -12,6 +12,7 @@ import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.storage.Identity;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the members of one list from running as two clusters. An outdated list is normal, so only evidence stops a member.
@@ -31,7 +32,7 @@ public record ListRules(long clusterId, List<String> others, Map<String, Members
         ConfState alone = ConfState.of(List.of(self));
         long next = store.appliedIndex() + 1;
         while (next <= log.lastIndex()) {
-            for (Entry entry : log.entries(next, log.lastIndex() + 1, READ_BYTES)) {
+            for (Entry entry : Objects.requireNonNull(log.entries(next, log.lastIndex() + 1, READ_BYTES))) {
                 StateMachine.Transition change = entry.type() == EntryType.NORMAL ? null : StateMachine.transition(alone, entry);
                 if (change != null && !change.after().equals(alone)) {
                     return false;

@@ -42,7 +42,9 @@ import org.slf4j.LoggerFactory;
 /// Finds out to which cluster a starting member belongs, and whether it founds, joins or continues it.
 public record ClusterEntry(MemberConfig config, PeerDialer dialer) {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterEntry.class);
-    private static final int FOUNDER_TIMEOUT_MILLIS = 500;
+    private static final int CONNECT_MILLIS = 500;
+    /// A member that accepts the connection is running, and must not count as absent because it or this process is slow.
+    private static final int RESPONSE_MILLIS = 15_000;
     private static final int JOIN_TIMEOUT_MILLIS = 3_000;
     /// Also covers slow name servers.
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
@@ -99,7 +101,7 @@ public record ClusterEntry(MemberConfig config, PeerDialer dialer) {
 
     private ListRules askOthers(Identity identity, List<String> urls) throws InterruptedException {
         Map<String, MembersResponse> answers = new TreeMap<>();
-        for (var answer : FanOut.ask(urls, LOOKUP_TIMEOUT, url -> ClusterClient.members(dialer, url, FOUNDER_TIMEOUT_MILLIS))) {
+        for (var answer : FanOut.ask(urls, LOOKUP_TIMEOUT, url -> ClusterClient.members(dialer, url, CONNECT_MILLIS, RESPONSE_MILLIS))) {
             if (answer.value() != null) {
                 answers.put(answer.member(), answer.value());
             }

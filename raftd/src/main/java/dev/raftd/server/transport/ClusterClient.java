@@ -11,6 +11,10 @@ public final class ClusterClient {
     ///
     /// @param peerUrl URL of any member
     public static MembersResponse members(PeerDialer dialer, String peerUrl, int timeoutMillis) throws IOException {
-        return PeerExchange.getJson(dialer, peerUrl, PeerPaths.CLUSTER, timeoutMillis, MembersResponse.class);
+        return members(dialer, peerUrl, timeoutMillis, timeoutMillis);
+    }
+
+    public static MembersResponse members(PeerDialer dialer, String peerUrl, int connectMillis, int responseMillis) throws IOException {
+        return PeerExchange.getJson(dialer, peerUrl, PeerPaths.CLUSTER, connectMillis, responseMillis, MembersResponse.class);
     }
 }

@@ -57,7 +57,11 @@ final class PeerExchange implements Closeable {
     ///
     /// @param timeoutMillis for connecting, and for the response
     static Response get(PeerDialer dialer, PeerUrl url, String target, int timeoutMillis) throws IOException {
-        try (PeerExchange exchange = new PeerExchange(dialer, url, timeoutMillis)) {
+        return get(dialer, url, target, timeoutMillis, timeoutMillis);
+    }
+
+    private static Response get(PeerDialer dialer, PeerUrl url, String target, int connectMillis, int timeoutMillis) throws IOException {
+        try (PeerExchange exchange = new PeerExchange(dialer, url, connectMillis)) {
             exchange.send("GET", target, EmptyHttpHeaders.INSTANCE, timeoutMillis);
             return exchange.response(timeoutMillis);
         }
@@ -65,11 +69,16 @@ final class PeerExchange implements Closeable {
 
     /// Requests a JSON document.
     static <T> T getJson(PeerDialer dialer, String peerUrl, String target, int timeoutMillis, Class<T> type) throws IOException {
+        return getJson(dialer, peerUrl, target, timeoutMillis, timeoutMillis, type);
+    }
+
+    static <T> T getJson(PeerDialer dialer, String peerUrl, String target, int connectMillis, int timeoutMillis, Class<T> type)
+            throws IOException {
         PeerUrl url = PeerUrl.parse(peerUrl);
         if (url == null) {
             throw new IOException("invalid URL: " + peerUrl);
         }
-        Response response = get(dialer, url, target, timeoutMillis);
+        Response response = get(dialer, url, target, connectMillis, timeoutMillis);
         if (response.status() != HttpResponseStatus.OK.code()) {
             throw new IOException(peerUrl + " answered " + response.status());
         }

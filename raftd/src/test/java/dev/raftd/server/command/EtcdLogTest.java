@@ -111,7 +111,8 @@ final class EtcdLogTest {
     @Test
     void aRotationThatCannotWorkIsRejected() {
         assertThatThrownBy(() -> LogOutputs.of(flags("--enable-log-rotation"))).hasMessageContaining("add a file to --log-outputs");
-        for (String json : List.of("{", "[]", "{} x", "{\"maxsize\": true}", "{\"maxage\": -1}", "{\"maxsize\": 0.5}", "{\"compress\": 1}")) {
+        for (String json : List.of("{", "[]", "{} x", "{\"maxsize\": true}", "{\"maxage\": -1}", "{\"maxsize\": 0.5}",
+                "{\"compress\": 1}")) {
             assertThatThrownBy(() -> LogOutputs.of(flags("--enable-log-rotation", "--log-outputs=a", "--log-rotation-config-json=" + json)))
                     .as(json).isInstanceOf(UsageException.class).hasMessageStartingWith("--log-rotation-config-json: ");
         }

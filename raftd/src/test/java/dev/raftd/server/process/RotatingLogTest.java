@@ -34,7 +34,8 @@ final class RotatingLogTest {
 
     @Test
     void aFullFileIsRenamedAndItsSuccessorHasItsMode() throws IOException {
-        Path file = Files.setPosixFilePermissions(Files.writeString(dir.resolve("a.log"), "11"), PosixFilePermissions.fromString("rwx------"));
+        Path file = Files.setPosixFilePermissions(Files.writeString(dir.resolve("a.log"), "11"),
+                PosixFilePermissions.fromString("rwx------"));
         try (RotatingLog log = open(0, 0, false)) {
             write(log, "22", "333333", "4");
         }
