@@ -120,11 +120,14 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 900
+            terminationGracePeriodSeconds: 30
           livenessProbe:
             httpGet: {path: /livez, port: metrics}
             periodSeconds: 10
             timeoutSeconds: 10
             failureThreshold: 6
+            # A member that hangs must not get the long grace period of the pod.
+            terminationGracePeriodSeconds: 30
           readinessProbe:
             httpGet: {path: /readyz, port: metrics}
             periodSeconds: 2

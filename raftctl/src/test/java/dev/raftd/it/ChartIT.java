@@ -3,103 +3,62 @@ package dev.raftd.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.raftd.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/// Runs the commands of docs/kubernetes.md with the real Helm, API server and controllers. [ProcessKubelet] runs the pods.
+/// Runs the command blocks of docs/kubernetes.md on a real node. Within a test, each step needs the cluster that the previous one leaves.
 @Tag("full")
+@Tag("alone")
 @Tag("soak-chart")
+@Timeout(2400)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ChartIT {
-    private static final Path CHART = KubernetesTools.TOP.resolve("raftd/deploy/chart/raftd");
-    private static final String NAMESPACE = "db";
-    private static final String EVERYTHING = "--set tls.certManager.enabled=true,tls.certManager.clients={app},backup.to=s3://bucket/a"
-            + ",backup.retention=24h,s3.endpoint=https://s3.example,s3.region=eu,s3.credentialsSecret=keys,s3.caSecret=ca"
-            + ",monitoring.serviceMonitor=true,monitoring.prometheusRule=true,monitoring.dashboard=true,monitoring.labels.release=prometheus"
-            + ",antiAffinity=required,auth.rootPasswordSecret=root,nodeSelector.disk=ssd,podLabels.team=a,replicas=5"
-            + ",serviceAccount.create=true,serviceAccount.annotations.role=a";
+    /// The last commit whose chart restored in an init container.
+    private static final String EARLIER_CHART = "32604b23";
+    private static final String UPGRADE = "helm upgrade raftd $CHART -n db --reuse-values --wait ";
+    /// Five members and a job must fit beside the control plane on two cores.
+    private static final String SMALL = " --set resources.requests.cpu=100m,resources.requests.memory=256Mi";
 
-    private final Deque<AutoCloseable> started = new ArrayDeque<>();
-    private final String ports = " --set ports.client=" + TestPorts.reserve() + ",ports.peer=" + TestPorts.reserve() + ",ports.metrics="
-            + TestPorts.reserve();
-    /// The cluster that the helpers use.
-    private String statefulSet = "raftd";
-    private Path dir;
-    private ApiServer api;
-    private ProcessKubelet kubelet;
+    private KubernetesNode node;
+    private String chart;
 
     @BeforeAll
-    void startControlPlane(@TempDir Path temporary) throws Exception {
-        KubernetesTools.assumeInstalled("helm", "kubectl", ApiServer.PROGRAM, "kube-controller-manager");
-        dir = temporary;
-        api = closeLater(new ApiServer(dir, closeLater(new RealCluster(dir, 1))));
-        api.awaitReady();
-        Path config = Files.writeString(dir.resolve("kubeconfig"), api.kubeconfig());
-        closeLater(new BackgroundProcess(List.of("kube-controller-manager", "--kubeconfig=" + config, "--secure-port=0",
-                "--leader-elect=false", "--controllers=statefulset,job,disruption,serviceaccount")));
-        kubelet = closeLater(new ProcessKubelet(api, NAMESPACE, dir.resolve("node")));
-    }
-
-    private <T extends AutoCloseable> T closeLater(T resource) {
-        started.push(resource);
-        return resource;
+    @Timeout(900)
+    void boot(@TempDir Path dir) throws Exception {
+        node = KubernetesNode.cluster(dir, S3Server.PROGRAM);
+        chart = node.copy(BuiltPackages.file("*.tgz"));
+        node.shell("tar -xf " + node.copy(BuiltPackages.file("*.tar.gz")) + " -C /opt; ln -s /opt/raftd-*/bin/raftd /usr/local/bin");
     }
 
     @AfterAll
-    void stopAll() throws Exception {
-        for (AutoCloseable resource : started) {
-            resource.close();
+    void shutDown() throws IOException {
+        if (node != null) {
+            node.close();
         }
     }
 
-    @Test
-    void passesHelmLint() throws Exception {
-        assertThat(shell("helm lint --strict $CHART; helm lint --strict $CHART " + EVERYTHING)).doesNotContain("WARNING");
+    @BeforeEach
+    void createNamespace() throws Exception {
+        shell(block("Install", 0) + "kubectl label namespace db pod-security.kubernetes.io/enforce=restricted");
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            replicas=0                                | replicas
-            replicaCount=5                            | replicaCount
-            tls.secret=a                              | set tls.rootSecret
-            tls.secret=a,tls.certManager.enabled=true | remove tls.secret
-            backup.to=/var/backup                     | set backup.claim
-            backup.to=/backup/../a,backup.claim=a     | set it to a path there
-            restore.from=s3://a/b                     | replicas=1
-            serviceAccount.annotations.role=a         | serviceAccount.create=true
-            """)
-    void rejectsValuesThatCannotWork(String values, String advice) throws Exception {
-        Dist.Result result = tryShell("helm template $CHART --set " + values);
-        assertThat(result.status()).isNotZero();
-        assertThat(result.err()).contains(advice);
-    }
-
-    @Test
-    void membersUseTheRoleOfAServiceAccountInsteadOfKeys() throws Exception {
-        String render = "helm template raftd $CHART --set backup.to=s3://bucket/a,";
-        assertThat(shell(render + "serviceAccount.create=true,serviceAccount.annotations.role=a"))
-                .contains("kind: ServiceAccount", "role: a", "serviceAccountName: \"raftd\"").doesNotContain("AWS_ACCESS_KEY_ID");
-        assertThat(shell(render + "serviceAccount.name=own")).contains("serviceAccountName: \"own\"")
-                .doesNotContain("kind: ServiceAccount");
-        assertThat(shell(render + "serviceAccount=null")).doesNotContain("serviceAccountName", "kind: ServiceAccount");
+    @AfterEach
+    @Timeout(900)
+    void deleteNamespace() throws Exception {
+        shell("kubectl delete namespace db");
     }
 
     /// The definitions of the operators' kinds have no schema here, so only the built-in kinds are validated.
@@ -108,7 +67,7 @@ final class ChartIT {
         for (String type : List.of("Issuer.cert-manager.io", "Certificate.cert-manager.io", "ServiceMonitor.monitoring.coreos.com",
                 "PrometheusRule.monitoring.coreos.com")) {
             String[] parts = type.split("\\.", 2);
-            shell("""
+            node.shell("""
                     kind=%s group=%s
                     kubectl apply -f - <<END
                     apiVersion: apiextensions.k8s.io/v1
@@ -124,132 +83,186 @@ final class ChartIT {
                     """
                     .formatted(parts[0], parts[1]));
         }
-        RealCluster.await("the new kinds", () -> tryShell("kubectl get issuers,certificates,servicemonitors,prometheusrules").status() == 0,
-                api::log);
-        shell("kubectl create namespace all; kubectl label namespace all pod-security.kubernetes.io/warn=restricted\n"
-                + "helm template 1.a $CHART -n all " + EVERYTHING + " | kubectl apply --validate=strict --warnings-as-errors -f -");
-        assertThat(api.get("/apis/cert-manager.io/v1/namespaces/all/certificates").findValuesAsText("secretName"))
-                .contains("raftd-1-a-client-app").containsAll(
-                        api.get("/apis/apps/v1/namespaces/all/statefulsets/raftd-1-a").findValuesAsText("secretName").stream()
-                                .filter(secret -> !secret.equals("ca")).toList());
-        assertThat(api.get("/apis/monitoring.coreos.com/v1/namespaces/all/prometheusrules/raftd-1-a").findValuesAsText("alert"))
-                .contains("RaftdNoLeader");
-        assertThat(api.get("/api/v1/namespaces/all/configmaps/raftd-1-a-dashboard").at("/data/raftd.json").asText())
-                .isEqualTo(Files.readString(KubernetesTools.TOP.resolve("raftd/deploy/grafana-dashboard.json")));
+        node.await("kubectl get issuers,certificates,servicemonitors,prometheusrules");
+        JsonNode objects = Member.JSON.readTree(shell("helm template 1.a $CHART -n db " + ChartValuesIT.EVERYTHING
+                + " | kubectl apply --dry-run=server --validate=strict --warnings-as-errors -o json -f -"));
+        assertThat(objects.findValuesAsText("secretName")).contains("raftd-1-a-member", "raftd-1-a-client-root", "raftd-1-a-client-app");
+        assertThat(objects.findValuesAsText("alert")).contains("RaftdNoLeader");
+        assertThat(objects.findValuesAsText("raftd.json"))
+                .containsExactly(Files.readString(KubernetesTools.TOP.resolve("raftd/deploy/grafana-dashboard.json")));
     }
 
-    /// One test, because each step needs the cluster that the previous one leaves.
+    /// Argo CD does not tell an installation from an upgrade.
     @Test
-    @Timeout(1500)
-    void dataSurvivesARestartALostVolumeResizingAndARestore() throws Exception {
-        Map<String, String> founders = installWithTls();
-        restartAll(founders);
-        Map<String, String> repaired = loseAVolume(founders);
-        growShrinkAndGrowOnTheOldClaims(repaired);
-        restoreWithoutTlsAndGrow();
+    void theHookSucceedsBeforeItsConfigMapAndSecretsExist() throws Exception {
+        shell("helm template raftd $CHART -n db -s templates/shrink-job.yaml --set tls.certManager.enabled=true,auth.rootPasswordSecret=root"
+                + " | kubectl apply -f -");
+        assertThat(node.await("kubectl -n db get job raftd-shrink | grep -E 'Complete|Failed'")).contains("Complete");
     }
 
-    private Map<String, String> installWithTls() throws Exception {
-        shell(block("Install", 0));
-        shell("kubectl label namespace db pod-security.kubernetes.io/enforce=restricted\n" + block("TLS from a secret", 0));
-        shell(block("TLS from a secret", 1).strip() + ports + ",backup.claim=backups,backup.to=/backup/raftd");
+    @Test
+    void noWriteFailsDuringRestartsALostVolumeAndResizing() throws Exception {
+        upgradeFromTheEarlierChart();
+        String service = shell("kubectl -n db get service raftd -o jsonpath={.spec.clusterIP}");
+        String script = node.copy(KubernetesTools.TOP.resolve("raftctl/src/test/resources/machine/write-without-retries"));
+        try (BackgroundProcess writer = new BackgroundProcess(node.command("bash", script, service))) {
+            restartWhileAMemberIsDown();
+            loseAVolume();
+            growAndShrink();
+            node.await("touch stop-writing; test -e stopped-writing");
+            assertThat(writer.out().lines().distinct()).containsExactly("200");
+        }
+    }
+
+    private void upgradeFromTheEarlierChart() throws Exception {
+        BuiltPackages.output("git", "-C", KubernetesTools.TOP.toString(), "archive", "-o", node.home().resolve("earlier.tar").toString(),
+                EARLIER_CHART, "raftd/deploy", "raftd/alerts.yml");
+        shell("tar -xf earlier.tar; CHART=./raftd/deploy/chart/raftd\n" + block("Install", 1).strip() + SMALL + ",image.tag="
+                + BuiltPackages.version());
+        put("first");
         Map<String, String> founders = awaitVoters(3);
-        raftctl(0, "put", "greeting", "hello");
-        RealCluster.await("the disruption budget",
-                () -> api.get("/apis/policy/v1/namespaces/db/poddisruptionbudgets/raftd").at("/status/disruptionsAllowed").asInt() == 1,
-                kubelet::logs);
-        assertThat(tryShell("helm upgrade raftd $CHART -n db --reuse-values --set ports.peer=1").err()).contains("change the peer URLs");
-        return founders;
-    }
-
-    private void restartAll(Map<String, String> founders) throws Exception {
-        ProcessPod last = kubelet.pod("raftd-0");
-        shell(block("Restart and upgrade", 0));
-        RealCluster.await("the last pod's restart", () -> !kubelet.pod("raftd-0").equals(last), kubelet::logs);
+        shell(UPGRADE);
         assertThat(awaitVoters(3)).isEqualTo(founders);
+        assertThat(failure(UPGRADE + "--set ports.peer=1")).contains("change the peer URLs");
+        assertThat(shell("kubectl -n db get pdb raftd -o jsonpath={.spec.minAvailable}")).isEqualTo("2");
     }
 
-    private Map<String, String> loseAVolume(Map<String, String> founders) throws Exception {
-        ProcessPod victim = kubelet.pod("raftd-1");
-        victim.killAndMoveAway(kubelet.claim("data-raftd-1"), dir.resolve("lost"));
-        RealCluster.await("the repair", () -> victim.probe("readinessProbe") == 200, kubelet::logs);
-        RealCluster.await("a new id", () -> !voters().containsValue(founders.get("raftd-1")), kubelet::logs);
-        Map<String, String> repaired = awaitVoters(3);
-        assertThat(repaired).containsEntry("raftd-0", founders.get("raftd-0")).doesNotContainValue(founders.get("raftd-1"));
-        assertThat(raftctl(1, "get", "greeting")).contains("hello");
-        return repaired;
+    private void restartWhileAMemberIsDown() throws Exception {
+        Map<String, String> before = awaitVoters(3);
+        // a pod that the Service no longer lists, and whose new image has no raftd
+        shell("kubectl -n db exec raftd-0 -- raftctl chart pre-stop; kubectl -n db wait pod/raftd-0 --for=condition=Ready=false\n"
+                + "kubectl -n db set image pod/raftd-0 raftd=localhost/busybox:1");
+        node.await("kubectl -n db get pod raftd-0 | grep -E 'Error|BackOff'");
+        shell(block("Restart and upgrade", 0));
+
+        assertThat(failure(UPGRADE + "--set podLabels.team=a")).contains("would cost the quorum", "raftd-0");
+        assertThat(shell("kubectl -n db get pod raftd-2")).contains("Terminating");
+        assertThat(value(2)).isEqualTo("first");
+
+        shell("kubectl -n db delete pod raftd-0");
+        assertThat(awaitVoters(3)).isEqualTo(before);
     }
 
-    private void growShrinkAndGrowOnTheOldClaims(Map<String, String> three) throws Exception {
-        ProcessPod bystander = kubelet.pod("raftd-2");
+    private void loseAVolume() throws Exception {
+        Map<String, String> before = awaitVoters(3);
+        shell(block("A lost volume", 0));
+        assertThat(awaitVoters(3)).containsEntry("raftd-0", before.get("raftd-0")).doesNotContainValue(before.get("raftd-1"));
+        assertThat(value(1)).isEqualTo("first");
+    }
+
+    private void growAndShrink() throws Exception {
+        Map<String, String> three = awaitVoters(3);
+        String pods = podIds();
         shell(block("Change the number of members", 0));
         Map<String, String> five = awaitVoters(5);
-        assertThat(five).containsAllEntriesOf(three);
-        raftctl(4, "put", "size", "five");
-
-        // if it exited, the kubelet would restart it, and it would join again
-        raftctl(0, "members", "shrink", "raftd", "--to", "4", "--yes");
-        ProcessPod removed = kubelet.pod("raftd-4");
-        RealCluster.await("the removed member's wait", () -> removed.log().contains("restart it to join as a new member"), kubelet::logs);
-        RealCluster.await("its liveness", () -> removed.probe("livenessProbe") == 200, kubelet::logs);
-        assertThat(removed.probe("readinessProbe")).isNotEqualTo(200);
-
-        raftctl(0, "transfer", five.get("raftd-3"));
+        shell("kubectl -n db exec raftd-0 -- raftctl transfer " + five.get("raftd-3"));
         shell(block("Change the number of members", 1));
         assertThat(awaitVoters(3)).isEqualTo(three);
 
-        shell(block("Change the number of members", 0));
-        assertThat(awaitVoters(5)).containsAllEntriesOf(three).doesNotContainValue(five.get("raftd-3"))
-                .doesNotContainValue(five.get("raftd-4"));
-        assertThat(kubelet.claim("data-raftd-4").resolve("data/set-aside-1/identity")).exists();
-        assertThat(raftctl(4, "get", "size")).contains("five");
-        assertThat(kubelet.pod("raftd-2")).as("a change of the size restarts no member").isSameAs(bystander);
+        shell(UPGRADE + "--set replicas=4");
+        assertThat(awaitVoters(4)).containsAllEntriesOf(three).doesNotContainValue(five.get("raftd-3"));
+        assertThat(podIds()).as("a change of the size restarts no member").isEqualTo(pods);
     }
 
-    private void restoreWithoutTlsAndGrow() throws Exception {
-        assertThat(raftctl(0, "backup", "verify")).contains("the hash equals the cluster's");
-        shell("helm uninstall raftd -n db");
-        statefulSet = "restored-raftd";
-        shell(block("Restore a backup", 0).strip() + ports);
-        shell(block("Restore a backup", 1).replace("replicas=3", "replicas=2"));
-        assertThat(awaitVoters(2)).containsOnlyKeys("restored-raftd-0", "restored-raftd-1");
-        assertThat(raftctl(1, "get", "size")).contains("five");
+    @Test
+    void aRestoreWithTlsRunsOnceAndSurvivesRollbacks() throws Exception {
+        shell("""
+                kubectl -n db apply -f - <<END
+                {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "backups"},
+                 "spec": {"accessModes": ["ReadWriteMany"], "resources": {"requests": {"storage": "1Gi"}}}}
+                END
+                """ + block("TLS from a secret", 0));
+        shell(block("TLS from a secret", 1).strip() + SMALL + ",backup.claim=backups,backup.to=/backup/raftd");
+        put("saved");
+        put("mistake");
+        shell(block("Install", 2) + block("Jobs that run etcdctl", 0) + "kubectl -n db exec raftd-0 -- raftctl backup verify");
+
+        String restore = block("Restore a backup", 0).replace("[]", "[\"--to-revision=2\"]");
+        String pods = podIds();
+        assertThat(failure(restore.replace("/restore/raftd", "/restore/misspelled"))).contains("rehearsal:", "misspelled");
+        assertThat(podIds()).isEqualTo(pods);
+        assertThat(value(2)).isEqualTo("mistake");
+
+        shell(restore);
+        assertThat(value(2)).isEqualTo("saved");
+        put("newer");
+        pods = podIds();
+        assertThat(shell(restore)).contains("NOTHING WAS RESTORED");
+        shell("helm rollback raftd 1 -n db --wait; helm rollback raftd 3 -n db --wait");
+        assertThat(podIds()).isEqualTo(pods);
+        assertThat(shell(block("Delete old data", 0))).contains("set-aside-3");
+
+        shell(block("A lost volume", 0).replace("raftd-1", "raftd-0"));
+        assertThat(awaitVoters(3)).containsOnlyKeys("raftd-0", "raftd-1", "raftd-2");
+        assertThat(value(0)).isEqualTo("newer");
+
+        shell("kubectl -n db delete pvc data-raftd-0 data-raftd-1 --wait=false; kubectl -n db delete pod raftd-0 raftd-1 --now");
+        shell(block("A lost volume", 1));
+        assertThat(value(0)).isEqualTo("newer");
+        shell("kubectl -n db exec raftd-0 -- raftctl backup verify");
+    }
+
+    @Test
+    void aReleaseThatIsGoneReturnsFromS3AndFromASnapshotFile() throws Exception {
+        startS3();
+        String install = block("Install", 1).strip() + SMALL + ",replicas=1,serviceAccount.create=true,backup.to=s3://backups/raftd"
+                + ",s3.credentialsSecret=s3-keys,s3.endpoint=http://" + KubernetesNode.ADDRESS + ":8333";
+        shell(install);
+        put("in the file");
+        shell(block("Snapshot files", 0));
+        put("in the archive");
+        shell("kubectl -n db exec raftd-0 -- raftctl backup verify; helm uninstall raftd -n db; kubectl -n db delete pvc --all");
+
+        shell(install + ",restore.from=s3://backups/raftd");
+        assertThat(value(0)).isEqualTo("in the archive");
+        shell(block("Snapshot files", 1));
+        assertThat(value(0)).isEqualTo("in the file");
+
+        put("newer");
+        shell("kubectl -n db delete configmap raftd-restored; helm uninstall raftd -n db\n" + install
+                + ",restore.id=today,restore.from=s3://backups/raftd,restore.args={--to-revision=2}");
+        assertThat(value(0)).as("the volume also records the restore").isEqualTo("newer");
+    }
+
+    /// The server ends with the node.
+    private void startS3() throws Exception {
+        shell("""
+                kubectl -n db create secret generic s3-keys --from-literal=AWS_ACCESS_KEY_ID=access --from-literal=AWS_SECRET_ACCESS_KEY=secret
+                mkdir s3
+                AWS_ACCESS_KEY_ID=access AWS_SECRET_ACCESS_KEY=secret weed server -dir=s3 -ip=%s -s3 -master.telemetry=false \\
+                    -master.peers=none -master.volumeSizeLimitMB=64 -volume.max=30 -volume.minFreeSpace=0 >s3.log 2>&1 &
+                """.formatted(KubernetesNode.ADDRESS));
+        node.await("busybox wget -q -O - --post-data '' --header 'Content-Type:' http://" + KubernetesNode.ADDRESS + ":8888/buckets/backups/");
     }
 
     /// Waits until the StatefulSet is rolled out and its pods are exactly the voters. Returns their ids by pod.
     private Map<String, String> awaitVoters(int count) throws IOException, InterruptedException {
-        RealCluster.await(count + " ready pods", () -> {
-            JsonNode set = api.get("/apis/apps/v1/namespaces/db/statefulsets/" + statefulSet);
-            return set.at("/status/observedGeneration").equals(set.at("/metadata/generation")) && !kubelet.runs(statefulSet + "-" + count)
-                    && Stream.of("replicas", "updatedReplicas", "readyReplicas").allMatch(key -> set.at("/status/" + key).asInt() == count);
-        }, kubelet::logs);
-        AtomicReference<Map<String, String>> voters = new AtomicReference<>();
-        RealCluster.await(count + " voters", () -> {
-            voters.set(voters());
-            return voters.get().size() == count && !voters.get().containsValue("learner");
-        }, kubelet::logs);
-        return voters.get();
-    }
-
-    /// The members' ids by pod, or "learner".
-    private Map<String, String> voters() throws IOException, InterruptedException {
+        String members = node.await("""
+                count=%d
+                kubectl -n db rollout status statefulset/raftd --timeout 5m >&2
+                pods=$(kubectl -n db get pods -l app.kubernetes.io/component=member --no-headers)
+                test "$(wc -l <<<"$pods") $(grep -c '1/1 *Running' <<<"$pods")" = "$count $count"
+                members=$(kubectl -n db exec raftd-0 -- raftctl members -o json)
+                test "$(grep -o '"peerUrl"' <<<"$members" | wc -l)" = $count
+                echo "$members"
+                """.formatted(count));
         Map<String, String> ids = new TreeMap<>();
-        for (JsonNode member : Member.JSON.readTree(raftctl(0, "members", "-o", "json")).get("members")) {
-            ids.merge(member.get("peerUrl").asText().replaceAll("https?://|\\..*", ""),
-                    member.path("learner").asBoolean() ? "learner" : member.get("id").asText(), (_, _) -> "learner");
+        for (JsonNode member : Member.JSON.readTree(members).get("members")) {
+            ids.put(member.get("peerUrl").asText().replaceAll("https?://|\\..*", ""), member.get("id").asText());
         }
         return ids;
     }
 
-    /// Runs a command that may be repeated, until no election interferes with it.
-    private String raftctl(int ordinal, String... args) {
-        AtomicReference<Dist.Result> result = new AtomicReference<>();
-        RealCluster.await("raftctl " + String.join(" ", args), () -> {
-            result.set(kubelet.pod(statefulSet + "-" + ordinal)
-                    .exec(Stream.concat(Stream.of("raftctl"), Stream.of(args)).toArray(String[]::new)));
-            return result.get().status() == 0;
-        }, () -> result.get() + kubelet.logs());
-        return result.get().out();
+    private String podIds() throws IOException, InterruptedException {
+        return shell("kubectl -n db get pods raftd-0 raftd-1 raftd-2 -o 'jsonpath={.items[*].metadata.uid}'");
+    }
+
+    private void put(String value) throws IOException, InterruptedException {
+        shell("kubectl -n db exec raftd-0 -- raftctl --timeout 60s put key '" + value + "'");
+    }
+
+    private String value(int ordinal) throws IOException, InterruptedException {
+        return shell("kubectl -n db exec raftd-" + ordinal + " -- raftctl --timeout 60s get key").strip();
     }
 
     private static String block(String heading, int index) throws IOException {
@@ -257,13 +270,13 @@ final class ChartIT {
     }
 
     private String shell(String commands) throws IOException, InterruptedException {
-        Dist.Result result = tryShell(commands);
-        assertThat(result.status()).as("%s: %s%s", commands, result, kubelet.logs()).isZero();
-        return result.out();
+        return node.shell("CHART=" + chart + "\n" + commands);
     }
 
-    private Dist.Result tryShell(String commands) throws IOException, InterruptedException {
-        return Dist.run("", List.of("env", "-C", dir.toString(), "HOME=" + dir, "KUBECONFIG=" + dir.resolve("kubeconfig"), "CHART=" + CHART,
-                "PATH=" + Dist.HOME.resolve("bin") + ":" + System.getenv("PATH"), "bash", "-eo", "pipefail", "-c", commands));
+    /// Runs commands that must fail, and returns all their output.
+    private String failure(String commands) throws IOException, InterruptedException {
+        Dist.Result result = node.run("CHART=" + chart + "\n" + commands);
+        assertThat(result.status()).as("%s: %s", commands, result).isNotZero();
+        return result.out() + result.err();
     }
 }

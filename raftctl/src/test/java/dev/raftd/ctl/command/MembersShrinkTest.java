@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.api.ChangePreview;
 import dev.raftd.api.ChangePreview.ConfigStage;
+import dev.raftd.api.DrainResponse;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Member;
 import dev.raftd.api.MembersResponse;
@@ -66,6 +67,19 @@ final class MembersShrinkTest {
         assertThat(run.status()).as(run.toString()).isZero();
         assertThat(changes()).containsExactly("POST " + Paths.TRANSFER, "DELETE /v1/members/5", "DELETE /v1/members/4");
         assertThat(run.err()).startsWith("moved the leadership to member 2\nremoved member 5 at http://db-4.db:2380\n");
+    }
+
+    @Test
+    void drainsAMemberBeforeItRemovesIt() {
+        MembersResponse four = new MembersResponse("c", 1, list(FOUR, 1).members().stream()
+                .map(each -> new Member(each.id(), each.peerUrl(), member.url(), false, each.leader())).toList());
+        state(four, FOUR, FOUR);
+        state(four, FOUR, FOUR);
+        state(list(THREE, 1), THREE, THREE);
+        member.on("POST " + Paths.DRAIN, new DrainResponse(true));
+        acceptRemovals();
+        assertThat(shrink("--yes", "--drain=1ms").status()).isZero();
+        assertThat(changes()).containsExactly("POST " + Paths.DRAIN, "DELETE /v1/members/4");
     }
 
     @Test

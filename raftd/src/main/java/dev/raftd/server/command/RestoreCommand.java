@@ -42,7 +42,8 @@ final class RestoreCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "FILE", description = {
-            "Backup file, archive (a directory or s3://BUCKET/PREFIX), or member/snap/db of a stopped etcd (default: --backup-to)."})
+            "Backup file, - for standard input, archive (a directory or s3://BUCKET/PREFIX), or member/snap/db of a stopped etcd "
+                    + "(default: --backup-to)."})
     private String file = "";
 
     @Option(names = "--config-file", paramLabel = "FILE", description = MemberDefaults.HELP)
@@ -104,7 +105,9 @@ final class RestoreCommand implements Callable<Integer> {
             file = backupTo;
         }
         List<String> report;
-        try (TerminalProgress progress = new TerminalProgress(line.getErr())) {
+        try (TerminalProgress progress = new TerminalProgress(line.getErr());
+                SpooledInput input = file.equals("-") ? SpooledInput.of(System.in, tempDir, directory()) : null) {
+            file = input == null ? file : input.path().toString();
             report = isArchive() ? restoreArchive(progress) : restoreFile(progress);
         }
         report.forEach(line.getOut()::println);

@@ -118,6 +118,43 @@ final class RestoreCommandTest {
         assertThat(identity("again").memberId()).as("a name can be used again after its removal").isEqualTo(identity("a").memberId());
     }
 
+    private static String chartStep(String step, String id) {
+        return "chart-volume --volume=@v --step=" + step + " --restore-id=" + id;
+    }
+
+    @Test
+    void theChartReplacesAVolumesDataOnceAndKeepsTheOldData() throws Exception {
+        succeed("restore @backup --data-dir @v/data --name a --initial-cluster " + THREE);
+        Identity old = identity("v/data");
+        assertThat(run(chartStep("CHECK", ""))).isEqualTo(73);
+        assertThat(output).contains("set restore.id");
+        succeed(chartStep("CHECK", "x"));
+        assertThat(run(chartStep("ACTIVATE", "x"))).isEqualTo(74);
+
+        String stage = chartStep("STAGE", "x") + " -- " + snapshotOf("v/data") + " --name=a --initial-advertise-peer-urls=http://127.0.0.1:1";
+        succeed(stage);
+        succeed(stage);
+        assertThat(output).as("former ids would count towards the limit of repairs").doesNotContain("removed member ids");
+        assertThat(identity("v/data")).isEqualTo(old);
+
+        succeed(chartStep("ACTIVATE", "x"));
+        assertThat(identity("v/data/set-aside-3")).isEqualTo(old);
+        assertThat(identity("v/data").clusterId()).isNotEqualTo(old.clusterId());
+        assertThat(etcd("--self-repair --data-dir @v/data --name a --initial-cluster " + THREE).id()).isEqualTo(old.memberId());
+        assertThat(run(chartStep("CHECK", "x"))).isEqualTo(ChartVolumeCommand.ALREADY_RESTORED);
+    }
+
+    @Test
+    void theChartRefusesAVolumeWithoutRoomForAnotherCopy() {
+        for (int restore = 0; restore < 8; restore++) {
+            succeed(chartStep("CHECK", "r" + restore));
+            succeed(chartStep("STAGE", "r" + restore) + " -- @backup");
+            succeed(chartStep("ACTIVATE", "r" + restore));
+        }
+        assertThat(run(chartStep("CHECK", "last"))).isEqualTo(73);
+        assertThat(output).contains("delete-copy");
+    }
+
     private String snapshotOf(String name) {
         return "@" + name + "/snap/" + RealDisk.names(dir.resolve(name + "/snap")).getFirst();
     }

@@ -255,6 +255,18 @@ class ApiTest extends ServerTest {
     }
 
     @Test
+    void aDrainedMemberIsNotReadyAndEndsItsConnectionsButStillServes() throws Exception {
+        assertThat(ask("GET /v1/drain").body()).isEqualTo("{\"draining\":false}");
+        assertThat(ask("POST /v1/drain").body()).isEqualTo("{\"draining\":true}");
+        assertThat(ask("GET /readyz").status()).isEqualTo(503);
+        assertThat(ask("GET /readyz?exclude=draining").status()).isEqualTo(200);
+        assertThat(ask("GET /livez").status()).isEqualTo(200);
+        RawClient.Response write = ask("PUT /v1/kv/a", "{\"value\":\"b\"}");
+        assertThat(write.status()).isEqualTo(200);
+        assertThat(write.header("Connection")).isEqualTo("close");
+    }
+
+    @Test
     void theVersionEndpointReportsAnEtcdVersion() throws Exception {
         assertThat(ask("GET /version").body()).isEqualTo("{\"etcdserver\":\"3.6.14\",\"etcdcluster\":\"3.6.0\"}");
     }

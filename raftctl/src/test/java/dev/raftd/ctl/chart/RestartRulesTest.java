@@ -1,0 +1,47 @@
+package dev.raftd.ctl.chart;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.ctl.chart.RestartRules.PodState;
+import dev.raftd.ctl.chart.RestartRules.Verdict;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Each letter is a pod that is Serving, Leaving or Down.
+final class RestartRulesTest {
+    private static RestartRules pods(String letters) {
+        return new RestartRules(letters.chars().mapToObj(letter -> PodState.values()["SLD".indexOf(letter)]).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            SSL,   2, PROCEED
+            DSL,   2, WAIT
+            LSD,   0, WAIT
+            SSD,   2, PROCEED
+            DSSL,  3, WAIT
+            DSSSL, 4, PROCEED
+            DDSSL, 4, WAIT
+            # pods that are deleted together stop in turn
+            SLL,   2, PROCEED
+            SLL,   1, WAIT
+            SSLLL, 3, PROCEED
+            SSLLL, 2, WAIT
+            # waiting cannot help
+            LLL,   0, PROCEED
+            DLL,   1, PROCEED
+            L,     0, PROCEED
+            SL,    1, PROCEED
+            DDD,   2, NO_QUORUM
+            """)
+    void aPodWaitsWhileTheQuorumDependsOnIt(String states, int position, Verdict expected) {
+        assertThat(pods(states).stop(position)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SSS, PROCEED", "DSS, WAIT", "SDS, WAIT", "DSL, WAIT", "SSD, PROCEED", "DSSSS, PROCEED", "DSSDS, WAIT", "DSSSD, PROCEED",
+            "S, PROCEED", "SS, PROCEED", "DDD, NO_QUORUM"})
+    void aRollingUpdateBeginsOnlyIfItKeepsTheQuorum(String states, Verdict expected) {
+        assertThat(pods(states).roll()).isEqualTo(expected);
+    }
+}

@@ -1,0 +1,121 @@
+package dev.raftd.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What Helm makes of the chart's values, without a cluster.
+@Tag("full")
+@Tag("soak-chart")
+final class ChartValuesIT {
+    static final String EVERYTHING = "--set tls.certManager.enabled=true,tls.certManager.clients={app},backup.to=s3://bucket/a"
+            + ",backup.retention=24h,s3.endpoint=https://s3.example,s3.region=eu,s3.credentialsSecret=keys,s3.caSecret=ca"
+            + ",monitoring.serviceMonitor=true,monitoring.prometheusRule=true,monitoring.dashboard=true,monitoring.labels.release=prometheus"
+            + ",antiAffinity=required,auth.rootPasswordSecret=root,nodeSelector.disk=ssd,podLabels.team=a,replicas=5"
+            + ",serviceAccount.create=true,serviceAccount.annotations.role=a,restore.from=s3://bucket/a";
+
+    @BeforeAll
+    static void requireHelm() {
+        KubernetesTools.assumeInstalled("helm");
+    }
+
+    @Test
+    void passesHelmLint() throws Exception {
+        assertThat(shell("helm lint --strict $CHART; helm lint --strict $CHART " + EVERYTHING)).doesNotContain("WARNING");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            replicas=0                                | replicas
+            replicaCount=5                            | replicaCount
+            tls.secret=a                              | set tls.rootSecret
+            tls.secret=a,tls.certManager.enabled=true | remove tls.secret
+            backup.to=/var/backup                     | set backup.claim
+            backup.to=/backup/../a,backup.claim=a     | set it to a path there
+            restore.from=s3://a/b                     | no credentials
+            backup.to=s3://a/b                        | no credentials
+            backup.to=s3://                           | names no bucket
+            restore.id=a/b                            | restore/id
+            resources.limits.memory=256Mi             | 1Gi or more
+            resources.limits.memory=0.5Gi             | 1Gi or more
+            resources.limits.memory=268435456         | 1Gi or more
+            resources.limits.memory=2048m             | 1Gi or more
+            resources.limits.memory=2GB               | no quantity
+            resources.requests.memory=4Gi             | exceeds the limit
+            resources.limits.cpu=0.1                  | exceeds the limit
+            persistence.size=16Mi                     | too small
+            ports.metrics=2379                        | three different ports
+            image.architecture=x86_64                 | amd64
+            extraArgs={--force-new-cluster}           | cluster of its own
+            backup.to=s3://a,serviceAccount.create=true                                       | no credentials
+            backup.to=s3://a,s3.credentialsSecret=k,s3.endpoint=minio:9000                    | no URL
+            backup.to=/backup,backup.claim=a,backup.retention=week                            | no duration
+            backup.to=/backup,backup.claim=a,extraVolumes[0].persistentVolumeClaim.claimName=a | never starts
+            restore.from=/restore,restore.claim=a,extraArgs={--data-dir=/d}                   | would not find
+            serviceAccount.annotations.role=a         | serviceAccount.create=true
+            """)
+    void rejectsValuesThatCannotWork(String values, String advice) throws Exception {
+        Dist.Result result = tryShell("helm template $CHART --set " + values);
+        assertThat(result.status()).isNotZero();
+        assertThat(result.err()).contains(advice);
+    }
+
+    @Test
+    void membersUseTheRoleOfAServiceAccountInsteadOfKeys() throws Exception {
+        String render = "helm template raftd $CHART --set backup.to=s3://bucket/a,";
+        assertThat(shell(render + "serviceAccount.create=true,serviceAccount.annotations.role=a"))
+                .contains("kind: ServiceAccount", "role: a", "serviceAccountName: \"raftd\"").doesNotContain("AWS_ACCESS_KEY_ID");
+        assertThat(shell(render + "serviceAccount.name=own")).contains("serviceAccountName: \"own\"")
+                .doesNotContain("kind: ServiceAccount");
+        assertThat(shell(render + "serviceAccount=null")).doesNotContain("serviceAccountName", "kind: ServiceAccount");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"resources.limits.memory=1Gi", "resources.limits.memory=2e9,resources.limits.cpu=1", "resources.limits=null",
+            "resources=null,restore.from=/restore,restore.claim=a", "backup.to=s3://a,extraEnv[0].name=AWS_ACCESS_KEY_ID",
+            "backup.to=s3://a,backup.retention=1d12h,extraArgs={--backup-s3-credentials-file=/k}"})
+    void acceptsValuesThatWork(String values) throws Exception {
+        assertThat(shell("helm template $CHART --set " + values)).contains("kind: StatefulSet").doesNotContain("Error");
+    }
+
+    @Test
+    void aRestoreLeavesThePodsOfTheMembersAsTheyAre() throws Exception {
+        String render = "helm template $CHART -s templates/statefulset.yaml --set backup.claim=a,backup.to=/backup";
+        assertThat(shell(render + ",restore.id=1,restore.claim=a,restore.from=/restore")).isEqualTo(shell(render));
+    }
+
+    /// Helm stores the number as a float. Another spelling in the next upgrade would run the restore again.
+    @Test
+    void aNumericRestoreIdKeepsItsSpelling() throws Exception {
+        for (String flag : List.of("--set", "--set-json", "--set-string")) {
+            assertThat(shell("helm template $CHART --set restore.claim=a,restore.from=/restore " + flag + " restore.id=20261230"))
+                    .contains("id: \"20261230\"");
+        }
+    }
+
+    @Test
+    void allPodsSelectTheArchitectureOfTheImage() throws Exception {
+        String count = "helm template $CHART --set restore.claim=a,restore.from=/restore,%s | grep -c 'kubernetes.io/arch\\W*arm64'";
+        assertThat(shell(count.formatted("image.architecture=arm64"))).isEqualTo("5\n");
+        assertThat(shell(count.formatted("'nodeSelector.kubernetes\\.io/arch=arm64'"))).isEqualTo("5\n");
+        assertThat(shell("helm template $CHART --set image.architecture=")).doesNotContain("nodeSelector");
+    }
+
+    private static String shell(String commands) throws IOException, InterruptedException {
+        Dist.Result result = tryShell(commands);
+        assertThat(result.status()).as("%s: %s", commands, result).isZero();
+        return result.out();
+    }
+
+    private static Dist.Result tryShell(String commands) throws IOException, InterruptedException {
+        return Dist.run("",
+                List.of("env", "CHART=" + KubernetesTools.TOP.resolve("raftd/deploy/chart/raftd"), "bash", "-eo", "pipefail", "-c", commands));
+    }
+}
