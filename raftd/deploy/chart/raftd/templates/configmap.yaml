@@ -11,4 +11,5 @@ data:
   {{- if .Values.restore.from }}
   # If the restore was skipped, empty members must wait instead of starting an empty cluster.
   state: existing
+  restoreId: {{ include "raftd.restoreId" . | quote }}
   {{- end }}

@@ -219,7 +219,9 @@ final class ChartIT {
         assertThat(value(0)).isEqualTo("in the file");
 
         put("newer");
-        shell("kubectl -n db delete configmap raftd-restored; helm uninstall raftd -n db\n" + install
+        shell("kubectl -n db delete configmap raftd-restored");
+        assertThat(failure(UPGRADE)).contains("no such restore is recorded");
+        shell("helm uninstall raftd -n db\n" + install
                 + ",restore.id=today,restore.from=s3://backups/raftd,restore.args={--to-revision=2}");
         assertThat(value(0)).as("the volume also records the restore").isEqualTo("newer");
     }

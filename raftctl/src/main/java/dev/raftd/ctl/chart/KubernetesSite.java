@@ -61,6 +61,11 @@ public final class KubernetesSite implements RestoreSite {
     }
 
     @Override
+    public boolean isDeployed() throws HookException {
+        return plan.text("id").equals(api.get(Kind.CONFIG_MAPS, statefulSet).at("/data/restoreId").textValue());
+    }
+
+    @Override
     public boolean hasStatefulSet() throws HookException {
         return api.exists(Kind.STATEFUL_SETS, statefulSet);
     }

@@ -11,18 +11,25 @@ import org.jspecify.annotations.Nullable;
 /// @param source the backup and the moment in it
 /// @param seed   the claim that receives the restored data
 record ReleaseRestore(String id, String source, int seed) {
+    private static final String CLEAR = "clear restore.from and restore.claim";
+
     enum Verdict {
         RESTORE,
         ALREADY_DONE,
         NEEDS_ID,
-        ID_IS_TAKEN
+        ID_IS_TAKEN,
+        /// The request is a leftover in the values, so the operator may not know of it.
+        STALE
     }
 
     /// @param recorded the source of the completed restore with this id, null for none
-    Verdict decide(@Nullable String recorded, boolean hasStatefulSet, boolean hasClaims) {
+    Verdict decide(@Nullable String recorded, boolean isDeployed, boolean hasStatefulSet, boolean hasClaims) {
         // The record outlives a release. It no longer applies once the release is uninstalled and all its claims are deleted.
         if (!hasStatefulSet && !hasClaims) {
             return Verdict.RESTORE;
+        }
+        if (recorded == null && isDeployed) {
+            return Verdict.STALE;
         }
         if (recorded == null) {
             return id.isEmpty() && hasStatefulSet ? Verdict.NEEDS_ID : Verdict.RESTORE;
@@ -37,12 +44,15 @@ record ReleaseRestore(String id, String source, int seed) {
     boolean run(RestoreSite site) throws HookException {
         String recorded = site.recordedSource();
         boolean hasStatefulSet = site.hasStatefulSet();
-        return switch (decide(recorded, hasStatefulSet, !site.claims().isEmpty())) {
+        return switch (decide(recorded, site.isDeployed(), hasStatefulSet, !site.claims().isEmpty())) {
             case ALREADY_DONE -> false;
             case NEEDS_ID -> throw new HookException("restoring " + source + " would replace the data of this release",
-                    "nothing was changed; to confirm, set restore.id to a name for this restore, or else clear restore.from");
+                    "nothing was changed; to confirm, set restore.id to a name for this restore, or else " + CLEAR);
             case ID_IS_TAKEN -> throw new HookException("the restore '" + id + "' has already run, from " + recorded,
-                    "nothing was changed; to restore " + source + ", set another restore.id");
+                    "nothing was changed; to restore " + source + ", set another restore.id, or else " + CLEAR);
+            case STALE -> throw new HookException("the release has run with restore.id '" + id + "', but no such restore is recorded, "
+                    + "as after a rollback to a failed revision or an upgrade without hooks",
+                    "nothing was changed; to restore " + source + " now, set another restore.id, or else " + CLEAR);
             case RESTORE -> {
                 site.record(null);
                 if (hasStatefulSet) {

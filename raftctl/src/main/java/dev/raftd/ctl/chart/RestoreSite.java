@@ -19,6 +19,9 @@ interface RestoreSite {
     /// @param source null to delete the record
     void record(@Nullable String source) throws HookException;
 
+    /// Whether the deployed values already contain the requested id.
+    boolean isDeployed() throws HookException;
+
     boolean hasStatefulSet() throws HookException;
 
     Set<Integer> claims() throws HookException;

@@ -31,7 +31,13 @@ final class ReleaseRestoreTest {
             '', b, false, true,  NEEDS_ID
             """)
     void eachIdRunsOnceWhileAnythingOfTheReleaseExists(String id, String recorded, boolean hasSet, boolean hasClaims, Verdict expected) {
-        assertThat(new ReleaseRestore(id, "a", 0).decide(recorded, hasSet, hasClaims)).isEqualTo(expected);
+        assertThat(new ReleaseRestore(id, "a", 0).decide(recorded, false, hasSet, hasClaims)).isEqualTo(expected);
+    }
+
+    @Test
+    void aRequestThatARollbackBroughtBackNeverRuns() {
+        assertThat(RESTORE.decide(null, true, true, true)).isEqualTo(Verdict.STALE);
+        assertThat(RESTORE.decide("a", true, true, true)).isEqualTo(Verdict.ALREADY_DONE);
     }
 
     @Test
@@ -132,6 +138,12 @@ final class ReleaseRestoreTest {
         public void record(@Nullable String source) throws HookException {
             step();
             recorded = source;
+        }
+
+        @Override
+        public boolean isDeployed() throws HookException {
+            step();
+            return false;
         }
 
         @Override

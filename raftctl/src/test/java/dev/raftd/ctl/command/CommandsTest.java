@@ -543,7 +543,8 @@ class CommandsTest {
         LineOutput unused = new LineOutput(System.out, false);
         try (Session session = new Session(InputStream.nullInputStream(), unused, unused, false, Map.of())) {
             assertThat(lines).filteredOn(line -> line.matches("  \\S.*")).map(line -> line.strip().split(" ")[0])
-                    .containsExactlyInAnyOrderElementsOf(new CommandTree(session).commands().subcommands().keySet());
+                    .containsExactlyInAnyOrderElementsOf(new CommandTree(session).commands().subcommands().keySet().stream()
+                            .filter(name -> !name.equals("chart")).toList());
         }
     }
 

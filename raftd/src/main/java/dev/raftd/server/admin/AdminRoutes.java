@@ -44,7 +44,7 @@ public final class AdminRoutes {
                 Route.get(Paths.READY_STREAM, "ready_stream", Access.ROOT, inspect::stream),
                 Route.get(Paths.SNAPSHOT, "snapshot", Access.ROOT, snapshots::save),
                 Route.get(Paths.RECORD, "record", Access.ROOT, snapshots::record),
-                Route.get(Paths.DRAIN, "draining", Access.IDENTITY, health::draining),
+                Route.get(Paths.DRAIN, "draining", Access.ROOT, health::draining),
                 Route.post(Paths.DRAIN, "drain", Access.ROOT, false, health::drain),
                 Route.probe(Paths.VERSION, "version", health::version),
                 Route.probe("/debug/vars", "debug_vars", health::debugVars),
