@@ -74,7 +74,8 @@ final class ChartValuesIT {
                 .contains("kind: ServiceAccount", "role: a", "serviceAccountName: \"raftd\"").doesNotContain("AWS_ACCESS_KEY_ID");
         assertThat(shell(render + "serviceAccount.name=own")).contains("serviceAccountName: \"own\"")
                 .doesNotContain("kind: ServiceAccount");
-        assertThat(shell(render + "serviceAccount=null")).doesNotContain("serviceAccountName", "kind: ServiceAccount");
+        assertThat(shell(render + "serviceAccount=null,s3.credentialsSecret=keys"))
+                .doesNotContain("serviceAccountName", "kind: ServiceAccount");
     }
 
     @ParameterizedTest

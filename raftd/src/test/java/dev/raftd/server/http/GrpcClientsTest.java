@@ -176,6 +176,15 @@ final class GrpcClientsTest extends ServerTest {
     }
 
     @Test
+    void aMemberThatIsAboutToLeaveAsksItsClientsToReconnect() throws IOException {
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            client.await(RawHttp2Client.SETTINGS);
+            server.context.departure().begin();
+            assertThat(client.await(RawHttp2Client.GOAWAY).errorCode()).isZero();
+        }
+    }
+
+    @Test
     void connectionsThatCloseDuringTheAnnouncementDoNotEndIt() throws IOException {
         try (RawHttp2Client client = new RawHttp2Client(port)) {
             client.await(RawHttp2Client.SETTINGS);
