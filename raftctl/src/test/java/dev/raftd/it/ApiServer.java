@@ -109,18 +109,6 @@ final class ApiServer implements AutoCloseable {
         return client.send(request("GET", path, ""), HttpResponse.BodyHandlers.ofLines()).body();
     }
 
-    /// The content of a kubeconfig file for an administrator.
-    String kubeconfig() {
-        return """
-                apiVersion: v1
-                kind: Config
-                clusters: [{name: test, cluster: {server: "%s", insecure-skip-tls-verify: true}}]
-                users: [{name: test, user: {token: %s}}]
-                contexts: [{name: test, context: {cluster: test, user: test}}]
-                current-context: test
-                """.formatted(url, TOKEN);
-    }
-
     @Override
     public void close() throws IOException {
         client.shutdownNow();
