@@ -108,8 +108,8 @@ monitoring:
 
 # Refuses an upgrade or a rollback if restarting the pods would cost the quorum.
 quorumCheck: true
-# How long a deleted pod may keep running while the quorum depends on it.
-terminationGracePeriodSeconds: 3600
+# How long a deleted pod may keep running while the quorum depends on it. Deleting a namespace with running pods takes half of this.
+terminationGracePeriodSeconds: 600
 # Keeps a quorum during evictions. With one or two replicas, it blocks all evictions.
 podDisruptionBudget: true
 # Keeps the members on different nodes: preferred, required or none.

@@ -25,7 +25,7 @@ spec:
     spec:
       {{- include "raftd.pod" . | nindent 6 }}
       automountServiceAccountToken: false
-      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds | default 3600 | int }}
+      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds | default 600 | int }}
       {{- with include "raftd.serviceAccount" . }}
       serviceAccountName: {{ quote . }}
       {{- end }}

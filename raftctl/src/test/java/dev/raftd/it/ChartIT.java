@@ -58,7 +58,8 @@ final class ChartIT {
     @AfterEach
     @Timeout(900)
     void deleteNamespace() throws Exception {
-        shell("kubectl delete namespace db");
+        // with pods left, the namespace controller would pause for half of their grace period
+        shell("kubectl -n db delete statefulsets,jobs,pods --all --now; kubectl delete namespace db");
     }
 
     /// The definitions of the operators' kinds have no schema here, so only the built-in kinds are validated.

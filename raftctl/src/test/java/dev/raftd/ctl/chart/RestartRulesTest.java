@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.ctl.chart.RestartRules.PodState;
 import dev.raftd.ctl.chart.RestartRules.Verdict;
+import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Each letter is a pod that is Serving, Leaving or Down.
 final class RestartRulesTest {
+    private static final Map<Character, PodState> STATES = Map.of('S', PodState.SERVING, 'L', PodState.LEAVING, 'D', PodState.DOWN);
+
     private static RestartRules pods(String letters) {
-        return new RestartRules(letters.chars().mapToObj(letter -> PodState.values()["SLD".indexOf(letter)]).toList());
+        return new RestartRules(letters.chars().mapToObj(letter -> STATES.get((char) letter)).toList());
     }
 
     @ParameterizedTest
