@@ -114,6 +114,7 @@ public final class Raftd {
         ComponentConfigs configs = new ComponentConfigs(config, config.memoryPlan(), identity.clusterId());
 
         // 2. The files.
+        ServiceManager.status("reading the data in " + config.storage().dataDir());
         Disk disk = config.storage().fsync()
                 ? RealDisk.open(config.storage().dataDir())
                 : RealDisk.openUnsynced(config.storage().dataDir());
@@ -134,6 +135,7 @@ public final class Raftd {
 
         // 4. The ports. Clients wait until the last step.
         started.add(parts.transport);
+        entry.requireListedCluster(identity, replica.view().store(), files.recovered().log());
         ClientServer clients = started.add(parts.clientPort(disk, tls));
         atStop(clients::awaitQuiet);
         addresses.selfSign(disk);
@@ -161,8 +163,10 @@ public final class Raftd {
         atStop(clients::drain);
         StopSignal.onSignal(() -> stopAfterSignal(parts.transport.peerUrls()));
         replica.recovered().thenRunAsync(() -> {
+            entry.warnAboutList(replica.view().store());
             clients.accept();
             LOG.info("serving client traffic");
+            checks.reportStatus();
             checks.reportReady(System.nanoTime());
         }, parts.background);
         return "raftd " + config.id() + " ready: cluster " + Identity.hex(identity.clusterId()) + ", clients "
@@ -208,8 +212,10 @@ public final class Raftd {
     private void stopAfterSignal(Collection<String> peerUrls) {
         LOG.info("stopping");
         ServiceManager.notify("STOPPING=1");
+        ServiceManager.finalStatus("stopping");
         stop(_ -> exit.reportStopped(peerUrls));
         LOG.info("stopped");
+        ServiceManager.finalStatus("stopped");
     }
 
     /// Stops a removed member. By now, it has reported the removal to its clients for a while, and the others can work without it.
