@@ -135,7 +135,13 @@ public final class Admission {
         AuthState state = guard.auth();
         VerifiedUser user = tokens.verify(token, state);
         if (tokens.isAhead(token, user, state)) {
-            guard.afterCatchingUp(() -> decide(withToken(caller, token), action, reply));
+            Runnable decision = () -> decide(withToken(caller, token), action, reply);
+            if (action.access() == Access.KEYS) {
+                // an invalid token would end a watch for good
+                guard.onlyAfterCatchingUp(reply, decision);
+            } else {
+                guard.afterCatchingUp(decision);
+            }
         } else {
             decide(caller.with(Objects.requireNonNullElse(user, Credential.INVALID)), action, reply);
         }
@@ -173,8 +179,9 @@ public final class Admission {
                 reply.ok(caller);
             }
         };
-        // routes that need any identity must also answer while the quorum is lost
-        if (action.access() == Access.ROOT && check(caller, action, guard.auth()) != null) {
+        // this member may not know a new user or role yet; a caller who is admitted never waits for the quorum
+        Failure refusal = check(caller, action, guard.auth());
+        if (refusal != null && (action.access() == Access.ROOT || refusal.code() == ErrorCode.PERMISSION_DENIED)) {
             guard.afterCatchingUp(decision);
         } else {
             decision.run();
