@@ -113,6 +113,13 @@ final class ChartIT {
             node.await("touch stop-writing; test -e stopped-writing");
             assertThat(writer.out().lines().distinct()).containsExactly("200");
         }
+        shrinkWithAPassword(service);
+    }
+
+    private void shrinkWithAPassword(String service) throws Exception {
+        String etcdctl = "etcdctl --dial-timeout 60s --command-timeout 60s --endpoints " + service + ":2379 ";
+        shell(etcdctl + "user add 'root:a $b'; " + etcdctl + "auth enable\n" + block("Change the number of members", 1));
+        assertThat(shell(etcdctl + "--user 'root:a $b' member list").lines()).hasSize(3);
     }
 
     private void upgradeFromTheEarlierChart() throws Exception {
@@ -122,7 +129,7 @@ final class ChartIT {
                 + BuiltPackages.version());
         put("first");
         Map<String, String> founders = awaitVoters(3);
-        shell(UPGRADE);
+        shell("kubectl -n db create secret generic root --from-literal='password=a $b'\n" + UPGRADE + "--set auth.rootPasswordSecret=root");
         assertThat(awaitVoters(3)).isEqualTo(founders);
         assertThat(failure(UPGRADE + "--set ports.peer=1")).contains("change the peer URLs");
         assertThat(shell("kubectl -n db get pdb raftd -o jsonpath={.spec.minAvailable}")).isEqualTo("2");
