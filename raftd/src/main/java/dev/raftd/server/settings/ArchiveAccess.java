@@ -227,7 +227,7 @@ public final class ArchiveAccess {
         }
         Path file = OptionValues.path("--backup-s3-ca-file", value(BACKUP_S3_CA_FILE));
         try {
-            return Pem.certificates(RealDisk.readSmallFile(file));
+            return Pem.authorities(RealDisk.readSmallFile(file));
         } catch (PemException e) {
             throw new UsageException("--backup-s3-ca-file: " + file + ": " + e.getMessage());
         } catch (IOException e) {
