@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.ASN1TaggedObject;
+import org.bouncycastle.asn1.BERTags;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +29,10 @@ record AlternativeName(int type, String value) {
     private static final Pattern NO_URI = Pattern.compile("\\p{Cntrl}|^[^?/]*+/[^?]*%(?!\\p{XDigit}{2})");
 
     static AlternativeName read(ASN1Encodable encoded) {
-        ASN1TaggedObject name = ASN1TaggedObject.getInstance(encoded);
-        byte[] bytes = KNOWN.contains(name.getTagNo()) ? ASN1OctetString.getInstance(name, false).getOctets() : new byte[0];
-        return new AlternativeName(name.getTagNo(), new String(bytes, StandardCharsets.ISO_8859_1));
+        // in a constructed entry, which etcd ignores, a further bit is set
+        int type = (Der.encode(encoded)[0] & 0xff) ^ BERTags.CONTEXT_SPECIFIC;
+        byte[] bytes = KNOWN.contains(type) ? ASN1OctetString.getInstance((ASN1TaggedObject) encoded, false).getOctets() : new byte[0];
+        return new AlternativeName(type, new String(bytes, StandardCharsets.ISO_8859_1));
     }
 
     /// The names of the known types in a certificate's SAN.

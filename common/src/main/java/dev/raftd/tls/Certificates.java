@@ -2,7 +2,6 @@ package dev.raftd.tls;
 
 import java.net.InetAddress;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -59,11 +58,6 @@ public final class Certificates {
         } catch (RuntimeException e) {
             return false;
         }
-    }
-
-    /// Whether a certificate names the CA as its issuer. The JDK would ignore case, spaces and the types of strings.
-    static boolean namesIssuer(X509Certificate certificate, X509Certificate ca) {
-        return Arrays.equals(certificate.getIssuerX500Principal().getEncoded(), ca.getSubjectX500Principal().getEncoded());
     }
 
     /// The DNS names among the subject's alternative names (SAN), in lower case.

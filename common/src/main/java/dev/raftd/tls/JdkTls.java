@@ -55,10 +55,13 @@ public final class JdkTls {
     private static final class LenientFactory extends CertificateFactorySpi {
         private final CertificateFactory strict = LenientCertificate.strictFactory();
 
-        /// A handshake passes each certificate in a stream of its own.
+        /// A handshake passes each certificate in DER format, in a stream of its own. So does the runtime's store of CAs.
         @Override
         public Certificate engineGenerateCertificate(InputStream in) throws CertificateException {
-            return in instanceof ByteArrayInputStream one ? LenientCertificate.read(one.readAllBytes()) : strict.generateCertificate(in);
+            if (!(in instanceof ByteArrayInputStream one)) {
+                return strict.generateCertificate(in);
+            }
+            return new LenientCertificate(one.readAllBytes());
         }
 
         @Override

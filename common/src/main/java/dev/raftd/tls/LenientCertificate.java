@@ -1,6 +1,7 @@
 package dev.raftd.tls;
 
 import java.io.ByteArrayInputStream;
+import java.lang.ref.SoftReference;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.Principal;
@@ -28,8 +29,10 @@ import org.bouncycastle.asn1.DLSequence;
 import org.bouncycastle.asn1.x509.Extension;
 import org.jspecify.annotations.Nullable;
 
-/// A certificate that etcd reads and the JDK does not: one without a subject or an issuer, or with an unusual critical extension.
+/// Also represents certificates that etcd reads and the JDK does not: without a subject or an issuer, or with an unusual critical extension.
 /// The JDK reads a copy without these parts, and this class supplies them.
+///
+/// A connection keeps its chain, whose parsed form can be 25 times as large as its bytes. So the parsed form gives way when memory is short.
 @SuppressWarnings("serial") // the base class serializes only the encoding
 final class LenientCertificate extends X509Certificate {
     /// Positions in the signed part, after its optional version.
@@ -38,21 +41,40 @@ final class LenientCertificate extends X509Certificate {
     private static final int EXTENSIONS_TAG = 3;
 
     private final byte[] encoded;
-    private final byte[] signed;
-    private final X500Principal issuer;
-    private final X500Principal subject;
-    private final Map<String, Extension> extensions = new HashMap<>();
-    private final X509Certificate copy;
+    private volatile SoftReference<Parsed> cache;
 
-    private LenientCertificate(byte[] encoded) throws CertificateException {
+    private record Parsed(X500Principal issuer, X500Principal subject, Map<String, Extension> extensions, X509Certificate copy) {}
+
+    LenientCertificate(byte[] encoded) throws CertificateException {
         this.encoded = encoded;
+        try {
+            cache = new SoftReference<>(parse(encoded));
+        } catch (RuntimeException e) {
+            throw new CertificateException(e.getMessage(), e);
+        }
+    }
+
+    private Parsed parsed() {
+        Parsed parsed = cache.get();
+        if (parsed == null) {
+            try {
+                parsed = parse(encoded);
+            } catch (CertificateException e) {
+                throw new IllegalStateException("the constructor has parsed the same bytes", e);
+            }
+            cache = new SoftReference<>(parsed);
+        }
+        return parsed;
+    }
+
+    private static Parsed parse(byte[] encoded) throws CertificateException {
         ASN1Encodable[] parts = ASN1Sequence.getInstance(encoded).toArray();
-        signed = Der.encode(parts[0]);
         List<ASN1Encodable> fields = new ArrayList<>(Der.elements(parts[0]));
         int first = fields.getFirst() instanceof ASN1TaggedObject ? 1 : 0;
         ASN1Primitive placeholder = Der.parse(new X500Principal("CN=none").getEncoded());
-        issuer = new X500Principal(Der.encode(fields.set(first + ISSUER, placeholder)));
-        subject = new X500Principal(Der.encode(fields.set(first + SUBJECT, placeholder)));
+        X500Principal issuer = new X500Principal(Der.encode(fields.set(first + ISSUER, placeholder)));
+        X500Principal subject = new X500Principal(Der.encode(fields.set(first + SUBJECT, placeholder)));
+        Map<String, Extension> extensions = new HashMap<>();
         if (fields.getLast() instanceof ASN1TaggedObject last && last.hasContextTag(EXTENSIONS_TAG)) {
             fields.removeLast();
             for (ASN1Encodable element : Der.elements(last.getExplicitBaseObject())) {
@@ -63,22 +85,16 @@ final class LenientCertificate extends X509Certificate {
             }
         }
         parts[0] = new DLSequence(fields.toArray(ASN1Encodable[]::new));
-        copy = readStrictly(Der.encode(new DLSequence(parts)));
-        if (copy.getVersion() < 3) {
-            extensions.clear();
-        }
+        X509Certificate copy = readStrictly(Der.encode(new DLSequence(parts)));
+        return new Parsed(issuer, subject, copy.getVersion() < 3 ? Map.of() : extensions, copy);
     }
 
     /// Returns the JDK's own class where possible.
     static X509Certificate read(byte[] der) throws CertificateException {
         try {
             return readStrictly(der);
-        } catch (CertificateException strict) {
-            try {
-                return new LenientCertificate(der);
-            } catch (RuntimeException e) {
-                throw strict;
-            }
+        } catch (CertificateException e) {
+            return new LenientCertificate(der);
         }
     }
 
@@ -95,7 +111,7 @@ final class LenientCertificate extends X509Certificate {
     }
 
     private Set<String> extensionIds(boolean isCritical) {
-        return extensions.values().stream().filter(extension -> extension.isCritical() == isCritical)
+        return parsed().extensions.values().stream().filter(extension -> extension.isCritical() == isCritical)
                 .map(extension -> extension.getExtnId().getId()).collect(Collectors.toSet());
     }
 
@@ -106,34 +122,34 @@ final class LenientCertificate extends X509Certificate {
 
     @Override
     public byte[] getTBSCertificate() {
-        return signed.clone();
+        return Der.encode(Der.elements(Der.parse(encoded)).getFirst());
     }
 
     @Override
     public X500Principal getIssuerX500Principal() {
-        return issuer;
+        return parsed().issuer;
     }
 
     @Override
     @Deprecated
     public Principal getIssuerDN() {
-        return issuer;
+        return parsed().issuer;
     }
 
     @Override
     public X500Principal getSubjectX500Principal() {
-        return subject;
+        return parsed().subject;
     }
 
     @Override
     @Deprecated
     public Principal getSubjectDN() {
-        return subject;
+        return parsed().subject;
     }
 
     @Override
     public byte @Nullable [] getExtensionValue(String id) {
-        Extension extension = extensions.get(id);
+        Extension extension = parsed().extensions.get(id);
         return extension == null ? null : Der.encode(extension.getExtnValue());
     }
 
@@ -184,67 +200,67 @@ final class LenientCertificate extends X509Certificate {
 
     @Override
     public void checkValidity() throws CertificateExpiredException, CertificateNotYetValidException {
-        copy.checkValidity();
+        parsed().copy.checkValidity();
     }
 
     @Override
     public void checkValidity(Date date) throws CertificateExpiredException, CertificateNotYetValidException {
-        copy.checkValidity(date);
+        parsed().copy.checkValidity(date);
     }
 
     @Override
     public int getVersion() {
-        return copy.getVersion();
+        return parsed().copy.getVersion();
     }
 
     @Override
     public BigInteger getSerialNumber() {
-        return copy.getSerialNumber();
+        return parsed().copy.getSerialNumber();
     }
 
     @Override
     public Date getNotBefore() {
-        return copy.getNotBefore();
+        return parsed().copy.getNotBefore();
     }
 
     @Override
     public Date getNotAfter() {
-        return copy.getNotAfter();
+        return parsed().copy.getNotAfter();
     }
 
     @Override
     public PublicKey getPublicKey() {
-        return copy.getPublicKey();
+        return parsed().copy.getPublicKey();
     }
 
     @Override
     public byte[] getSignature() {
-        return copy.getSignature();
+        return parsed().copy.getSignature();
     }
 
     @Override
     public String getSigAlgName() {
-        return copy.getSigAlgName();
+        return parsed().copy.getSigAlgName();
     }
 
     @Override
     public String getSigAlgOID() {
-        return copy.getSigAlgOID();
+        return parsed().copy.getSigAlgOID();
     }
 
     @Override
     public byte @Nullable [] getSigAlgParams() {
-        return copy.getSigAlgParams();
+        return parsed().copy.getSigAlgParams();
     }
 
     @Override
     public boolean @Nullable [] getIssuerUniqueID() {
-        return copy.getIssuerUniqueID();
+        return parsed().copy.getIssuerUniqueID();
     }
 
     @Override
     public boolean @Nullable [] getSubjectUniqueID() {
-        return copy.getSubjectUniqueID();
+        return parsed().copy.getSubjectUniqueID();
     }
 
     @Override

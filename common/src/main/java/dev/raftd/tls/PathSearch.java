@@ -1,15 +1,17 @@
 package dev.raftd.tls;
 
 import dev.raftd.raft.StepResult.Refusal;
+import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.ASN1OctetString;
-import org.bouncycastle.asn1.ASN1Primitive;
 import org.bouncycastle.asn1.x509.Extension;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ final class PathSearch {
 
     private final List<X509Certificate> trusted;
     private final List<X509Certificate> sent;
+    private final Map<ByteBuffer, List<X509Certificate>> bySubject;
     private final Trust.Usage usage;
     private final Instant now;
     /// Starts with the leaf. Each certificate is signed by the next one.
@@ -35,6 +38,8 @@ final class PathSearch {
     PathSearch(List<X509Certificate> trusted, List<X509Certificate> sent, Trust.Usage usage, Instant now) {
         this.trusted = trusted;
         this.sent = sent;
+        bySubject = Stream.concat(trusted.stream(), sent.stream().skip(1)).distinct()
+                .collect(Collectors.groupingBy(ca -> name(ca.getSubjectX500Principal())));
         this.usage = usage;
         this.now = now;
     }
@@ -76,9 +81,15 @@ final class PathSearch {
 
     /// The likeliest one first. Key identifiers are only hints.
     private List<X509Certificate> possibleIssuers(X509Certificate certificate) {
-        return Stream.concat(trusted.stream(), sent.stream())
-                .filter(ca -> Certificates.namesIssuer(certificate, ca) && path.stream().noneMatch(used -> isSameHolder(used, ca)))
-                .distinct().sorted(Comparator.comparing(ca -> !namesKey(certificate, ca))).toList();
+        ASN1OctetString named = keyId(certificate, true);
+        Map<Boolean, List<X509Certificate>> byLikelihood = bySubject.getOrDefault(name(certificate.getIssuerX500Principal()), List.of())
+                .stream().collect(Collectors.partitioningBy(ca -> named != null && named.equals(keyId(ca, false))));
+        return Stream.of(true, false).flatMap(isLikely -> byLikelihood.getOrDefault(isLikely, List.of()).stream()).toList();
+    }
+
+    /// The JDK's comparison would ignore case, spaces and the types of strings.
+    private static ByteBuffer name(X500Principal principal) {
+        return ByteBuffer.wrap(principal.getEncoded());
     }
 
     private static boolean isSameHolder(X509Certificate one, X509Certificate other) {
@@ -88,13 +99,14 @@ final class PathSearch {
                 && Arrays.equals(one.getExtensionValue(names), other.getExtensionValue(names));
     }
 
-    private static boolean namesKey(X509Certificate certificate, X509Certificate ca) {
+    private static @Nullable ASN1OctetString keyId(X509Certificate certificate, boolean ofIssuer) {
         try {
-            ASN1Primitive key = Der.extension(ca, Extension.subjectKeyIdentifier);
-            return key != null && Der.field(Der.extension(certificate, Extension.authorityKeyIdentifier), 0)
-                    .filter(named -> ASN1OctetString.getInstance(named, false).equals(key)).isPresent();
+            return ofIssuer
+                    ? Der.field(Der.extension(certificate, Extension.authorityKeyIdentifier), 0)
+                            .map(id -> ASN1OctetString.getInstance(id, false)).orElse(null)
+                    : ASN1OctetString.getInstance(Der.extension(certificate, Extension.subjectKeyIdentifier));
         } catch (RuntimeException e) {
-            return false;
+            return null;
         }
     }
 
@@ -105,7 +117,7 @@ final class PathSearch {
         }
         try {
             Algorithms.requireCaKey(issuer, trusted.contains(issuer));
-            return Algorithms.isSignedBy(certificate, issuer.getPublicKey());
+            return path.stream().noneMatch(used -> isSameHolder(used, issuer)) && Algorithms.isSignedBy(certificate, issuer.getPublicKey());
         } catch (TlsFault.Refusal e) {
             uncheckedSignature = e;
             return false;

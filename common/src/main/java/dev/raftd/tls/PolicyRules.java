@@ -1,6 +1,7 @@
 package dev.raftd.tls;
 
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +44,8 @@ record PolicyRules(Set<String> policies, Map<String, Set<String>> mappings, Skip
         ASN1Primitive constraints = Der.extension(certificate, Extension.policyConstraints);
         ASN1Primitive any = Der.extension(certificate, Extension.inhibitAnyPolicy);
         Skips skips = new Skips(count(constraints, 0), count(constraints, 1), any == null ? NEVER : count(ASN1Integer.getInstance(any)));
-        return new PolicyRules(policies, mappings, skips, Certificates.namesIssuer(certificate, certificate));
+        return new PolicyRules(policies, mappings, skips,
+                Arrays.equals(certificate.getIssuerX500Principal().getEncoded(), certificate.getSubjectX500Principal().getEncoded()));
     }
 
     private static int count(@Nullable ASN1Primitive constraints, int tag) {

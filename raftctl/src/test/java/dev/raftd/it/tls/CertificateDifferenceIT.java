@@ -7,9 +7,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.raftd.api.Paths;
 import dev.raftd.it.Dist;
 import dev.raftd.it.RealCluster;
+import dev.raftd.tls.ChainCheck;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +21,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -131,6 +135,28 @@ final class CertificateDifferenceIT {
                 }
             }
             assertThat(served).isBetween(OFFERS_PER_ROUND / 4, OFFERS_PER_ROUND * 3 / 4);
+        }
+    }
+
+    /// Parsed, each of these chains would take several megabytes for as long as its connection is open.
+    @Test
+    void idleConnectionsWithLargeChainsDoNotFillTheHeap() throws Exception {
+        List<Socket> open = new ArrayList<>();
+        try (ServerPair pair = new ServerPair(dir, List.of("env", "RAFTD_JAVA_OPTS=-Xmx200m"), CA_FILE)) {
+            Map<ASN1ObjectIdentifier, ASN1Encodable> names = new Draft(ca).san(false, "DNS:a,".repeat(80_000)).extensions;
+            for (int i = 0; i < 40; i++) {
+                Draft large = new Draft(ca);
+                large.extensions.putAll(names);
+                Socket socket = new ChainCheck((_, _, _) -> {}).context(Draft.credentials(List.of(client.getFirst(), large)))
+                        .getSocketFactory().createSocket("127.0.0.1", pair.raftd.clientPort());
+                open.add(socket);
+                socket.getOutputStream().write("GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                assertThat(socket.getInputStream().read()).isEqualTo('H');
+            }
+        } finally {
+            for (Socket socket : open) {
+                socket.close();
+            }
         }
     }
 
@@ -264,7 +290,7 @@ final class CertificateDifferenceIT {
                         ? List.of("DNS:a.PEERS.test", "DNS:*.peers.test", "DNS:etcd_1", "DNS:b.dot.test", "DNS:b.dot.test.",
                                 "DNS:-a.odd.test", "IP:::ffff:10.0.0.1", "IP:fd00::1", "URI:relative,DNS:,IP:10.0.0.1")
                         : List.of("", "DNS:*.test", "DNS:a*.peers.test", "DNS:a.*.test", "DNS:*", "DNS:a.peers.test.", "DNS:*.odd.test",
-                                "DNS:10.0.0.1", "URI:https://a.peers.test")) {
+                                "DNS:10.0.0.1", "wrapped:a.peers.test", "URI:https://a.peers.test")) {
                     expect(matches, pair, names, side -> side.serves(List.of(new Draft(ca).san(false, names)), TLS13));
                 }
             }

@@ -95,6 +95,7 @@ final class Draft {
         return Stream.of(list.split(",")).filter(name -> !name.isEmpty()).map(name -> name.split(":", 2)).map(name -> switch (name[0]) {
             case "IP" -> new GeneralName(GeneralName.iPAddress, name[1]);
             case "dirName" -> new GeneralName(GeneralName.directoryName, name[1]);
+            case "wrapped" -> new DERTaggedObject(true, 2, new DEROctetString(name[1].getBytes(StandardCharsets.UTF_8)));
             case "RID" -> new GeneralName(GeneralName.registeredID, name[1]);
             default -> new DERTaggedObject(false, Map.of("email", 1, "DNS", 2, "URI", 6, "bytes", 7).get(name[0]),
                     new DEROctetString(name[1].getBytes(StandardCharsets.UTF_8)));

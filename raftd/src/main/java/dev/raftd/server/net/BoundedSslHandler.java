@@ -17,10 +17,14 @@ import javax.net.ssl.SSLException;
 final class BoundedSslHandler extends SslHandler {
     /// More than a usual handshake, and than any record.
     static final int USUAL_BYTES = 32 << 10;
+    /// The engine copies the whole unfinished message for each record.
+    static final int RECORDS_MAX = 2_048;
 
     private final Runnable onLargeHandshake;
     /// The input that the engine has taken since it last produced data.
     private long heldBytes;
+    private int heldRecords;
+    private boolean isAborted;
     private boolean hasProduced;
 
     BoundedSslHandler(SSLEngine engine, Executor tasks, Runnable onLargeHandshake) {
@@ -53,16 +57,25 @@ final class BoundedSslHandler extends SslHandler {
 
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) throws SSLException {
+        if (isAborted) {
+            in.skipBytes(in.readableBytes());
+            return;
+        }
         int before = in.readerIndex();
+        // takes at most one record
         super.decode(ctx, in, out);
-        heldBytes = hasProduced ? 0 : heldBytes + in.readerIndex() - before;
+        int taken = in.readerIndex() - before;
+        heldBytes = hasProduced ? 0 : heldBytes + taken;
+        heldRecords = hasProduced ? 0 : heldRecords + Integer.signum(taken);
         hasProduced = false;
-        if (heldBytes > USUAL_BYTES) {
-            if (!handshakeFuture().isDone()) {
-                onLargeHandshake.run();
-            } else if (handshakeFuture().isSuccess() && !engine().isInboundDone()) {
-                LingeringClose.abort(ctx.channel());
-            }
+        if ((heldBytes <= USUAL_BYTES && heldRecords <= RECORDS_MAX) || engine().isInboundDone()) {
+            return;
+        }
+        if (heldRecords > RECORDS_MAX || handshakeFuture().isSuccess()) {
+            isAborted = true;
+            LingeringClose.abort(ctx.channel());
+        } else {
+            onLargeHandshake.run();
         }
     }
 }

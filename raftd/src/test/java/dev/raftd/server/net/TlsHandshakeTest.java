@@ -121,6 +121,18 @@ final class TlsHandshakeTest {
         return (SSLSocket) pki.context(null).getSocketFactory().createSocket(plain, "127.0.0.1", plain.getPort(), true);
     }
 
+    @Test
+    void aHelloInTooManyRecordsIsClosedAtOnce() throws Exception {
+        ByteBuffer hello = ByteBuffer.allocate(9 + 6 * BoundedSslHandler.RECORDS_MAX).put(new byte[]{0x16, 3, 3, 0, 4, 1, 0, 0x7f, 0});
+        while (hello.hasRemaining()) {
+            hello.put(new byte[]{0x16, 3, 3, 0, 1, 0});
+        }
+        try (Listeners listeners = new Listeners(loops, new byte[0], 2 * WAIT_MILLIS);
+                Socket socket = stalled(listen(listeners, pki.verification()), hello.array())) {
+            assertThat(socket.getInputStream().readAllBytes().length).as("at most two alerts").isLessThanOrEqualTo(14);
+        }
+    }
+
     /// Short records make a small hello large, so that the test does not depend on the JDK's limit in this process.
     @Test
     void onlyAFewLargeHandshakesMayStall() throws Exception {
