@@ -121,6 +121,25 @@ final class CertificateDifferenceIT {
         }
     }
 
+    /// Uses etcdctl, which asks for no session ticket. etcd would put the chain into the ticket, where it does not fit.
+    @Test
+    void chainsHaveTheSameLimits() throws Exception {
+        List<Offer> offers = OfferGenerator.large();
+        try (ServerPair pair = trusting(offers)) {
+            for (Offer offer : offers) {
+                String reason = offer.changes.getFirst().reason();
+                write("client.pem", Draft.pem(offer.sent) + offer.leaf.keyPem());
+                String put = "etcdctl put k v --cacert server.pem --cert client.pem --key client.pem --command-timeout "
+                        + (reason == null ? "60s" : "2s") + " --endpoints https://127.0.0.1:";
+                expect(reason == null, pair, offer, side -> shell(put + side.clientPort()).status() == 0);
+                if (reason != null) {
+                    assertThat(pair.raftd.serves(offer.sent, TLS13)).isFalse();
+                    RealCluster.await(reason, () -> pair.raftd.get(Paths.WHY).contains(reason), () -> lastFailure(pair));
+                }
+            }
+        }
+    }
+
     @Test
     @Timeout(3_600)
     void randomChainsGetTheSameVerdict() throws Exception {

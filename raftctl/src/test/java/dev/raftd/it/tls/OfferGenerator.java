@@ -210,18 +210,23 @@ final class OfferGenerator {
         return draft;
     }
 
-    /// These are too slow to repeat, or would put malformed certificates into the CA file if they were combined.
+    /// These would put malformed certificates into the CA file if they were combined.
     private static Stream<Offer.Change> solitary() {
         return Stream.of(new Offer.Change("middle trusted", null, o -> o.trusted.set(0, o.middle)),
                 new Offer.Change("leaf trusted", null, o -> o.trusted.set(0, o.leaf)),
                 new Offer.Change("leaf with SHA-1 trusted", null, o -> {
                     o.leaf.hash = "SHA1";
                     o.trusted.set(0, o.leaf);
-                }), new Offer.Change("unusable leaf trusted", CRITICAL, o -> o.trusted.set(0, o.leaf.set(PRIVATE, true, sequence()))),
-                new Offer.Change("100 signatures", null, o -> IntStream.range(0, 98).forEach(_ -> o.lengthen())),
+                }), new Offer.Change("unusable leaf trusted", CRITICAL, o -> o.trusted.set(0, o.leaf.set(PRIVATE, true, sequence()))));
+    }
+
+    /// Chains on both sides of the limits.
+    static List<Offer> large() {
+        return Stream.of(new Offer.Change("100 signatures", null, o -> IntStream.range(0, 98).forEach(_ -> o.lengthen())),
                 new Offer.Change("101 signatures", "within 100 signatures", o -> IntStream.range(0, 99).forEach(_ -> o.lengthen())),
                 new Offer.Change("250 kB of names", null, o -> o.leaf.san(false, "DNS:member-1.etcd.test,".repeat(12_500))),
-                new Offer.Change("270 kB of names", "exceeds the maximum", o -> o.leaf.san(false, "DNS:member-1.etcd.test,".repeat(13_500))));
+                new Offer.Change("270 kB of names", "exceeds the maximum", o -> o.leaf.san(false, "DNS:member-1.etcd.test,".repeat(13_500))))
+                .map(change -> new Offer(List.of(change))).toList();
     }
 
     List<Offer> scripted() {

@@ -181,8 +181,10 @@ public final class Admission {
         };
         // this member may not know a new user or role yet; a caller who is admitted never waits for the quorum
         Failure refusal = check(caller, action, guard.auth());
-        if (refusal != null && (action.access() == Access.ROOT || refusal.code() == ErrorCode.PERMISSION_DENIED)) {
+        if (refusal != null && action.access() == Access.ROOT) {
             guard.afterCatchingUp(decision);
+        } else if (refusal != null && refusal.code() == ErrorCode.PERMISSION_DENIED) {
+            guard.onlyAfterCatchingUp(reply, decision);
         } else {
             decision.run();
         }

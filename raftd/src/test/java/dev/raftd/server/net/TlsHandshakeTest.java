@@ -74,7 +74,7 @@ final class TlsHandshakeTest {
         try (Listeners listeners = new Listeners(loops)) {
             int port = listen(listeners, pki.verification());
             assertThat(userOf("alice", port)).isEqualTo("alice");
-            assertThat(userOf("", port)).isEqualTo("null");
+            assertThat(userOf("", port)).isEmpty();
             assertThat(
                     userOf("alice", listen(listeners, new TlsSettings.Verification(pki.caFile, false, null, List.of(), List.of(), false))))
                     .isEqualTo("null");
