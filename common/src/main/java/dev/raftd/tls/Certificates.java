@@ -48,11 +48,12 @@ public final class Certificates {
     static boolean isWellFormed(X500Principal name) {
         try {
             return attributes(name).stream().allMatch(attribute -> switch (attribute.getLast()) {
-                case ASN1PrintableString text -> ASN1PrintableString.isPrintableString(text.getString().replace('*', ' ').replace('&', ' '));
+                case ASN1PrintableString text ->
+                    ASN1PrintableString.isPrintableString(text.getString().replace('*', ' ').replace('&', ' '));
                 case ASN1IA5String text -> ASN1IA5String.isIA5String(text.getString());
                 case ASN1NumericString text -> ASN1NumericString.isNumericString(text.getString());
                 case ASN1UTF8String text -> text.getString() != null; // throws unless it is UTF-8
-                case ASN1T61String _, ASN1BMPString _ -> true;
+                case ASN1T61String _,ASN1BMPString _ -> true;
                 default -> false;
             });
         } catch (RuntimeException e) {

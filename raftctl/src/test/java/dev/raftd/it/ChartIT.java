@@ -68,21 +68,22 @@ final class ChartIT {
         for (String type : List.of("Issuer.cert-manager.io", "Certificate.cert-manager.io", "ServiceMonitor.monitoring.coreos.com",
                 "PrometheusRule.monitoring.coreos.com")) {
             String[] parts = type.split("\\.", 2);
-            node.shell("""
-                    kind=%s group=%s
-                    kubectl apply -f - <<END
-                    apiVersion: apiextensions.k8s.io/v1
-                    kind: CustomResourceDefinition
-                    metadata: {name: ${kind,,}s.$group}
-                    spec:
-                      group: $group
-                      scope: Namespaced
-                      names: {kind: $kind, plural: ${kind,,}s}
-                      versions:
-                        - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {x-kubernetes-preserve-unknown-fields: true, type: object}}}
-                    END
+            node.shell(
                     """
-                    .formatted(parts[0], parts[1]));
+                            kind=%s group=%s
+                            kubectl apply -f - <<END
+                            apiVersion: apiextensions.k8s.io/v1
+                            kind: CustomResourceDefinition
+                            metadata: {name: ${kind,,}s.$group}
+                            spec:
+                              group: $group
+                              scope: Namespaced
+                              names: {kind: $kind, plural: ${kind,,}s}
+                              versions:
+                                - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {x-kubernetes-preserve-unknown-fields: true, type: object}}}
+                            END
+                            """
+                            .formatted(parts[0], parts[1]));
         }
         node.await("kubectl get issuers,certificates,servicemonitors,prometheusrules");
         JsonNode objects = Member.JSON.readTree(shell("helm template 1.a $CHART -n db " + ChartValuesIT.EVERYTHING
@@ -241,8 +242,10 @@ final class ChartIT {
                 mkdir s3
                 AWS_ACCESS_KEY_ID=access AWS_SECRET_ACCESS_KEY=secret weed server -dir=s3 -ip=%s -s3 -master.telemetry=false \\
                     -master.peers=none -master.volumeSizeLimitMB=64 -volume.max=30 -volume.minFreeSpace=0 >s3.log 2>&1 &
-                """.formatted(KubernetesNode.ADDRESS));
-        node.await("busybox wget -q -O - --post-data '' --header 'Content-Type:' http://" + KubernetesNode.ADDRESS + ":8888/buckets/backups/");
+                """
+                .formatted(KubernetesNode.ADDRESS));
+        node.await(
+                "busybox wget -q -O - --post-data '' --header 'Content-Type:' http://" + KubernetesNode.ADDRESS + ":8888/buckets/backups/");
     }
 
     /// Waits until the StatefulSet is rolled out and its pods are exactly the voters. Returns their ids by pod.

@@ -117,6 +117,7 @@ final class ChartValuesIT {
 
     private static Dist.Result tryShell(String commands) throws IOException, InterruptedException {
         return Dist.run("",
-                List.of("env", "CHART=" + KubernetesTools.TOP.resolve("raftd/deploy/chart/raftd"), "bash", "-eo", "pipefail", "-c", commands));
+                List.of("env", "CHART=" + KubernetesTools.TOP.resolve("raftd/deploy/chart/raftd"), "bash", "-eo", "pipefail", "-c",
+                        commands));
     }
 }

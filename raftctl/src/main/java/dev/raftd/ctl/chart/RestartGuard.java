@@ -73,7 +73,8 @@ public record RestartGuard(Cluster cluster, Consumer<String> log) {
             // the URLs differ only in the ordinal
             List<Member> voters = cluster.members().members().stream().filter(member -> !member.learner())
                     .sorted(Comparator.comparingInt((Member member) -> member.peerUrl().length()).thenComparing(Member::peerUrl)).toList();
-            int position = IntStream.range(0, voters.size()).filter(i -> self.url().equals(voters.get(i).clientUrl())).findFirst().orElse(-1);
+            int position = IntStream.range(0, voters.size()).filter(i -> self.url().equals(voters.get(i).clientUrl())).findFirst()
+                    .orElse(-1);
             return position < 0 ? Verdict.PROCEED : survey(voters.stream().map(voter -> probe(voter.clientUrl())).toList()).stop(position);
         } catch (RequestException e) {
             log.accept("cannot ask the member: " + e.getMessage());

@@ -207,7 +207,8 @@ final class CertificateDifferenceIT {
                 compare(pair, each.getKey(), side -> side.serves(List.of(new Draft(each.getValue())), TLS13));
             }
             onlyRaftdServes(pair, "byte order mark", side -> side.serves(List.of(new Draft(first)), TLS13));
-            assertThat(pair.raftd.output()).containsPattern("skipping a block: --trusted-ca-file: .*damaged CERTIFICATE block at line \\d+");
+            assertThat(pair.raftd.output())
+                    .containsPattern("skipping a block: --trusted-ca-file: .*damaged CERTIFICATE block at line \\d+");
         }
     }
 
@@ -243,7 +244,8 @@ final class CertificateDifferenceIT {
 
     @Test
     void bothCommandLinesAcceptTheSameServers() throws Exception {
-        List<String> names = List.of("leaf: no subject", "root: no subject", "leaf: SHA1", "root: pathlen:0", "12 more CAs in reverse order");
+        List<String> names = List.of("leaf: no subject", "root: no subject", "leaf: SHA1", "root: pathlen:0",
+                "12 more CAs in reverse order");
         try (ServerPair pair = new ServerPair(dir, List.of())) {
             for (Offer offer : new OfferGenerator().scripted().stream().filter(o -> names.contains(o.toString())).toList()) {
                 offer.leaf.san(false, "DNS:member-1.etcd.test,".repeat(2_500) + "URI:relative,IP:127.0.0.1");

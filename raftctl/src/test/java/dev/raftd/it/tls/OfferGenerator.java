@@ -144,8 +144,9 @@ final class OfferGenerator {
         each("critical policy with a qualifier", null, d -> d.set(Extension.certificatePolicies, true,
                 sequence(sequence(PRIVATE, sequence(new PolicyQualifierInfo("http://ca.test/"))))));
         sent("critical key identifier", CRITICAL, d -> d.set(Extension.subjectKeyIdentifier, true, new DEROctetString(new byte[8])));
-        sent("wrong key identifier", null, d -> d.set(Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(new byte[4]))
-                .issuer.set(Extension.subjectKeyIdentifier, false, new DEROctetString(new byte[8])));
+        sent("wrong key identifier", null,
+                d -> d.set(Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(new byte[4])).issuer
+                        .set(Extension.subjectKeyIdentifier, false, new DEROctetString(new byte[8])));
         for (ASN1ObjectIdentifier id : List.of(Extension.subjectAlternativeName, Extension.nameConstraints, Extension.keyUsage,
                 Extension.extendedKeyUsage, Extension.basicConstraints, Extension.certificatePolicies, Extension.subjectKeyIdentifier,
                 Extension.authorityKeyIdentifier, Extension.cRLDistributionPoints, Extension.authorityInfoAccess)) {
@@ -225,7 +226,8 @@ final class OfferGenerator {
         return Stream.of(new Offer.Change("100 signatures", null, o -> IntStream.range(0, 98).forEach(_ -> o.lengthen())),
                 new Offer.Change("101 signatures", "within 100 signatures", o -> IntStream.range(0, 99).forEach(_ -> o.lengthen())),
                 new Offer.Change("250 kB of names", null, o -> o.leaf.san(false, "DNS:member-1.etcd.test,".repeat(12_500))),
-                new Offer.Change("270 kB of names", "exceeds the maximum", o -> o.leaf.san(false, "DNS:member-1.etcd.test,".repeat(13_500))))
+                new Offer.Change("270 kB of names", "exceeds the maximum",
+                        o -> o.leaf.san(false, "DNS:member-1.etcd.test,".repeat(13_500))))
                 .map(change -> new Offer(List.of(change))).toList();
     }
 

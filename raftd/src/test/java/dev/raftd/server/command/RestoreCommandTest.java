@@ -131,7 +131,8 @@ final class RestoreCommandTest {
         succeed(chartStep("CHECK", "x"));
         assertThat(run(chartStep("ACTIVATE", "x"))).isEqualTo(74);
 
-        String stage = chartStep("STAGE", "x") + " -- " + snapshotOf("v/data") + " --name=a --initial-advertise-peer-urls=http://127.0.0.1:1";
+        String stage = chartStep("STAGE", "x") + " -- " + snapshotOf("v/data")
+                + " --name=a --initial-advertise-peer-urls=http://127.0.0.1:1";
         succeed(stage);
         succeed(stage);
         assertThat(output).as("former ids would count towards the limit of repairs").doesNotContain("removed member ids");
