@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import dev.raftd.api.ErrorCode;
+import dev.raftd.api.Outcome;
 import dev.raftd.api.Paths;
 import dev.raftd.server.etcd.EtcdApi;
 import dev.raftd.server.gate.Access;
@@ -16,6 +18,7 @@ import dev.raftd.server.gate.Caller;
 import dev.raftd.server.gate.Credential;
 import dev.raftd.server.net.ListenerRole;
 import dev.raftd.server.net.ListenerTls;
+import dev.raftd.server.reply.Failure;
 import dev.raftd.server.tls.MemberTls;
 import dev.raftd.server.tls.TestPki;
 import dev.raftd.server.tls.TlsSettings;
@@ -228,6 +231,13 @@ final class AccessTest extends UsersServerTest {
         try (WatchCall watch = new WatchCall(connect.call())) {
             assertThat(watch.create("app/a", "").getCancelReason()).endsWith(DENIED.substring(2));
         }
+    }
+
+    @Test
+    void aMemberThatCannotCatchUpDoesNotDenyAUserThatItMayNotKnowYet(@TempDir Path dir) throws Exception {
+        requests.readFailure = new Failure(ErrorCode.NO_LEADER, Outcome.NOT_APPLIED, "no leader");
+        String method = "/etcdserverpb.Lease/LeaseGrant";
+        assertThat(grpc(withCertificate("just-added", dir).call(), method, message(method))).isEqualTo("14 etcdserver: no leader");
     }
 
     @Test
