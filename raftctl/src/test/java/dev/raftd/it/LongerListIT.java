@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.server.process.ExitStatus;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +53,15 @@ final class LongerListIT {
         try (Member survivor = start(command, 2, 3, "--force-new-cluster")) {
             awaitWrite(survivor);
             assertThat(survivor.output()).contains("consists only of " + peerUrl(2));
+        }
+        Files.move(dir.resolve("data1"), dir.resolve("lost"));
+        try (Member first = start(command, 1, 3); Member third = start(command, 3, 3)) {
+            awaitWrite(first);
+            awaitWrite(third);
+            try (Member survivor = start(command, 2, 3)) {
+                assertThat(survivor.awaitExit()).isEqualTo(ExitStatus.OTHER_IDENTITY);
+                assertThat(survivor.output()).contains("has only this member, but the listed member at");
+            }
         }
     }
 

@@ -14,6 +14,7 @@ import dev.raftd.server.process.ResourceStack;
 import dev.raftd.server.process.ServiceManager;
 import dev.raftd.server.process.StopSignal;
 import dev.raftd.server.recording.RecordingWriter;
+import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.ReplicaThreads;
 import dev.raftd.server.settings.ClusterConfig;
@@ -163,6 +164,11 @@ public final class Raftd {
         atStop(clients::drain);
         StopSignal.onSignal(() -> stopAfterSignal(parts.transport.peerUrls()));
         replica.recovered().thenRunAsync(() -> {
+            try {
+                entry.requireNoSecondCluster(identity, replica.view().store());
+            } catch (RecoveryException | InterruptedException e) {
+                exit.halt(e);
+            }
             entry.warnAboutList(replica.view().store());
             clients.accept();
             LOG.info("serving client traffic");

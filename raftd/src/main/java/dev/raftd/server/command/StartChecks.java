@@ -11,6 +11,7 @@ import dev.raftd.server.recovery.FoundersOrigin;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.recovery.SingleMemberCluster;
 import dev.raftd.server.recovery.Survivor;
+import dev.raftd.server.repair.KeptCopies;
 import dev.raftd.server.repair.RepairIds;
 import dev.raftd.server.settings.Address;
 import dev.raftd.server.settings.ClusterConfig;
@@ -120,7 +121,8 @@ final class StartChecks {
     private static void logNewCluster(@Nullable String formerData) {
         if (formerData != null) {
             LoggerFactory.getLogger(StartChecks.class)
-                    .warn("created a new cluster with this member only; the old cluster's data is in {}", formerData);
+                    .warn("created a new cluster with this member only; the old cluster's data is in {}; to delete it: {}", formerData,
+                            KeptCopies.deleteCommand(formerData));
         }
     }
 

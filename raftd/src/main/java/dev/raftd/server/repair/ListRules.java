@@ -54,6 +54,14 @@ public record ListRules(long clusterId, List<String> others, Map<String, Members
         return foreign().stream().filter(this::acceptsWrites).findFirst().map(this::describe).orElse(null);
     }
 
+    /// Why a member that is alone must not serve, whatever its past: the others have founded a cluster that still waits for it. In a
+    /// cluster that it has left by a recovery, it has announced a client URL. Null if it may serve.
+    public @Nullable String objectionToServingAlone(String ownUrl) {
+        return foreign().stream().filter(this::acceptsWrites)
+                .filter(url -> membersAt(url).stream().anyMatch(member -> member.peerUrl().equals(ownUrl) && member.clientUrl() == null))
+                .findFirst().map(this::describe).orElse(null);
+    }
+
     /// Why an empty member must not found the cluster; null if it may. As in etcd, a founder does not wait for silent members.
     public @Nullable String objectionToFounding(String ownUrl) {
         List<String> foreign = foreign();

@@ -31,8 +31,10 @@ public record LogOutputs(List<String> names, @Nullable Rotation rotation) {
         if (!sources.get(ENABLE_LOG_ROTATION)) {
             return new LogOutputs(names, null);
         }
-        check(names.stream().anyMatch(LogOutputs::isFile), "--enable-log-rotation: the log goes only to " + String.join(",", names)
-                + "; add a file to --log-outputs, or turn the rotation off");
+        if (names.stream().noneMatch(LogOutputs::isFile)) {
+            sources.warn("--enable-log-rotation has no effect without a file in --log-outputs");
+            return new LogOutputs(names, null);
+        }
         Map<String, JsonNode> fields = fields(sources.get(LOG_ROTATION_CONFIG_JSON, "{}"));
         long mebibytes = takeNumber(fields, "maxsize");
         Rotation rotation = new Rotation((mebibytes == 0 ? MEBIBYTES_DEFAULT : mebibytes) << 20, takeNumber(fields, "maxage"),

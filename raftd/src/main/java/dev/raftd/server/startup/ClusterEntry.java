@@ -113,18 +113,38 @@ public record ClusterEntry(MemberConfig config, PeerDialer dialer) {
     public void requireListedCluster(Identity identity, StoreState store, Storage log) throws RecoveryException, InterruptedException {
         Path dir = config.storage().dataDir();
         List<String> others = config.cluster().otherListedUrls();
-        // Data from etcd does not tell its former members. The first start after a restore has its own check.
+        // Data from etcd does not tell its former members, so restored data is left to requireNoSecondCluster.
         boolean isRestored = RealDisk.exists(dir.resolve(DataDirRewrite.REPORT));
         if (others.isEmpty() || isRestored || !ListRules.wasAlwaysAlone(config.id(), store, log)) {
             return;
         }
         String objection = askOthers(identity, others).objectionToRunningAlone(config.cluster().expectsOthersToJoin());
         if (objection != null) {
-            throw RecoveryException.otherMembers(dir + " holds a cluster that has only ever had this member, but " + objection
-                    + "; to keep the data, list only this member, and add the others with 'raftctl members add'; "
-                    + "to start in the listed cluster without this data, run: "
-                    + PrintedCommand.join("raftd", "recover", "set-aside", dir.toString()));
+            throw refusal("has only ever had this member, but " + objection);
         }
+    }
+
+    /// The check for a member that is alone after a restore, a recovery or a removal. Call it after the replay, before clients are served.
+    public void requireNoSecondCluster(Identity identity, StoreState store) throws RecoveryException, InterruptedException {
+        MemberInfo self = store.members().get(config.id());
+        List<String> others = config.cluster().otherListedUrls();
+        if (self == null || store.members().size() > 1 || others.isEmpty()) {
+            return;
+        }
+        String ownUrl = config.cluster().launch().listed().keySet().stream().filter(url -> !others.contains(url)).findFirst()
+                .orElse(self.peerUrl());
+        String objection = askOthers(identity, others).objectionToServingAlone(ownUrl);
+        if (objection != null) {
+            throw refusal("has only this member, but " + objection);
+        }
+    }
+
+    private RecoveryException refusal(String finding) {
+        Path dir = config.storage().dataDir();
+        return RecoveryException.otherMembers(dir + " holds a cluster that " + finding
+                + "; to keep the data, list only this member, and add the others with 'raftctl members add'; "
+                + "to start in the listed cluster without this data, run: "
+                + PrintedCommand.join("raftd", "recover", "set-aside", dir.toString()));
     }
 
     /// Warns if this member is alone although the settings list others, or if they list more members than the cluster has ever had.

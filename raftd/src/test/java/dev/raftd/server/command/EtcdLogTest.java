@@ -109,8 +109,14 @@ final class EtcdLogTest {
     }
 
     @Test
-    void aRotationThatCannotWorkIsRejected() {
-        assertThatThrownBy(() -> LogOutputs.of(flags("--enable-log-rotation"))).hasMessageContaining("add a file to --log-outputs");
+    void aRotationWithoutAFileGetsAWarning() throws Exception {
+        Sources sources = flags("--enable-log-rotation", "--log-rotation-config-json={");
+        assertThat(LogOutputs.of(sources).rotation()).isNull();
+        assertThat(sources.warnings()).containsExactly("--enable-log-rotation has no effect without a file in --log-outputs");
+    }
+
+    @Test
+    void invalidLimitsAreRejected() {
         for (String json : List.of("{", "[]", "{} x", "{\"maxsize\": true}", "{\"maxage\": -1}", "{\"maxsize\": 0.5}",
                 "{\"compress\": 1}")) {
             assertThatThrownBy(() -> LogOutputs.of(flags("--enable-log-rotation", "--log-outputs=a", "--log-rotation-config-json=" + json)))

@@ -43,6 +43,15 @@ final class ListRulesTest {
     }
 
     @Test
+    void aRecoveredMemberYieldsToANewClusterButNotToItsFormerOne() {
+        assertThat(rules(Map.of("a", cluster(8, "a*", "b", "c"))).objectionToServingAlone("b")).contains("a runs another cluster");
+        MembersResponse former = new MembersResponse(Identity.hex(8), 9,
+                List.of(new Member(1, "a", "client-a", false, true), new Member(2, "b", "client-b", false, false)));
+        assertThat(rules(Map.of("a", former)).objectionToServingAlone("b")).isNull();
+        assertThat(rules(Map.of("a", cluster(8, "a*", "c"))).objectionToServingAlone("b")).isNull();
+    }
+
+    @Test
     void aSingleMemberRunsOnlyIfTheOthersCanStillJoinIt() {
         assertThat(rules(Map.of()).objectionToRunningAlone(false)).isEqualTo("the settings also list a, c");
         assertThat(rules(Map.of()).objectionToRunningAlone(true)).isNull();
