@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import dev.raftd.api.ErrorCode;
-import dev.raftd.api.Outcome;
 import dev.raftd.api.Paths;
 import dev.raftd.server.etcd.EtcdApi;
 import dev.raftd.server.gate.Access;
@@ -235,7 +234,7 @@ final class AccessTest extends UsersServerTest {
 
     @Test
     void aMemberThatCannotCatchUpDoesNotDenyAUserThatItMayNotKnowYet(@TempDir Path dir) throws Exception {
-        requests.readFailure = new Failure(ErrorCode.NO_LEADER, Outcome.NOT_APPLIED, "no leader");
+        requests.readFailure = Failure.notApplied(ErrorCode.NO_LEADER, "no leader");
         String method = "/etcdserverpb.Lease/LeaseGrant";
         assertThat(grpc(withCertificate("just-added", dir).call(), method, message(method))).isEqualTo("14 etcdserver: no leader");
     }
