@@ -236,6 +236,7 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} record save" ];    then _picocli_raftctl_record; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} snapshot save" ];    then _picocli_raftctl_snapshot; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} snapshot status" ];    then _picocli_raftctl_snapshot; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} snapshot copy" ];    then _picocli_raftctl_snapshot; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup list" ];    then _picocli_raftctl_backup; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup verify" ];    then _picocli_raftctl_backup; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup clear-alarm" ];    then _picocli_raftctl_backup; return $?; fi
@@ -327,21 +328,23 @@ function _complete_raftctl() {
   local cmds79=(record save)
   local cmds80=(snapshot save)
   local cmds81=(snapshot status)
-  local cmds82=(backup list)
-  local cmds83=(backup verify)
-  local cmds84=(backup clear-alarm)
-  local cmds85=(bench put)
-  local cmds86=(bench get)
-  local cmds87=(lab run)
-  local cmds88=(lab learn)
+  local cmds82=(snapshot copy)
+  local cmds83=(backup list)
+  local cmds84=(backup verify)
+  local cmds85=(backup clear-alarm)
+  local cmds86=(bench put)
+  local cmds87=(bench get)
+  local cmds88=(lab run)
+  local cmds89=(lab learn)
 
-  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
-  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_raftctl_lab_run; return $?; fi
-  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_raftctl_bench_get; return $?; fi
-  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_raftctl_bench_put; return $?; fi
-  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_raftctl_backup_clearalarm; return $?; fi
-  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_raftctl_backup_verify; return $?; fi
-  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_raftctl_backup_list; return $?; fi
+  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
+  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_raftctl_lab_run; return $?; fi
+  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_raftctl_bench_get; return $?; fi
+  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_raftctl_bench_put; return $?; fi
+  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_raftctl_backup_clearalarm; return $?; fi
+  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_raftctl_backup_verify; return $?; fi
+  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_raftctl_backup_list; return $?; fi
+  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_raftctl_snapshot_copy; return $?; fi
   if CompWordsContainsArray "${cmds81[@]}"; then _picocli_raftctl_snapshot_status; return $?; fi
   if CompWordsContainsArray "${cmds80[@]}"; then _picocli_raftctl_snapshot_save; return $?; fi
   if CompWordsContainsArray "${cmds79[@]}"; then _picocli_raftctl_record_save; return $?; fi
@@ -2508,7 +2511,7 @@ function _picocli_raftctl_snapshot() {
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
-  local commands="save status"
+  local commands="save status copy"
   local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
@@ -4027,7 +4030,7 @@ function _picocli_raftctl_members_shrink() {
 
   local commands=""
   local flag_opts="'--dry-run' '-y' '--yes' '--insecure-skip-tls-verify' '-h' '--help'"
-  local arg_opts="'--to' '--from' '--wait' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local arg_opts="'--to' '--from' '--wait' '--drain' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
@@ -4041,6 +4044,9 @@ function _picocli_raftctl_members_shrink() {
       return
       ;;
     '--wait')
+      return
+      ;;
+    '--drain')
       return
       ;;
     '--cacert')
@@ -5390,6 +5396,74 @@ function _picocli_raftctl_snapshot_status() {
     local currIndex
     currIndex=$(currentPositionalIndex "status" "${arg_opts}" "${flag_opts}")
     if (( currIndex >= 0 && currIndex <= 0 )); then
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      positionals=$( compgen -f -- "${curr_word}" ) # files
+    fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `copy` subcommand.
+function _picocli_raftctl_snapshot_copy() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--force' '--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local currIndex
+    currIndex=$(currentPositionalIndex "copy" "${arg_opts}" "${flag_opts}")
+    if (( currIndex >= 0 && currIndex <= 0 )); then
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      positionals=$( compgen -f -- "${curr_word}" ) # files
+    elif (( currIndex >= 1 && currIndex <= 1 )); then
       local IFS=$'\n'
       type compopt &>/dev/null && compopt -o filenames
       positionals=$( compgen -f -- "${curr_word}" ) # files

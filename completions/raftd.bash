@@ -170,6 +170,8 @@ function _complete_raftd() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log ls" ];    then _picocli_raftd_log; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log verify" ];    then _picocli_raftd_log; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover apply" ];    then _picocli_raftd_recover; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover copies" ];    then _picocli_raftd_recover; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover delete-copy" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover inspect" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover set-aside" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover start-empty" ];    then _picocli_raftd_recover; return $?; fi
@@ -193,17 +195,21 @@ function _complete_raftd() {
   local cmds13=(log ls)
   local cmds14=(log verify)
   local cmds15=(recover apply)
-  local cmds16=(recover inspect)
-  local cmds17=(recover set-aside)
-  local cmds18=(recover start-empty)
-  local cmds19=(backup list)
-  local cmds20=(backup verify)
+  local cmds16=(recover copies)
+  local cmds17=(recover delete-copy)
+  local cmds18=(recover inspect)
+  local cmds19=(recover set-aside)
+  local cmds20=(recover start-empty)
+  local cmds21=(backup list)
+  local cmds22=(backup verify)
 
-  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftd_backup_verify; return $?; fi
-  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftd_backup_list; return $?; fi
-  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftd_recover_startempty; return $?; fi
-  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftd_recover_setaside; return $?; fi
-  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftd_recover_inspect; return $?; fi
+  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftd_backup_verify; return $?; fi
+  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftd_backup_list; return $?; fi
+  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftd_recover_startempty; return $?; fi
+  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftd_recover_setaside; return $?; fi
+  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftd_recover_inspect; return $?; fi
+  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftd_recover_deletecopy; return $?; fi
+  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftd_recover_copies; return $?; fi
   if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftd_recover_apply; return $?; fi
   if CompWordsContainsArray "${cmds14[@]}"; then _picocli_raftd_log_verify; return $?; fi
   if CompWordsContainsArray "${cmds13[@]}"; then _picocli_raftd_log_ls; return $?; fi
@@ -250,8 +256,8 @@ function _picocli_raftd_start() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--force-new-cluster' '--self-repair' '--self-repair-rejoin' '--strict-reconfig-check' '--i-accept-plaintext' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--audit-writes' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--config-file' '--id' '--name' '--peers' '--initial-cluster' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--cluster-token' '--initial-cluster-token' '--self-repair-limit' '--max-learners' '--listen-client' '--listen-client-urls' '--listen-client-http-urls' '--advertise-client' '--advertise-client-urls' '--listen-peer' '--listen-peer-urls' '--listen-metrics' '--listen-metrics-urls' '--host-whitelist' '--cors' '--heartbeat' '--heartbeat-interval' '--election' '--election-timeout' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota' '--quota-backend-bytes' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--retain' '--snapshot-catchup-entries' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format' '--log-outputs' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size'"
+  local flag_opts="'--force-new-cluster' '--self-repair' '--self-repair-rejoin' '--strict-reconfig-check' '--i-accept-plaintext' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--audit-writes' '--enable-log-rotation' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--config-file' '--id' '--name' '--peers' '--initial-cluster' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--cluster-token' '--initial-cluster-token' '--self-repair-limit' '--max-learners' '--listen-client' '--listen-client-urls' '--listen-client-http-urls' '--advertise-client' '--advertise-client-urls' '--listen-peer' '--listen-peer-urls' '--listen-metrics' '--listen-metrics-urls' '--host-whitelist' '--cors' '--heartbeat' '--heartbeat-interval' '--election' '--election-timeout' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota' '--quota-backend-bytes' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--retain' '--snapshot-catchup-entries' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format' '--log-outputs' '--log-rotation-config-json' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size'"
 
   type compopt &>/dev/null && compopt +o default
 
@@ -544,6 +550,9 @@ function _picocli_raftd_start() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--log-rotation-config-json')
+      return
+      ;;
     '--warning-unary-request-duration')
       return
       ;;
@@ -580,8 +589,8 @@ function _picocli_raftd_etcd() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--force-new-cluster' '--self-repair' '--self-repair-rejoin' '--strict-reconfig-check' '--i-accept-plaintext' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--audit-writes' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--config-file' '--id' '--name' '--initial-cluster' '--peers' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--initial-cluster-token' '--cluster-token' '--self-repair-limit' '--max-learners' '--listen-client-urls' '--listen-client' '--listen-client-http-urls' '--advertise-client-urls' '--advertise-client' '--listen-peer-urls' '--listen-peer' '--listen-metrics-urls' '--listen-metrics' '--host-whitelist' '--cors' '--heartbeat-interval' '--heartbeat' '--election-timeout' '--election' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota-backend-bytes' '--quota' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--snapshot-catchup-entries' '--retain' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format' '--log-outputs' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size'"
+  local flag_opts="'--force-new-cluster' '--self-repair' '--self-repair-rejoin' '--strict-reconfig-check' '--i-accept-plaintext' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--audit-writes' '--enable-log-rotation' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--config-file' '--id' '--name' '--initial-cluster' '--peers' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--initial-cluster-token' '--cluster-token' '--self-repair-limit' '--max-learners' '--listen-client-urls' '--listen-client' '--listen-client-http-urls' '--advertise-client-urls' '--advertise-client' '--listen-peer-urls' '--listen-peer' '--listen-metrics-urls' '--listen-metrics' '--host-whitelist' '--cors' '--heartbeat-interval' '--heartbeat' '--election-timeout' '--election' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota-backend-bytes' '--quota' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--snapshot-catchup-entries' '--retain' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format' '--log-outputs' '--log-rotation-config-json' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size'"
 
   type compopt &>/dev/null && compopt +o default
 
@@ -874,6 +883,9 @@ function _picocli_raftd_etcd() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--log-rotation-config-json')
+      return
+      ;;
     '--warning-unary-request-duration')
       return
       ;;
@@ -944,7 +956,7 @@ function _picocli_raftd_recover() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="apply inspect set-aside start-empty"
+  local commands="apply copies delete-copy inspect set-aside start-empty"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -1180,8 +1192,8 @@ function _picocli_raftd_config_check() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands="etcd"
-  local flag_opts="'--force-new-cluster' '--self-repair' '--self-repair-rejoin' '--strict-reconfig-check' '--i-accept-plaintext' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--audit-writes' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--config-file' '--id' '--name' '--peers' '--initial-cluster' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--cluster-token' '--initial-cluster-token' '--self-repair-limit' '--max-learners' '--listen-client' '--listen-client-urls' '--listen-client-http-urls' '--advertise-client' '--advertise-client-urls' '--listen-peer' '--listen-peer-urls' '--listen-metrics' '--listen-metrics-urls' '--host-whitelist' '--cors' '--heartbeat' '--heartbeat-interval' '--election' '--election-timeout' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota' '--quota-backend-bytes' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--retain' '--snapshot-catchup-entries' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format' '--log-outputs' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size' '-o' '--output'"
+  local flag_opts="'--force-new-cluster' '--self-repair' '--self-repair-rejoin' '--strict-reconfig-check' '--i-accept-plaintext' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--audit-writes' '--enable-log-rotation' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--config-file' '--id' '--name' '--peers' '--initial-cluster' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--cluster-token' '--initial-cluster-token' '--self-repair-limit' '--max-learners' '--listen-client' '--listen-client-urls' '--listen-client-http-urls' '--advertise-client' '--advertise-client-urls' '--listen-peer' '--listen-peer-urls' '--listen-metrics' '--listen-metrics-urls' '--host-whitelist' '--cors' '--heartbeat' '--heartbeat-interval' '--election' '--election-timeout' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota' '--quota-backend-bytes' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--retain' '--snapshot-catchup-entries' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format' '--log-outputs' '--log-rotation-config-json' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size' '-o' '--output'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1475,6 +1487,9 @@ function _picocli_raftd_config_check() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--log-rotation-config-json')
+      return
+      ;;
     '--warning-unary-request-duration')
       return
       ;;
@@ -1516,8 +1531,8 @@ function _picocli_raftd_config_check_etcd() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--force-new-cluster' '--self-repair' '--self-repair-rejoin' '--strict-reconfig-check' '--i-accept-plaintext' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--audit-writes' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--config-file' '--id' '--name' '--initial-cluster' '--peers' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--initial-cluster-token' '--cluster-token' '--self-repair-limit' '--max-learners' '--listen-client-urls' '--listen-client' '--listen-client-http-urls' '--advertise-client-urls' '--advertise-client' '--listen-peer-urls' '--listen-peer' '--listen-metrics-urls' '--listen-metrics' '--host-whitelist' '--cors' '--heartbeat-interval' '--heartbeat' '--election-timeout' '--election' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota-backend-bytes' '--quota' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--snapshot-catchup-entries' '--retain' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format' '--log-outputs' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size' '-o' '--output'"
+  local flag_opts="'--force-new-cluster' '--self-repair' '--self-repair-rejoin' '--strict-reconfig-check' '--i-accept-plaintext' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--audit-writes' '--enable-log-rotation' '-h' '--help' '-V' '--version'"
+  local arg_opts="'--config-file' '--id' '--name' '--initial-cluster' '--peers' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--initial-cluster-token' '--cluster-token' '--self-repair-limit' '--max-learners' '--listen-client-urls' '--listen-client' '--listen-client-http-urls' '--advertise-client-urls' '--advertise-client' '--listen-peer-urls' '--listen-peer' '--listen-metrics-urls' '--listen-metrics' '--host-whitelist' '--cors' '--heartbeat-interval' '--heartbeat' '--election-timeout' '--election' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota-backend-bytes' '--quota' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--snapshot-catchup-entries' '--retain' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format' '--log-outputs' '--log-rotation-config-json' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size' '-o' '--output'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1811,6 +1826,9 @@ function _picocli_raftd_config_check_etcd() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--log-rotation-config-json')
+      return
+      ;;
     '--warning-unary-request-duration')
       return
       ;;
@@ -2003,6 +2021,42 @@ function _picocli_raftd_recover_apply() {
       return
       ;;
   esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `copies` subcommand.
+function _picocli_raftd_recover_copies() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+
+  local commands=""
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts=""
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `delete-copy` subcommand.
+function _picocli_raftd_recover_deletecopy() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+
+  local commands=""
+  local flag_opts="'-h' '--help' '-V' '--version' '--yes' '--i-accept-losing-writes'"
+  local arg_opts=""
 
   if [[ "${curr_word}" == -* ]]; then
     COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )

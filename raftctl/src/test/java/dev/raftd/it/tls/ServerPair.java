@@ -7,6 +7,7 @@ import dev.raftd.it.RealCluster;
 import dev.raftd.tls.ChainCheck;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.URI;
@@ -46,7 +47,7 @@ final class ServerPair implements AutoCloseable {
         }
 
         boolean serves(List<Draft> chain, String version) throws IOException {
-            return ServerPair.serves(new Socket("127.0.0.1", clientPort), chain, version);
+            return ServerPair.serves(new Socket(InetAddress.getLoopbackAddress(), clientPort), chain, version);
         }
     }
 

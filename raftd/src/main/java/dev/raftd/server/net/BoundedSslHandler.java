@@ -41,7 +41,7 @@ final class BoundedSslHandler extends SslHandler {
                 ctx.fireChannelRead(data);
             }
 
-            /// Reports a damaged record like any other broken connection, which it is.
+            // Reports a damaged record like any other broken connection, which it is.
             @Override
             public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
                 ctx.fireExceptionCaught(cause instanceof DecoderException && cause.getCause() instanceof SSLException e ? e : cause);

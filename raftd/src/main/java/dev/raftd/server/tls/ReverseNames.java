@@ -54,6 +54,7 @@ record ReverseNames(Path hostsFile, String nameServers) {
         }
     }
 
+    @SuppressWarnings("BanJNDI") // the name has only digits, and the provider of DNS returns only strings
     private List<String> inDns(InetAddress address) {
         Properties options = new Properties();
         options.setProperty(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
