@@ -3,6 +3,10 @@
 {{- dig "id" "" .Values.restore | toJson | trimAll "\"" -}}
 {{- end -}}
 
+{{- define "raftd.restoreSource" -}}
+{{- with .Values.restore }}{{ prepend (.args | default list) (list .claim .from | compact | join ":") | join " " }}{{ end -}}
+{{- end -}}
+
 {{/* The ordinal of the member that is restored. If the backup is on a member's volume, no other volume may be within reach of its node. */}}
 {{- define "raftd.seed" -}}
 {{- $seed := 0 -}}
@@ -46,11 +50,12 @@ spec:
       command: [raftd, chart-volume]
       args:
         - --volume=/var/lib/raftd
+        - {{ print "--source=" (include "raftd.restoreSource" .) | quote }}
         - --restore-id={{ include "raftd.restoreId" . }}
         {{- if $reads }}
         - "--"
         - {{ .Values.restore.from | quote }}
-        {{- include "raftd.identityArgs" (list . $seed) | nindent 8 }}
+        {{- include "raftd.identityArgs" (list . "$(POD_NAME)") | nindent 8 }}
         {{- if hasPrefix "s3://" .Values.restore.from }}
         {{- include "raftd.s3Args" . | indent 8 }}
         {{- end }}
@@ -58,6 +63,7 @@ spec:
         - {{ quote . }}
         {{- end }}
       env:
+        # The job sets the first variable to the member that owns the volume.
         - {name: POD_NAME, value: {{ quote $seed }}}
         {{- include "raftd.s3Env" . | indent 8 }}
         {{- with .Values.extraEnv }}

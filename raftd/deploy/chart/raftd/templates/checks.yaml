@@ -25,13 +25,12 @@
 {{- end }}
 {{- end }}
 
-{{- /* A limit or an S3 target that a release already runs with stays allowed. */}}
+{{- /* An S3 target that a release already runs with stays allowed. */}}
 {{- $running := dig "spec" "template" "spec" "containers" (list dict) (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "raftd.name" .)) | first }}
 {{- $resources := .Values.resources | default dict }}
 {{- with ($resources.limits).memory }}
-{{- $bytes := include "raftd.quantity" . }}
-{{- $minimum := ternary 5e8 1e9 (toJson $.Values.extraEnv | regexMatch "-Xmx|MaxRAMPercentage") }}
-{{- if and (lt (float64 $bytes) $minimum) (ne $bytes (include "raftd.quantity" (dig "resources" "limits" "memory" 0 $running))) }}
+{{- /* From about 512Mi on, a member runs, and only warns about its heap. */}}
+{{- if lt (include "raftd.quantity" . | float64) 5e8 }}
 {{- fail (printf "resources.limits.memory is %v, which is too small for a member's heap; set it to 1Gi or more" .) }}
 {{- end }}
 {{- end }}
@@ -41,7 +40,7 @@
 {{- fail (printf "resources.requests.%s is %v, which exceeds the limit of %v; lower the request or raise the limit" $resource $request $limit) }}
 {{- end }}
 {{- end }}
-{{- if and (not $running) (lt (include "raftd.quantity" .Values.persistence.size | float64) 25e7) }}
+{{- if and .Release.IsInstall (lt (include "raftd.quantity" .Values.persistence.size | float64) 25e7) }}
 {{- fail (printf "persistence.size is %s, which is too small for a member's log; set it to 1Gi or more" .Values.persistence.size) }}
 {{- end }}
 
@@ -56,7 +55,7 @@
 {{- $hasOwnKeys := toJson (list (last $use) $.Values.extraEnv) | regexMatch "(?i)AWS_ACCESS_KEY_ID|AWS_ROLE_ARN|backup.s3.(access.key|credentials.file)" }}
 {{- $runsWithoutKeys := and (has (print "--backup-to=" $place) ($running.args | default list)) (not (toJson $running | contains "AWS_")) }}
 {{- if not (or $.Values.s3.credentialsSecret $hasRole $hasOwnKeys $runsWithoutKeys) }}
-{{- fail (printf "%s is %q, but the pods have no credentials for S3; set s3.credentialsSecret, or a serviceAccount with a role" $key $place) }}
+{{- fail (printf "%s is %q, but the pods have no credentials for S3; set s3.credentialsSecret, or a serviceAccount with a role, even if its name is default" $key $place) }}
 {{- end }}
 {{- if not (regexMatch "^((?i)https?://.+)?$" ($.Values.s3.endpoint | default "")) }}
 {{- fail (printf "s3.endpoint is %q, which is no URL; use https://HOST or http://HOST, optionally with a port" $.Values.s3.endpoint) }}

@@ -21,9 +21,10 @@ metadata:
 {{- end }}
 data:
   id: {{ include "raftd.restoreId" . | quote }}
-  source: {{ prepend ($restore.args | default list) (list $restore.claim $restore.from | compact | join ":") | join " " | quote }}
+  source: {{ include "raftd.restoreSource" . | quote }}
   sourceClaim: {{ $restore.claim | default "" | quote }}
   seed: {{ include "raftd.seed" . | quote }}
+  replicas: {{ int .Values.replicas | quote }}
   selector: app.kubernetes.io/name=raftd,app.kubernetes.io/instance={{ .Release.Name }},app.kubernetes.io/component in (member,restore-volume)
   claim: {{ toJson $claim | quote }}
   serviceAccount: {{ toJson $account | quote }}

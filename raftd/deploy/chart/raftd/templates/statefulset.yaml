@@ -113,7 +113,13 @@ spec:
           lifecycle:
             preStop:
               exec:
-                command: [/bin/sh, -c, {{ list (include "raftd.login" .) "exec raftctl chart pre-stop" | compact | join "; " | quote }}]
+                command:
+                  - /bin/sh
+                  - -c
+                  - |
+                    read -r endpoints </etc/raftd/release/endpoints
+                    {{- include "raftd.login" . | nindent 20 }}
+                    exec raftctl chart pre-stop "$endpoints"
           # Only readiness depends on a quorum, because a restart does not help a member that waits for the others.
           startupProbe:
             httpGet: {path: /livez, port: metrics}
@@ -137,6 +143,7 @@ spec:
             {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/raftd}
+            - {name: raftd-release, mountPath: /etc/raftd/release, readOnly: true}
             {{- include "raftd.clientMounts" . | nindent 12 }}
             {{- if eq $scheme "https" }}
             - {name: member-tls, mountPath: /etc/raftd/member, readOnly: true}
@@ -151,6 +158,8 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
+        - name: raftd-release
+          configMap: {name: {{ quote $name }}}
         {{- include "raftd.clientVolumes" . | nindent 8 }}
         {{- range $volume, $secret := dict "member-tls" (include "raftd.memberSecret" .) "s3-ca" .Values.s3.caSecret }}
         {{- if $secret }}

@@ -120,6 +120,12 @@ final class ChartIT {
         String etcdctl = "etcdctl --dial-timeout 60s --command-timeout 60s --endpoints " + service + ":2379 ";
         shell(etcdctl + "user add 'root:a $b'; " + etcdctl + "auth enable\n" + block("Change the number of members", 1));
         assertThat(shell(etcdctl + "--user 'root:a $b' member list").lines()).hasSize(3);
+
+        String withoutLogin = "read -r all </etc/raftd/release/endpoints; raftctl chart pre-stop ${all%%,*},$RAFTCTL_ENDPOINTS,http://127.0.0.1:1";
+        try (BackgroundProcess hook = new BackgroundProcess(
+                node.command("kubectl", "-n", "db", "exec", "raftd-1", "--", "sh", "-c", withoutLogin))) {
+            RealCluster.await("the hook to wait", () -> hook.err().contains("the quorum may depend on this member"), hook::err);
+        }
     }
 
     private void upgradeFromTheEarlierChart() throws Exception {
@@ -230,7 +236,7 @@ final class ChartIT {
         shell("kubectl -n db delete configmap raftd-restored");
         assertThat(failure(UPGRADE)).contains("no such restore is recorded");
         shell("helm uninstall raftd -n db\n" + install
-                + ",restore.id=today,restore.from=s3://backups/raftd,restore.args={--to-revision=2}");
+                + ",restore.id=today,restore.claim=data-raftd-0,restore.from=/restore/today.snap");
         assertThat(value(0)).as("the volume also records the restore").isEqualTo("newer");
     }
 

@@ -44,7 +44,7 @@ final class ChartValuesIT {
             backup.to=s3://                           | names no bucket
             restore.id=a/b                            | restore/id
             resources.limits.memory=256Mi             | 1Gi or more
-            resources.limits.memory=0.5Gi             | 1Gi or more
+            resources.limits.memory=0.3Gi             | 1Gi or more
             resources.limits.memory=268435456         | 1Gi or more
             resources.limits.memory=2048m             | 1Gi or more
             resources.limits.memory=2GB               | no quantity
@@ -79,7 +79,8 @@ final class ChartValuesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"resources.limits.memory=1Gi", "resources.limits.memory=2e9,resources.limits.cpu=1", "resources.limits=null",
+    @ValueSource(strings = {"resources.limits.memory=768Mi,resources.requests.memory=512Mi",
+            "resources.limits.memory=2e9,resources.limits.cpu=1", "resources.limits=null",
             "resources=null,restore.from=/restore,restore.claim=a", "backup.to=s3://a,extraEnv[0].name=AWS_ACCESS_KEY_ID",
             "backup.to=s3://a,backup.retention=1d12h,extraArgs={--backup-s3-credentials-file=/k}"})
     void acceptsValuesThatWork(String values) throws Exception {

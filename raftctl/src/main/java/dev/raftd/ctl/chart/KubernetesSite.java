@@ -38,7 +38,8 @@ public final class KubernetesSite implements RestoreSite {
 
     /// Runs the restore that the chart has planned, unless it has run before.
     public void restore() throws HookException {
-        ReleaseRestore restore = new ReleaseRestore(plan.text("id"), plan.text("source"), Integer.parseInt(plan.text("seed")));
+        ReleaseRestore restore = new ReleaseRestore(plan.text("id"), plan.text("source"), Integer.parseInt(plan.text("seed")),
+                Integer.parseInt(plan.text("replicas")));
         log.accept(restore.run(this)
                 ? "restored " + restore.source()
                 : "nothing was restored, because this restore has already run; to restore again, set another restore.id");
@@ -72,7 +73,16 @@ public final class KubernetesSite implements RestoreSite {
 
     @Override
     public Set<Integer> claims() throws HookException {
-        return dataClaims().map(claim -> Integer.valueOf(name(claim).substring(claimPrefix.length()))).collect(Collectors.toSet());
+        return ordinals(dataClaims());
+    }
+
+    @Override
+    public Set<Integer> boundClaims() throws HookException {
+        return ordinals(dataClaims().filter(claim -> Stream.of("volumeName", "dataSourceRef", "selector").anyMatch(claim.path("spec")::has)));
+    }
+
+    private Set<Integer> ordinals(Stream<JsonNode> claims) {
+        return claims.map(claim -> Integer.valueOf(name(claim).substring(claimPrefix.length()))).collect(Collectors.toSet());
     }
 
     /// Selects by name, as the StatefulSet does. A claim that an operator has created has no labels.

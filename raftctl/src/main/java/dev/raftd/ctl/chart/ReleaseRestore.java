@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param id     the chart's `restore.id`; empty for a restore that must not replace data
 /// @param source the backup and the moment in it
-/// @param seed   the claim that receives the restored data
-record ReleaseRestore(String id, String source, int seed) {
+/// @param preferredSeed the claim that should receive the restored data
+record ReleaseRestore(String id, String source, int preferredSeed, int replicas) {
     private static final String CLEAR = "clear restore.from and restore.claim";
 
     enum Verdict {
@@ -60,6 +60,10 @@ record ReleaseRestore(String id, String source, int seed) {
                 }
                 site.stopMembers();
                 boolean isReplaced = replaceData(site);
+                // a restored cluster that has run since has these members
+                if (isReplaced || !hasStatefulSet) {
+                    site.forgetMembers();
+                }
                 site.record(source);
                 yield isReplaced;
             }
@@ -68,8 +72,12 @@ record ReleaseRestore(String id, String source, int seed) {
 
     private boolean replaceData(RestoreSite site) throws HookException {
         // this includes the claims of removed members, which return when the release grows
-        Set<Integer> claims = new TreeSet<>(site.claims());
-        if (claims.add(seed)) {
+        Set<Integer> claims = new TreeSet<>(site.boundClaims());
+        // While the members are stopped, nothing keeps a new volume off the node of another one. So its member's pod should bind it.
+        int seed = claims.contains(preferredSeed)
+                ? preferredSeed
+                : claims.stream().filter(claim -> claim < replicas).findFirst().orElse(preferredSeed);
+        if (claims.add(seed) && !site.claims().contains(seed)) {
             site.createClaim(seed);
         }
         if (site.check(claims)) {
@@ -79,7 +87,6 @@ record ReleaseRestore(String id, String source, int seed) {
         runWhileStopped(site, Step.STAGE, Set.of(seed));
         runWhileStopped(site, Step.SET_ASIDE, claims);
         runWhileStopped(site, Step.ACTIVATE, Set.of(seed));
-        site.forgetMembers();
         return true;
     }
 

@@ -3,16 +3,17 @@ package dev.raftd.ctl.chart;
 import dev.raftd.api.Member;
 import dev.raftd.ctl.chart.RestartRules.PodState;
 import dev.raftd.ctl.chart.RestartRules.Verdict;
+import dev.raftd.ctl.client.Attempt;
 import dev.raftd.ctl.client.Cluster;
 import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.RequestException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /// Asks the members for their state, and waits until [RestartRules] permit a restart.
 public record RestartGuard(Cluster cluster, Consumer<String> log) {
@@ -36,8 +37,9 @@ public record RestartGuard(Cluster cluster, Consumer<String> log) {
                 return;
             }
             if (isLate) {
-                List<String> down = IntStream.range(0, members.size()).filter(i -> rules.voters().get(i) == PodState.DOWN)
-                        .mapToObj(i -> members.get(i).url()).toList();
+                List<String> down = IntStream.range(0, members.size()).filter(i -> rules.voters().get(i) != PodState.SERVING)
+                        .mapToObj(i -> members.get(i).url() + (rules.voters().get(i) == PodState.UNKNOWN ? " (TLS or the login failed)" : ""))
+                        .toList();
                 throw new HookException("restarting the pods would cost the quorum; not ready: " + String.join(", ", down),
                         "nothing was changed; repair what 'raftctl why' reports; if this change is the repair, repeat it without hooks "
                                 + "or with quorumCheck=false, and then delete the broken pod");
@@ -47,51 +49,69 @@ public record RestartGuard(Cluster cluster, Consumer<String> log) {
     }
 
     /// Sends the clients of the first endpoint elsewhere, and waits until the cluster can do without that member.
-    public void awaitStop() throws InterruptedException {
+    ///
+    /// @param listed the client URLs of all pods, for the case that the member does not list the voters
+    public void awaitStop(List<String> listed) throws InterruptedException {
         Endpoint self = cluster.endpoints().getFirst();
-        try {
-            cluster.drain(self);
-        } catch (RequestException e) {
-            log.accept("cannot drain the member: " + e.getMessage());
-        }
+        var _ = tryDrain(self);
         Thread.sleep(ROUTING_DELAY);
         long quorumNanos = System.nanoTime();
         Verdict verdict;
         do {
-            verdict = stopVerdict(self);
+            boolean isDrained = tryDrain(self);
+            verdict = stopVerdict(self, listed);
             if (verdict == Verdict.WAIT) {
                 quorumNanos = System.nanoTime();
             }
-            // after the last drain, clients also need a moment to move
-            Thread.sleep(POLL);
+            // Clients need a moment to move. Without a drain, pods that were deleted together must all decide before one of them stops.
+            Thread.sleep(isDrained ? POLL : ROUTING_DELAY);
         } while (verdict != Verdict.PROCEED && System.nanoTime() - quorumNanos < OUTAGE.toNanos());
     }
 
-    private Verdict stopVerdict(Endpoint self) {
+    private boolean tryDrain(Endpoint self) {
         try {
             cluster.drain(self);
-            // the URLs differ only in the ordinal
-            List<Member> voters = cluster.members().members().stream().filter(member -> !member.learner())
-                    .sorted(Comparator.comparingInt((Member member) -> member.peerUrl().length()).thenComparing(Member::peerUrl)).toList();
-            int position = IntStream.range(0, voters.size()).filter(i -> self.url().equals(voters.get(i).clientUrl())).findFirst().orElse(-1);
-            return position < 0 ? Verdict.PROCEED : survey(voters.stream().map(voter -> probe(voter.clientUrl())).toList()).stop(position);
+            return true;
         } catch (RequestException e) {
-            log.accept("cannot ask the member: " + e.getMessage());
-            return Verdict.NO_QUORUM;
+            log.accept("cannot drain the member: " + e.getMessage());
+            return false;
         }
+    }
+
+    private Verdict stopVerdict(Endpoint self, List<String> listed) {
+        List<String> voters = listed;
+        try {
+            // the URLs differ only in the ordinal
+            voters = cluster.members().members().stream().filter(member -> !member.learner())
+                    .sorted(Comparator.comparingInt((Member member) -> member.peerUrl().length()).thenComparing(Member::peerUrl))
+                    .map(member -> Objects.requireNonNullElse(member.clientUrl(), "")).toList();
+        } catch (RequestException e) {
+            log.accept("cannot list the members: " + e.getMessage());
+        }
+        int position = voters.indexOf(self.url());
+        Verdict verdict = position < 0 ? Verdict.PROCEED : survey(voters.stream().map(this::probe).toList()).stop(position);
+        if (verdict == Verdict.WAIT) {
+            log.accept("the quorum may depend on this member");
+        }
+        return verdict;
     }
 
     private static RestartRules survey(List<CompletableFuture<PodState>> probes) {
         return new RestartRules(probes.stream().map(CompletableFuture::join).toList());
     }
 
-    /// @param clientUrl null for a member that has never run
-    private CompletableFuture<PodState> probe(@Nullable String clientUrl) {
-        return CompletableFuture.supplyAsync(() -> {
-            if (clientUrl == null || !cluster.isServing(new Endpoint(clientUrl))) {
-                return PodState.DOWN;
-            }
-            return cluster.isDraining(new Endpoint(clientUrl)) ? PodState.LEAVING : PodState.SERVING;
-        }, Thread::startVirtualThread);
+    /// @param clientUrl empty for a member that has never run
+    private CompletableFuture<PodState> probe(String clientUrl) {
+        return CompletableFuture.supplyAsync(() -> clientUrl.isEmpty() ? PodState.DOWN : state(new Endpoint(clientUrl)),
+                Thread::startVirtualThread);
+    }
+
+    private PodState state(Endpoint member) {
+        return switch (cluster.checkServing(member)) {
+            case Attempt.Answered<Void> _ -> cluster.isDraining(member) ? PodState.LEAVING : PodState.SERVING;
+            case Attempt.RefusedRequest<Void> refused -> refused.problem().status() < 500 ? PodState.UNKNOWN : PodState.DOWN;
+            case Attempt.TlsFailed<Void> _,Attempt.Cancelled<Void> _ -> PodState.UNKNOWN;
+            case Attempt.NotSent<Void> _,Attempt.Lost<Void> _ -> PodState.DOWN;
+        };
     }
 }

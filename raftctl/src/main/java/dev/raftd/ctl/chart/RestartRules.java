@@ -12,7 +12,9 @@ public record RestartRules(List<PodState> voters) {
         /// It serves, but its pod was deleted.
         LEAVING,
         /// It does not answer, or has no quorum.
-        DOWN
+        DOWN,
+        /// It runs, but refuses the question, for example because a certificate has expired.
+        UNKNOWN
     }
 
     public enum Verdict {
@@ -32,13 +34,13 @@ public record RestartRules(List<PodState> voters) {
             return Verdict.PROCEED;
         }
         if (running() < quorum()) {
-            return Verdict.NO_QUORUM;
+            return withoutKnownQuorum();
         }
         List<Integer> others = IntStream.range(0, voters.size()).filter(i -> i != position).boxed().toList();
         long serving = others.stream().filter(i -> voters.get(i) == PodState.SERVING).count();
         // of two pods that were deleted together, the lower one waits for the higher one
         long waiting = others.stream().filter(i -> voters.get(i) == PodState.LEAVING && i < position).count();
-        boolean isWholeClusterStopping = serving == 0;
+        boolean isWholeClusterStopping = serving == 0 && !voters.contains(PodState.UNKNOWN);
         return isWholeClusterStopping || voters.get(position) == PodState.DOWN || serving + waiting >= quorum()
                 ? Verdict.PROCEED
                 : Verdict.WAIT;
@@ -48,9 +50,14 @@ public record RestartRules(List<PodState> voters) {
     /// pod is repaired before another one stops.
     public Verdict roll() {
         if (running() < quorum()) {
-            return Verdict.NO_QUORUM;
+            return withoutKnownQuorum();
         }
         return !survivesAFailure() || running() > quorum() || voters.getLast() == PodState.DOWN ? Verdict.PROCEED : Verdict.WAIT;
+    }
+
+    private Verdict withoutKnownQuorum() {
+        boolean mayHaveQuorum = voters.stream().filter(state -> state != PodState.DOWN).count() >= quorum();
+        return mayHaveQuorum && survivesAFailure() ? Verdict.WAIT : Verdict.NO_QUORUM;
     }
 
     private boolean survivesAFailure() {
@@ -58,7 +65,7 @@ public record RestartRules(List<PodState> voters) {
     }
 
     private long running() {
-        return voters.stream().filter(state -> state != PodState.DOWN).count();
+        return voters.stream().filter(state -> state == PodState.SERVING || state == PodState.LEAVING).count();
     }
 
     private int quorum() {

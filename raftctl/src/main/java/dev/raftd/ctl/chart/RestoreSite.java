@@ -26,6 +26,9 @@ interface RestoreSite {
 
     Set<Integer> claims() throws HookException;
 
+    /// The claims that have a volume, or will get one with data.
+    Set<Integer> boundClaims() throws HookException;
+
     void createClaim(int claim) throws HookException;
 
     /// Restores the backup into a temporary directory.

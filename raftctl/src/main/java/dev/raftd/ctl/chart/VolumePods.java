@@ -44,6 +44,9 @@ record VolumePods(KubernetesApi api, RestorePlan plan, Consumer<String> log) {
             volume.putObject("emptyDir");
         } else {
             volume.putObject("persistentVolumeClaim").put("claimName", claim);
+            if (pod.at("/spec/containers/0/env/0") instanceof ObjectNode podName) {
+                podName.put("value", claim.substring("data-".length()));
+            }
         }
         pod.withArray("/spec/containers/0/volumeMounts").addObject().put("mountPath", "/var/lib/raftd").set("name", volume.get("name"));
         return pod;

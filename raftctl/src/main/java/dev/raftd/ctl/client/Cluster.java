@@ -447,9 +447,9 @@ public final class Cluster {
         with(List.of(member), timeout).send(new ApiRequest<>("POST", Paths.DRAIN, new byte[0], Void.class, Safety.READ, null));
     }
 
-    /// Whether the member answers that it is a voter with a quorum. Needs no permission.
-    public boolean isServing(Endpoint member) {
-        return transport.attempt(member, ApiRequest.read("/readyz?exclude=draining", Void.class), timeout) instanceof Attempt.Answered;
+    /// Succeeds if the member is a voter with a quorum. Needs no permission.
+    public Attempt<Void> checkServing(Endpoint member) {
+        return transport.attempt(member, ApiRequest.read("/readyz?exclude=draining", Void.class), timeout);
     }
 
     /// Whether the member answers that it sends its clients elsewhere.

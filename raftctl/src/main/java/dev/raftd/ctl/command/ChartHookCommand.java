@@ -5,6 +5,7 @@ import dev.raftd.ctl.chart.KubernetesSite;
 import dev.raftd.ctl.chart.RestartGuard;
 import dev.raftd.ctl.output.Printable;
 import java.time.Duration;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -43,8 +44,9 @@ final class ChartHookCommand {
     }
 
     @Command(name = "pre-stop", description = "Drains the member at the endpoint, and waits until the others have a quorum without it.")
-    int preStop() throws CommandException, InterruptedException {
-        new RestartGuard(invocation.cluster(), this::report).awaitStop();
+    int preStop(@Parameters(paramLabel = "URLS", defaultValue = "", description = "Client URLs of all pods.") String listed)
+            throws CommandException, InterruptedException {
+        new RestartGuard(invocation.cluster(), this::report).awaitStop(List.of(listed.split(",", -1)));
         return ExitCode.OK;
     }
 

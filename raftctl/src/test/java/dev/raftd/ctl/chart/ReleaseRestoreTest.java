@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class ReleaseRestoreTest {
-    private static final ReleaseRestore RESTORE = new ReleaseRestore("monday", "a", 0);
+    private static final ReleaseRestore RESTORE = new ReleaseRestore("monday", "a", 0, 3);
 
     @ParameterizedTest
     @CsvSource(textBlock = """
@@ -31,7 +31,7 @@ final class ReleaseRestoreTest {
             '', b, false, true,  NEEDS_ID
             """)
     void eachIdRunsOnceWhileAnythingOfTheReleaseExists(String id, String recorded, boolean hasSet, boolean hasClaims, Verdict expected) {
-        assertThat(new ReleaseRestore(id, "a", 0).decide(recorded, false, hasSet, hasClaims)).isEqualTo(expected);
+        assertThat(new ReleaseRestore(id, "a", 0, 3).decide(recorded, false, hasSet, hasClaims)).isEqualTo(expected);
     }
 
     @Test
@@ -59,6 +59,14 @@ final class ReleaseRestoreTest {
                 assertThat(release.volumes.values()).as("failure at step %d", step).containsOnly("restore 1");
             }
         }
+    }
+
+    @Test
+    void restoresOntoAVolumeThatExistsInsteadOfBindingANewOne() throws Exception {
+        SimulatedRelease release = new SimulatedRelease();
+        release.volumes.remove(0);
+        assertThat(RESTORE.run(release)).isTrue();
+        assertThat(release.volumes).isEqualTo(Map.of(1, "restore 1", 2, "", 4, ""));
     }
 
     @Test
@@ -150,6 +158,11 @@ final class ReleaseRestoreTest {
         public boolean hasStatefulSet() throws HookException {
             step();
             return isRunning;
+        }
+
+        @Override
+        public Set<Integer> boundClaims() throws HookException {
+            return claims();
         }
 
         @Override

@@ -8,9 +8,10 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Each letter is a pod that is Serving, Leaving or Down.
+/// Each letter is a pod that is Serving, Leaving, Down or Unknown.
 final class RestartRulesTest {
-    private static final Map<Character, PodState> STATES = Map.of('S', PodState.SERVING, 'L', PodState.LEAVING, 'D', PodState.DOWN);
+    private static final Map<Character, PodState> STATES = Map.of('S', PodState.SERVING, 'L', PodState.LEAVING, 'D', PodState.DOWN,
+            'U', PodState.UNKNOWN);
 
     private static RestartRules pods(String letters) {
         return new RestartRules(letters.chars().mapToObj(letter -> STATES.get((char) letter)).toList());
@@ -30,6 +31,9 @@ final class RestartRulesTest {
             SLL,   1, WAIT
             SSLLL, 3, PROCEED
             SSLLL, 2, WAIT
+            # a refused question says nothing about the quorum
+            UUU,   2, WAIT
+            DUU,   2, WAIT
             # waiting cannot help
             LLL,   0, PROCEED
             DLL,   1, PROCEED
@@ -43,7 +47,7 @@ final class RestartRulesTest {
 
     @ParameterizedTest
     @CsvSource({"SSS, PROCEED", "DSS, WAIT", "SDS, WAIT", "DSL, WAIT", "SSD, PROCEED", "DSSSS, PROCEED", "DSSDS, WAIT", "DSSSD, PROCEED",
-            "S, PROCEED", "SS, PROCEED", "DDD, NO_QUORUM"})
+            "S, PROCEED", "SS, PROCEED", "DDD, NO_QUORUM", "UUU, WAIT", "SSU, WAIT", "DDU, NO_QUORUM"})
     void aRollingUpdateBeginsOnlyIfItKeepsTheQuorum(String states, Verdict expected) {
         assertThat(pods(states).roll()).isEqualTo(expected);
     }

@@ -10,6 +10,7 @@ import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.storage.StorageException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,9 @@ final class ChartVolumeCommand implements Callable<Integer> {
     @Option(names = "--restore-id", description = "The chart's restore.id. Without one, the volume must hold no data.")
     private String id = "";
 
+    @Option(names = "--source", description = "Description of the backup and the moment in it.")
+    private String source = "";
+
     @Parameters(description = "Arguments of 'raftd restore'.")
     private List<String> restoreArguments = new ArrayList<>();
 
@@ -69,6 +73,10 @@ final class ChartVolumeCommand implements Callable<Integer> {
 
     private int check() throws IOException, RecoveryException {
         if (RealDisk.exists(volume.resolve(marker()))) {
+            String restored = new String(RealDisk.readSmallFile(volume.resolve(marker())), StandardCharsets.UTF_8).strip();
+            if (!restored.equals(source.strip())) {
+                throw RecoveryException.exists("the restore '" + id + "' has already run, from " + restored + "; set another restore.id");
+            }
             return ALREADY_RESTORED;
         }
         Disk data = RealDisk.open(data());
@@ -116,7 +124,7 @@ final class ChartVolumeCommand implements Callable<Integer> {
             staged.move(FoundersOrigin.FILE, data);
             rewrite.commit();
         }
-        ReportFile.write(RealDisk.open(volume), marker(), List.of());
+        ReportFile.write(RealDisk.open(volume), marker(), List.of(source));
         return ExitStatus.OK;
     }
 

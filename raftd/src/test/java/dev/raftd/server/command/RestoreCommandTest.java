@@ -142,6 +142,8 @@ final class RestoreCommandTest {
         assertThat(identity("v/data").clusterId()).isNotEqualTo(old.clusterId());
         assertThat(etcd("--self-repair --data-dir @v/data --name a --initial-cluster " + THREE).id()).isEqualTo(old.memberId());
         assertThat(run(chartStep("CHECK", "x"))).isEqualTo(ChartVolumeCommand.ALREADY_RESTORED);
+        assertThat(run(chartStep("CHECK", "x") + " --source=other")).isEqualTo(73);
+        assertThat(output).contains("set another restore.id");
     }
 
     @Test
