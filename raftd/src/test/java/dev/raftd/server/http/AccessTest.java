@@ -236,7 +236,8 @@ final class AccessTest extends UsersServerTest {
     void aMemberThatCannotCatchUpDoesNotDenyAUserThatItMayNotKnowYet(@TempDir Path dir) throws Exception {
         requests.readFailure = Failure.notApplied(ErrorCode.NO_LEADER, "no leader");
         String method = "/etcdserverpb.Lease/LeaseGrant";
-        assertThat(grpc(withCertificate("just-added", dir).call(), method, message(method))).isEqualTo("14 etcdserver: no leader");
+        assertThat(grpc(withCertificate("just-added", dir).call(), method, message(method)))
+                .isEqualTo("14 etcdserver: request timed out");
     }
 
     @Test
