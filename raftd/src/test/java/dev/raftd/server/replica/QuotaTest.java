@@ -4,6 +4,7 @@ import static dev.raftd.server.replica.TestCluster.failure;
 import static dev.raftd.server.replica.TestCluster.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -195,6 +196,8 @@ class QuotaTest {
             }
         };
         Logger logger = (Logger) LoggerFactory.getLogger(Alarms.class);
+        // other tests in this process turn the log off
+        logger.setLevel(Level.ERROR);
         log.start();
         logger.addAppender(log);
         try {
@@ -202,6 +205,7 @@ class QuotaTest {
             cluster.leader();
             return log.list.size();
         } finally {
+            logger.setLevel(null);
             logger.detachAppender(log);
         }
     }
