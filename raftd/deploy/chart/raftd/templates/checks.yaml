@@ -24,6 +24,17 @@
 {{- fail (printf "%s.%s is %q, which is not an s3:// URL; set %s.claim to the claim that holds it" $section $key $place $section) }}
 {{- end }}
 {{- end }}
+{{- if and .Values.restore.id (not .Values.restore.from) }}
+{{- fail (printf "restore.id is %q, but restore.from names no backup; set it, or clear restore.id" (toString .Values.restore.id)) }}
+{{- end }}
+{{- if regexMatch (printf "^data-%s-[0-9]+$" (include "raftd.name" .)) (.Values.backup.claim | default "") }}
+{{- fail (printf "backup.claim is %s, a member's own claim; name a separate claim that all members can mount" .Values.backup.claim) }}
+{{- end }}
+{{- range .Values.restore.args }}
+{{- if regexMatch "^--?data-dir(=|$)" . }}
+{{- fail (printf "restore.args has %s, so the members would not find the restored data; remove it" .) }}
+{{- end }}
+{{- end }}
 
 {{- /* An S3 target that a release already runs with stays allowed. */}}
 {{- $running := dig "spec" "template" "spec" "containers" (list dict) (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "raftd.name" .)) | first }}
@@ -79,6 +90,9 @@
 {{- range .Values.extraArgs }}
 {{- if and (gt (int $.Values.replicas) 1) (regexMatch "^--?force-new-cluster(=true)?$" .) }}
 {{- fail (printf "extraArgs has %s, which would turn each pod into a cluster of its own; use restore.from instead" .) }}
+{{- end }}
+{{- if and (regexMatch "^--?data-dir=/" .) (not (contains "=/var/lib/raftd" .)) (not $.Values.extraVolumes) }}
+{{- fail (printf "extraArgs has %s, which is not on the member's volume; remove it" .) }}
 {{- end }}
 {{- if and $.Values.restore.from (regexMatch "^--?data-dir(=|$)" .) }}
 {{- fail (printf "extraArgs has %s, so the members would not find the restored data; remove it" .) }}

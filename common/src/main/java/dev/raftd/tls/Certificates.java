@@ -113,9 +113,10 @@ public final class Certificates {
         return names.isEmpty() ? "no names" : printable(String.join(", ", names));
     }
 
-    /// The subject and the serial number, for a message.
+    /// The subject, or else the SAN, and the serial number, for a message.
     public static String describe(X509Certificate certificate) {
-        return "certificate " + describe(certificate.getSubjectX500Principal()) + " (serial "
+        X500Principal subject = certificate.getSubjectX500Principal();
+        return "certificate " + (subject.getName().isEmpty() ? "for " + describeNames(certificate) : describe(subject)) + " (serial "
                 + printable(certificate.getSerialNumber().toString(16)) + ")";
     }
 

@@ -53,6 +53,10 @@ final class ChartValuesIT {
             persistence.size=16Mi                     | too small
             ports.metrics=2379                        | three different ports
             image.architecture=x86_64                 | amd64
+            extraArgs={--data-dir=/x}                 | is not on the member
+            restore.args={--data-dir=/x}              | would not find the restored data
+            restore.id=a                              | names no backup
+            backup.to=/backup,backup.claim=data-raftd-0 | name a separate claim
             extraArgs={--force-new-cluster}           | cluster of its own
             backup.to=s3://a,serviceAccount.create=true                                       | no credentials
             backup.to=s3://a,s3.credentialsSecret=k,s3.endpoint=minio:9000                    | no URL
@@ -62,7 +66,7 @@ final class ChartValuesIT {
             serviceAccount.annotations.role=a         | serviceAccount.create=true
             """)
     void rejectsValuesThatCannotWork(String values, String advice) throws Exception {
-        Dist.Result result = tryShell("helm template $CHART --set " + values);
+        Dist.Result result = tryShell("helm template raftd $CHART --set " + values);
         assertThat(result.status()).isNotZero();
         assertThat(result.err()).contains(advice);
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param source the backup and the moment in it
 /// @param preferredSeed the claim that should receive the restored data
 record ReleaseRestore(String id, String source, int preferredSeed, int replicas) {
-    private static final String CLEAR = "clear restore.from and restore.claim";
+    private static final String CLEAR = "clear restore.id, restore.from and restore.claim";
 
     enum Verdict {
         RESTORE,

@@ -76,10 +76,11 @@ record HandshakeFailures(SSLContext context, TlsFiles.Options options, @Nullable
             Objects.requireNonNullElse(trust, new Trust(credentials.chain())).verify(credentials.chain(), Trust.Usage.CLIENT,
                     Instant.now());
         } catch (TlsFault.Refusal e) {
-            return TlsException.handshake(rejected + e.getMessage(),
-                    e.fault() == TlsFault.UNKNOWN_CA
-                            ? "use a certificate from a CA in the member's --trusted-ca-file, or see the member's log"
-                            : e.next());
+            // the member may trust other CAs for its clients than this client does for the member
+            return e.fault() == TlsFault.UNKNOWN_CA
+                    ? TlsException.handshake(rejected + "judged by this client's CAs, " + e.getMessage(),
+                            "use a certificate from a CA in the member's --trusted-ca-file; if it is one, the member's log has the reason")
+                    : TlsException.handshake(rejected + e.getMessage(), e.next());
         }
         return TlsException.handshake(rejected + Certificates.describe(credentials.leaf()) + " caused the alert " + alert,
                 "check the member's CA file, allowed names and revocation list, or read the reason in its log");

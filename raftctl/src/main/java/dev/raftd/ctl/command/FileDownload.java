@@ -13,6 +13,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import org.jspecify.annotations.Nullable;
 
 /// Downloads a file from a member to a temporary file, and renames it once it is complete, verified and synced. If the connection breaks,
@@ -98,7 +100,10 @@ final class FileDownload {
 
     private Path createTemporaryFile(Path directory, Path target) throws CommandException {
         try {
-            return Files.createTempFile(directory, "." + target.getFileName() + "-", ".part");
+            Path temporary = directory.resolve("." + target.getFileName() + "-" + Long.toHexString(new SecureRandom().nextLong()) + ".part");
+            // a signal can end the process while it waits for input
+            temporary.toFile().deleteOnExit();
+            return Files.createFile(temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         } catch (IOException e) {
             throw ioError("cannot write into " + directory, e);
         }
@@ -177,6 +182,6 @@ final class FileDownload {
 
     static CommandException ioError(String what, IOException e) {
         String reason = e instanceof NoSuchFileException ? "no such file" : String.valueOf(e.getMessage());
-        return new CommandException(ExitCode.IO_ERROR, "io", what + ": " + reason, "check the path and the disk");
+        return new CommandException(ExitCode.IO_ERROR, "io", what + ": " + reason, "check the path and the disk, or the program that reads the pipe");
     }
 }

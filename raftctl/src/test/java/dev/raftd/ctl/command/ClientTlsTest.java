@@ -130,6 +130,7 @@ final class ClientTlsTest {
     @CsvSource(delimiter = '|', textBlock = """
             old      | get k                | expired at 1970-01-02T00:00:00Z
             stranger | get k                | is not signed by a trusted CA
+            stranger | get k                | judged by this client
             server   | get k                | lacks the extended key usage clientAuth
             alice    | get k --cert= --key= | the member requires a client certificate; pass one with --cert and --key
             """)

@@ -85,6 +85,7 @@ final class OfferGenerator {
     private void names() {
         each("no subject", null, d -> d.subject = sequence());
         add("only a SAN", null, o -> o.leaf.san(false, "DNS:a.peers.test").subject = sequence());
+        add("only a SAN, expired", "certificate for a.test", o -> expired(o.leaf.san(false, "DNS:a.test")).subject = sequence());
         each("long name", null, d -> d.subject = Draft.commonName(new DERUTF8String("ä".repeat(70) + d.serial)));
         each("BMPString", null, d -> d.subject = Draft.commonName(new DERBMPString("ä" + d.serial)));
         each("T61String", null, d -> d.subject = Draft.commonName(new DERT61String("ä" + d.serial)));

@@ -174,6 +174,9 @@ final class RecoverCommand {
             for (String name : copies.names()) {
                 out().println(copies.describe(name));
             }
+            if (copies.names().isEmpty()) {
+                spec.commandLine().getErr().println("found no copies in " + dir + "; check that it is the member's --data-dir");
+            }
         } catch (IOException e) {
             throw StorageException.of(e, "cannot read the copies in " + dir);
         }

@@ -25,6 +25,8 @@ record SpooledInput(Disk directory, String name) implements AutoCloseable {
         }
         Disk directory = RealDisk.open(tempDir == null ? existing : OptionValues.path("--temp-dir", tempDir));
         SpooledInput input = new SpooledInput(directory, ".standard-input-" + UUID.randomUUID());
+        // a signal ends the process without closing this
+        input.path().toFile().deleteOnExit();
         try (DiskFile file = directory.open(input.name, Disk.OpenMode.CREATE)) {
             byte[] buffer = new byte[BUFFER_BYTES];
             long offset = 0;

@@ -197,6 +197,7 @@ class QuotaTest {
         };
         Logger logger = (Logger) LoggerFactory.getLogger(Alarms.class);
         // other tests in this process turn the log off
+        Level before = logger.getLevel();
         logger.setLevel(Level.ERROR);
         log.start();
         logger.addAppender(log);
@@ -205,7 +206,7 @@ class QuotaTest {
             cluster.leader();
             return log.list.size();
         } finally {
-            logger.setLevel(null);
+            logger.setLevel(before);
             logger.detachAppender(log);
         }
     }
