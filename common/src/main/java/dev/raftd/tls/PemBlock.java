@@ -40,7 +40,8 @@ record PemBlock(String label, int line, boolean isEncrypted, boolean isCutOff, b
         int end = start + 1 + body.size();
         String marker = "-----END " + label + "-----";
         boolean hasEnd = end < lines.size() && lines.get(end).equals(marker);
-        boolean isCutOff = !hasEnd && (end == lines.size() ? !lines.getLast().contains("-----END ")
+        boolean isCutOff = !hasEnd && (end == lines.size()
+                ? !lines.getLast().contains("-----END ")
                 : end == lines.size() - 1 && marker.startsWith(lines.get(end)));
         boolean isEncrypted = label.startsWith("ENCRYPTED") || body.stream().anyMatch(line -> line.startsWith("DEK-Info:"));
         return new PemBlock(Certificates.printable(label), start + 1, isEncrypted, isCutOff, hasEnd ? decode(body) : null);

@@ -78,7 +78,8 @@ public final class KubernetesSite implements RestoreSite {
 
     @Override
     public Set<Integer> boundClaims() throws HookException {
-        return ordinals(dataClaims().filter(claim -> Stream.of("volumeName", "dataSourceRef", "selector").anyMatch(claim.path("spec")::has)));
+        return ordinals(
+                dataClaims().filter(claim -> Stream.of("volumeName", "dataSourceRef", "selector").anyMatch(claim.path("spec")::has)));
     }
 
     private Set<Integer> ordinals(Stream<JsonNode> claims) {

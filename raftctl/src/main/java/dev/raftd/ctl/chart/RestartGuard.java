@@ -38,7 +38,8 @@ public record RestartGuard(Cluster cluster, Consumer<String> log) {
             }
             if (isLate) {
                 List<String> down = IntStream.range(0, members.size()).filter(i -> rules.voters().get(i) != PodState.SERVING)
-                        .mapToObj(i -> members.get(i).url() + (rules.voters().get(i) == PodState.UNKNOWN ? " (TLS or the login failed)" : ""))
+                        .mapToObj(
+                                i -> members.get(i).url() + (rules.voters().get(i) == PodState.UNKNOWN ? " (TLS or the login failed)" : ""))
                         .toList();
                 throw new HookException("restarting the pods would cost the quorum; not ready: " + String.join(", ", down),
                         "nothing was changed; repair what 'raftctl why' reports; if this change is the repair, repeat it without hooks "

@@ -100,7 +100,8 @@ final class FileDownload {
 
     private Path createTemporaryFile(Path directory, Path target) throws CommandException {
         try {
-            Path temporary = directory.resolve("." + target.getFileName() + "-" + Long.toHexString(new SecureRandom().nextLong()) + ".part");
+            Path temporary = directory
+                    .resolve("." + target.getFileName() + "-" + Long.toHexString(new SecureRandom().nextLong()) + ".part");
             // a signal can end the process while it waits for input
             temporary.toFile().deleteOnExit();
             return Files.createFile(temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
@@ -182,6 +183,7 @@ final class FileDownload {
 
     static CommandException ioError(String what, IOException e) {
         String reason = e instanceof NoSuchFileException ? "no such file" : String.valueOf(e.getMessage());
-        return new CommandException(ExitCode.IO_ERROR, "io", what + ": " + reason, "check the path and the disk, or the program that reads the pipe");
+        return new CommandException(ExitCode.IO_ERROR, "io", what + ": " + reason,
+                "check the path and the disk, or the program that reads the pipe");
     }
 }
