@@ -91,7 +91,7 @@
 {{- if and (gt (int $.Values.replicas) 1) (regexMatch "^--?force-new-cluster(=true)?$" .) }}
 {{- fail (printf "extraArgs has %s, which would turn each pod into a cluster of its own; use restore.from instead" .) }}
 {{- end }}
-{{- if and (regexMatch "^--?data-dir=/" .) (not (contains "=/var/lib/raftd" .)) (not $.Values.extraVolumes) }}
+{{- if and (regexMatch "^--?data-dir=/" .) (not (contains "=/var/lib/raftd" .)) (not $.Values.extraVolumes) (not $.Values.restore.from) }}
 {{- fail (printf "extraArgs has %s, which is not on the member's volume; remove it" .) }}
 {{- end }}
 {{- if and $.Values.restore.from (regexMatch "^--?data-dir(=|$)" .) }}
