@@ -293,7 +293,8 @@ final class MoveFromEtcdIT {
     @Tag("soak-etcd")
     void usersMoveToRaftdAndBackInBothFormats() throws Exception {
         assumeInstalled("etcdutl");
-        Member etcd = single(ETCD, "--bcrypt-cost=4");
+        // the limit prevents KnownDifference.OUTDATED_USER
+        Member etcd = single(ETCD, "--bcrypt-cost=4", "--backend-batch-limit=1");
         for (String words : List.of("user add root:secret", "user add ann:a-password", "user add cert --no-password", "role add zone",
                 "role add app", "role grant-permission app readwrite app/ --prefix", "role grant-permission app write a",
                 "role grant-permission zone read zone/ --from-key", "user grant-role ann zone", "user grant-role ann app",

@@ -43,6 +43,20 @@ final class AuthStepGenerator {
         return generator.steps.subList(0, Math.min(length, generator.steps.size()));
     }
 
+    /// The steps that show [KnownDifference#OUTDATED_USER] in an etcd that buffers its writes.
+    static List<Step> outdatedRoot() {
+        AuthStepGenerator generator = new AuthStepGenerator(0);
+        // root's record, still without a role, takes the buffer's third place
+        List.of("a", "b", ROOT).forEach(generator::addUser);
+        // a deletion empties the buffer, and so does enabling
+        generator.add(ROOT, Method.USER_DELETE, EtcdApi.AuthUserDeleteRequest.newBuilder().setName("a").build());
+        generator.enable();
+        // the search for root now ends behind two records
+        List.of("c", "d").forEach(generator::addUser);
+        generator.add(ROOT, Method.USER_LIST, EtcdApi.AuthUserListRequest.getDefaultInstance());
+        return generator.steps;
+    }
+
     /// See [KnownDifference#PERMISSION_ON_INVERTED_RANGE].
     private static boolean hasInvertedRange(Object value) {
         if (!(value instanceof Message message)) {
@@ -82,9 +96,14 @@ final class AuthStepGenerator {
         add(Step.NO_USER, Method.AUTHENTICATE, EtcdApi.AuthenticateRequest.newBuilder().setName(user).setPassword(password).build());
     }
 
+    private void addUser(String user) {
+        String password = user.equals(ROOT) ? ROOT_PASSWORD : PASSWORDS.getFirst();
+        add(ROOT, Method.USER_ADD, EtcdApi.AuthUserAddRequest.newBuilder().setName(user).setPassword(password).build());
+    }
+
     /// Root always has a valid token afterwards.
     private void enable() {
-        add(ROOT, Method.USER_ADD, EtcdApi.AuthUserAddRequest.newBuilder().setName(ROOT).setPassword(ROOT_PASSWORD).build());
+        addUser(ROOT);
         add(ROOT, Method.USER_GRANT_ROLE, EtcdApi.AuthUserGrantRoleRequest.newBuilder().setUser(ROOT).setRole(ROOT).build());
         add(ROOT, Method.AUTH_ENABLE, EtcdApi.AuthEnableRequest.getDefaultInstance());
         login(ROOT, ROOT_PASSWORD);
@@ -93,7 +112,7 @@ final class AuthStepGenerator {
     /// Gives a user a role with a permission, and a token.
     private void join(String user) {
         String role = any(ROLES);
-        add(ROOT, Method.USER_ADD, EtcdApi.AuthUserAddRequest.newBuilder().setName(user).setPassword(PASSWORDS.getFirst()).build());
+        addUser(user);
         add(ROOT, Method.ROLE_ADD, EtcdApi.AuthRoleAddRequest.newBuilder().setName(role).build());
         grant(ROOT, role);
         add(ROOT, Method.USER_GRANT_ROLE, EtcdApi.AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role).build());

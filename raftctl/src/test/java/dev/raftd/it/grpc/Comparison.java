@@ -32,6 +32,11 @@ final class Comparison {
 
     /// @param steps the requests that were sent; the responses to the last one differ
     record Difference(List<String> steps, String raftd, String etcd) {
+        /// Only the last request and its responses.
+        String summary() {
+            return "step " + steps.size() + ": " + steps.getLast() + "\nraftd: " + raftd + "\netcd:  " + etcd;
+        }
+
         @Override
         public String toString() {
             return "raftd and etcd differ after " + steps.size() + " steps (revision " + ComparableForm.START

@@ -26,6 +26,8 @@ final class DifferenceIT {
     private static final int OPERATIONS = Integer.getInteger("difference.operations", 20_000);
     private static final int SEQUENCE = 500;
     private static final int DIFFERENCES_MAX = 5;
+    /// A periodic commit of etcd can hide [KnownDifference#OUTDATED_USER] in a single round.
+    private static final int OUTDATED_ROOT_ROUNDS = 10;
     private static final long PATIENCE_MILLIS = 60_000;
     private static final long SHRINKING_PATIENCE_MILLIS = 1_000;
 
@@ -50,6 +52,9 @@ final class DifferenceIT {
                 EtcdClient etcd = new EtcdClient("etcd", server.port())) {
             server.awaitReady(etcd);
             Comparison comparison = new Comparison(raftd, etcd);
+            for (int i = 0; i < OUTDATED_ROOT_ROUNDS; i++) {
+                assertThat(comparison.play(AuthStepGenerator.outdatedRoot(), PATIENCE_MILLIS)).as("etcd must read current users").isNull();
+            }
             int sequences = Math.ceilDiv(OPERATIONS, SEQUENCE);
             List<String> differences = new ArrayList<>();
             for (int i = 0; i < sequences + Math.ceilDiv(sequences, 2) && differences.size() < DIFFERENCES_MAX; i++) {
@@ -60,7 +65,7 @@ final class DifferenceIT {
                 if (difference != null) {
                     List<Step> played = steps.subList(0, difference.steps().size());
                     Difference shortest = Shrinking.shrink(fewer -> comparison.play(fewer, SHRINKING_PATIENCE_MILLIS), played, difference);
-                    differences.add("seed " + seed + ": " + shortest);
+                    differences.add("seed " + seed + ", " + difference.summary() + "\nThe shortest sequence: " + shortest);
                 }
             }
             assertThat(String.join("\n\n", differences)).isEmpty();

@@ -11,6 +11,8 @@ import java.util.List;
 
 /// An etcd process with one member.
 final class EtcdServer implements AutoCloseable {
+    /// Prevents [KnownDifference#OUTDATED_USER].
+    private static final String COMMIT_EACH_WRITE = "--backend-batch-limit=1";
     private static final int OUTPUT_SHOWN = 4_000;
 
     private final int port;
@@ -26,7 +28,7 @@ final class EtcdServer implements AutoCloseable {
         process = new ProcessBuilder(program, "--name", "etcd", "--data-dir", dir.resolve("etcd").toString(), "--listen-client-urls",
                 client,
                 "--advertise-client-urls", client, "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster",
-                "etcd=" + peer, "--bcrypt-cost", "4").redirectErrorStream(true).redirectOutput(log.toFile()).start();
+                "etcd=" + peer, "--bcrypt-cost", "4", COMMIT_EACH_WRITE).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     }
 
     int port() {

@@ -33,6 +33,12 @@ enum KnownDifference {
     /// etcd 3.5 refuses a hash with the code Unknown and the prefix `auth`. Later versions use the usual errors.
     REFUSAL_OF_A_HASH,
 
+    // Faults of etcd that its flags in these tests prevent.
+
+    /// etcd 3.5 searches one place beyond the end of its buffer of uncommitted writes, and may find an earlier record of a user or a role
+    /// there. Depending on the timer of its commits, it then denies even root's requests. [EtcdServer] makes it commit each write.
+    OUTDATED_USER,
+
     // Requests that StepGenerator leaves out.
 
     /// A transaction with both a delete without an upper bound and a put that keeps a key's value or lease crashes etcd.

@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds a short sequence that still shows the difference, by removing steps.
+/// Finds a short sequence that still shows the difference, by removing steps. The difference must remain at the same request: without
+/// a step such as a login, another request may show a [KnownDifference], which would hide the one that was found.
 final class Shrinking {
     /// Plays a sequence on both servers.
     interface SequencePlayer {
@@ -40,7 +41,7 @@ final class Shrinking {
         do {
             before = steps.size();
             for (int length = Math.max(1, before / 2); length > 0; length /= 2) {
-                for (int from = steps.size() - length; from >= 0; from -= length) {
+                for (int from = steps.size() - 1 - length; from >= 0; from -= length) {
                     tryWithout(from, from + length);
                 }
             }
@@ -48,14 +49,14 @@ final class Shrinking {
     }
 
     private void tryWithout(int from, int to) throws InterruptedException {
-        if (System.nanoTime() > endNanos || to > steps.size()) {
+        if (System.nanoTime() > endNanos) {
             return;
         }
         List<Step> fewer = new ArrayList<>(steps);
         fewer.subList(from, to).clear();
         Difference found = player.play(fewer);
-        if (found != null) {
-            steps = fewer.subList(0, found.steps().size());
+        if (found != null && found.steps().size() == fewer.size()) {
+            steps = fewer;
             difference = found;
         }
     }

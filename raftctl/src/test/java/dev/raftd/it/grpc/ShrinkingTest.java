@@ -28,4 +28,12 @@ final class ShrinkingTest {
         Difference shortest = Shrinking.shrink(this::play, steps.subList(0, 412), play(steps));
         assertThat(shortest.steps()).isEqualTo(needed.stream().map(Step::toString).toList());
     }
+
+    @Test
+    void aDifferenceAtAnotherStepDoesNotReplaceOneThatDoesNotRecur() throws InterruptedException {
+        Difference once = new Difference(steps.stream().map(Step::toString).toList(), "permitted", "denied");
+        Step login = steps.get(3);
+        Shrinking.SequencePlayer differsWithoutLogin = fewer -> fewer.stream().anyMatch(step -> step == login) ? null : play(fewer);
+        assertThat(Shrinking.shrink(differsWithoutLogin, steps, once)).isSameAs(once);
+    }
 }
