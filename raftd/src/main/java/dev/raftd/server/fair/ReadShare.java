@@ -3,24 +3,26 @@ package dev.raftd.server.fair;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
-/// Limits large responses to about an eighth of the processors while another connection sends small requests. All large responses share one
-/// allowance, which also lets a single one of moderate size run at full speed. Thread-safe.
+/// Limits large responses to about an eighth of the processors while the small requests of another connection are slow. All large responses
+/// share one allowance, which also lets a single one of moderate size run at full speed. Thread-safe.
 public final class ReadShare {
     /// Only the encoding is measured. Sending the bytes takes about as long again.
     private static final int SHARE_DIVISOR = 16;
-    /// How long a connection with a small request is expected to send another.
-    static final long PROTECTION_NANOS = 2_000_000_000L;
+    /// A small request that takes longer may have waited for a processor.
+    static final long SLOW_NANOS = 5_000_000;
+    /// How long large responses give way after a slow request. The allowance covers this for a client that sends one request a second.
+    static final long PROTECTION_NANOS = 100_000_000;
     /// The allowance of this much time can be saved up.
     static final long SAVED_NANOS_MAX = 2_000_000_000L;
     /// A step that takes longer has mostly waited for the disk or for a processor.
     static final long STEP_NANOS_MAX = 2_000_000;
-    private static final long RENEWAL_NANOS = 100_000_000;
+    private static final long RENEWAL_NANOS = PROTECTION_NANOS / 10;
 
     private record SmallRequest(long connection, long atNanos) {}
 
     private final int processors;
     private final LongSupplier nanoTime;
-    /// The newest small requests of two different connections. Races lose one of them, until the next request.
+    /// The newest slow requests of two different connections. Races lose one of them, until the next request.
     private volatile SmallRequest newest;
     private volatile SmallRequest other;
     /// When the work so far is paid for.
@@ -34,7 +36,10 @@ public final class ReadShare {
         other = newest;
     }
 
-    public void smallRequest(long connection, long nowNanos) {
+    public void smallRequest(long connection, long tookNanos, long nowNanos) {
+        if (tookNanos < SLOW_NANOS) {
+            return;
+        }
         SmallRequest last = newest;
         if (last.connection == connection ? isOld(last, nowNanos) : isOld(last, nowNanos) || isOld(other, nowNanos)) {
             if (last.connection != connection) {

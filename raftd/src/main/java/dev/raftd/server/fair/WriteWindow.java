@@ -1,44 +1,70 @@
 package dev.raftd.server.fair;
 
-/// How many small writes can be in the log before they delay each other. It grows while writes take about as long as the fastest recent
-/// one, and shrinks otherwise. So it is large on a slow network, where only many writes at once use the cluster. Not thread-safe.
+/// How many small writes may be in the log. As in CoDel, the fastest write of an interval shows whether there is a standing queue: a burst
+/// delays only some writes, a backlog delays all. Without a backlog, there is no limit. Not thread-safe.
 final class WriteWindow {
-    static final int PLACES_MIN = 8;
-    static final int PLACES_MAX = 4096;
-    /// The change for each answered write. A whole window of answers changes the window by a quarter.
-    private static final double STEP = 0.25;
-    private static final long SLACK_NANOS = 250_000;
-    /// What the fastest write takes beyond this is spent waiting for disks. A write that arrives during a sync waits that long once more,
-    /// however small the window is.
-    private static final long SYNC_NANOS_MIN = 1_000_000;
-    /// The fastest write is forgotten after one to two of these, in case the cluster has become slower.
-    private static final long EPOCH_NANOS = 60_000_000_000L;
+    /// Enough for batches that keep the log busy on a fast network.
+    static final int PLACES_MIN = 256;
+    static final long INTERVAL_NANOS = 100_000_000;
+    /// The delay that a standing queue may add.
+    static final long TARGET_NANOS = 5_000_000;
+    private static final long UNLIMITED = Long.MAX_VALUE;
 
-    private double places = PLACES_MIN;
-    private long epochStartNanos;
+    private long places = UNLIMITED;
+    private long usedPlaces;
+    /// The time of a write without a backlog: that of the last interval in which the smallest window would have been enough.
+    private long baseNanos;
+
+    private long intervalStartNanos;
     private long fastestNanos = Long.MAX_VALUE;
-    private long fastestBeforeNanos = Long.MAX_VALUE;
+    private long usedPlacesMax;
+    private boolean hadBacklog;
+    private boolean wasFull;
 
     WriteWindow(long nowNanos) {
-        epochStartNanos = nowNanos;
+        intervalStartNanos = nowNanos;
     }
 
-    int places() {
-        return (int) places;
+    boolean hasRoom() {
+        return usedPlaces < places;
     }
 
-    /// @param wasFull whether writes were waiting for the window; otherwise the write says nothing about its size
-    void committed(long tookNanos, int writePlaces, boolean wasFull, long nowNanos) {
-        if (nowNanos - epochStartNanos > EPOCH_NANOS) {
-            epochStartNanos = nowNanos;
-            fastestBeforeNanos = fastestNanos;
-            fastestNanos = Long.MAX_VALUE;
-        }
+    void entered(int writePlaces) {
+        hadBacklog |= usedPlaces >= PLACES_MIN;
+        usedPlaces += writePlaces;
+        usedPlacesMax = Math.max(usedPlacesMax, usedPlaces);
+    }
+
+    void left(int writePlaces) {
+        usedPlaces -= writePlaces;
+    }
+
+    /// @param isHolding whether writes are waiting for the window
+    void committed(long tookNanos, boolean isHolding, long nowNanos) {
         fastestNanos = Math.min(fastestNanos, tookNanos);
-        if (wasFull) {
-            double baseNanos = (double) Math.min(fastestNanos, fastestBeforeNanos);
-            boolean isFast = tookNanos <= 1.5 * baseNanos + Math.max(SLACK_NANOS, baseNanos - SYNC_NANOS_MIN);
-            places = Math.clamp(places + (isFast ? STEP : -STEP) * writePlaces, PLACES_MIN, PLACES_MAX);
+        wasFull |= isHolding;
+        if (nowNanos - intervalStartNanos < INTERVAL_NANOS) {
+            return;
         }
+        if (!hadBacklog) {
+            baseNanos = fastestNanos;
+        }
+        places = nextPlaces();
+        intervalStartNanos = nowNanos;
+        fastestNanos = Long.MAX_VALUE;
+        usedPlacesMax = usedPlaces;
+        hadBacklog = usedPlaces > PLACES_MIN;
+        wasFull = false;
+    }
+
+    private long nextPlaces() {
+        // however short the queue is, a write may have to wait for the sync that is running
+        long allowedNanos = baseNanos + baseNanos / 2 + TARGET_NANOS;
+        if (fastestNanos <= allowedNanos && !wasFull) {
+            return UNLIMITED;
+        }
+        // Little's law: at the same rate, the time in the log is proportional to the number of writes in it
+        double factor = Math.min(2, (double) allowedNanos / Math.max(1, fastestNanos));
+        return Math.max(PLACES_MIN, (long) (Math.min(places, usedPlacesMax) * factor));
     }
 }

@@ -12,11 +12,11 @@ final class ReadShareTest {
     private long nowNanos = -7 * MILLI;
     private final ReadShare share = new ReadShare(2, () -> nowNanos);
 
-    /// The pauses of a response, while a connection sends a small request at each step.
+    /// The pauses of a response, while a connection has a slow small request at each step.
     private long pausedMillis(int steps, long stepNanos, long smallRequestsFrom) {
         long pausedNanos = 0;
         for (int i = 0; i < steps; i++) {
-            share.smallRequest(smallRequestsFrom, nowNanos);
+            share.smallRequest(smallRequestsFrom, ReadShare.SLOW_NANOS, nowNanos);
             nowNanos += stepNanos;
             long pauseNanos = share.pauses(READER).applyAsLong(stepNanos);
             nowNanos += pauseNanos;
@@ -28,6 +28,26 @@ final class ReadShareTest {
     @Test
     void readerWithoutNeighboursNeverPauses() {
         assertThat(pausedMillis(10_000, MILLI, READER)).isZero();
+    }
+
+    @Test
+    void neighbourWhoseRequestsAreFastCausesNoPause() {
+        for (int step = 0; step < 10_000; step++) {
+            share.smallRequest(NEIGHBOUR, ReadShare.SLOW_NANOS - 1, nowNanos);
+            nowNanos += MILLI;
+            assertThat(share.pauses(READER).applyAsLong(MILLI)).isZero();
+        }
+    }
+
+    @Test
+    void neighbourWithOneSlowRequestASecondCausesNoPause() {
+        for (int step = 0; step < 60_000; step++) {
+            if (step % 1_000 == 0) {
+                share.smallRequest(NEIGHBOUR, 50 * MILLI, nowNanos);
+            }
+            nowNanos += MILLI;
+            assertThat(share.pauses(READER).applyAsLong(MILLI)).isZero();
+        }
     }
 
     @Test

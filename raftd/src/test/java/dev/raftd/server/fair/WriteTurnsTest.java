@@ -8,156 +8,173 @@ import java.util.List;
 import java.util.Queue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class WriteTurnsTest {
+    private static final long MICRO = 1_000;
     private static final long MILLI = 1_000_000;
+    private static final long SECOND = 1_000 * MILLI;
     private static final long FLOOD = 1;
-    private static final long NEIGHBOUR = 2;
+    private static final long NEIGHBOUR = -1;
 
     private long nowNanos = -5 * MILLI;
     private final WriteTurns turns = new WriteTurns(() -> nowNanos);
-    private final Queue<WriteTurns.Turn> log = new ArrayDeque<>();
+    /// Each task commits a write.
+    private final Queue<Runnable> log = new ArrayDeque<>();
     private final List<String> started = new ArrayList<>();
+    /// A batch takes this long, and `writeNanos` for each of its writes.
+    private long batchNanos = MILLI;
+    private long writeNanos = 30 * MICRO;
+    private int committed;
 
-    private void submit(long connection, int count, long sizeBytes) {
+    private void submit(long connection, int count) {
         for (int i = 0; i < count; i++) {
             String name = connection + ":" + i;
-            turns.submit(connection, sizeBytes, turn -> {
+            turns.submit(connection, 100, turn -> {
                 started.add(name);
-                log.add(turn);
+                log.add(() -> turn.end(true));
             });
         }
     }
 
-    /// Commits the writes that are in the log now.
-    private void commit(long tookNanos) {
-        nowNanos += tookNanos;
-        for (int left = log.size(); left > 0; left--) {
-            log.remove().end(true);
+    /// Starts writes that are each replaced as soon as they end.
+    private void flood(long connection, int inFlight, long sizeBytes) {
+        for (int i = 0; i < inFlight; i++) {
+            turns.submit(connection, sizeBytes, turn -> log.add(() -> {
+                turn.end(true);
+                flood(connection, 1, sizeBytes);
+            }));
         }
     }
 
-    private void writeAlone(long connection, long tookNanos) {
-        submit(connection, 1, 100);
-        commit(tookNanos);
+    /// Commits the writes that are in the log now.
+    private void commit() {
+        nowNanos += batchNanos + log.size() * writeNanos;
+        for (int left = log.size(); left > 0; left--) {
+            committed++;
+            log.remove().run();
+        }
+    }
+
+    /// Commits for a second in which the neighbour writes once, and returns the number of writes.
+    private int runOneSecond() {
+        committed = 0;
+        submit(NEIGHBOUR, 1);
+        for (long endNanos = nowNanos + SECOND; nowNanos < endNanos;) {
+            commit();
+        }
+        turns.tick();
+        return committed;
+    }
+
+    /// Leaves the smallest window, an empty log and no held writes.
+    private void closeWindow() {
+        writeNanos = MILLI;
+        submit(FLOOD, 1_000);
+        nowNanos += SECOND;
+        while (!log.isEmpty()) {
+            log.remove().run();
+        }
         started.clear();
     }
 
     @Test
-    void withoutALightConnectionNothingIsHeld() {
-        submit(FLOOD, 500, 100);
-        submit(3, 500, 100);
-        commit(MILLI);
-        submit(FLOOD, 500, 100);
-        assertThat(log).hasSize(500);
+    void burstIsNotHeldBesideAnotherClient() {
+        runOneSecond();
+        submit(FLOOD, 5_000);
+        assertThat(log).hasSize(5_000);
     }
 
-    @Test
-    void connectionIsNotProtectedFromItself() {
-        writeAlone(FLOOD, MILLI);
-        writeAlone(FLOOD, MILLI);
-        submit(FLOOD, 500, 100);
-        assertThat(log).hasSize(500);
-    }
-
-    @Test
-    void lightConnectionPassesTheBacklog() {
-        writeAlone(NEIGHBOUR, MILLI);
-        submit(FLOOD, 500, 100);
-        submit(NEIGHBOUR, 1, 100);
-        assertThat(started).hasSize(WriteWindow.PLACES_MIN + 1).endsWith("2:0");
-    }
-
-    @Test
-    void backlogsTakeTurnsAndKeepTheirOrder() {
-        writeAlone(NEIGHBOUR, MILLI);
-        submit(FLOOD, 200, 100);
-        submit(3, 20, 100);
-        while (!log.isEmpty()) {
-            commit(10 * MILLI);
+    @ParameterizedTest
+    @ValueSource(ints = {64, 256})
+    void usualLoadKeepsItsBatchesBesideAnotherClient(int inFlight) {
+        flood(FLOOD, inFlight, 100);
+        for (int second = 0; second < 5; second++) {
+            assertThat(runOneSecond()).isGreaterThan((int) (0.98 * inFlight * SECOND / (batchNanos + inFlight * writeNanos)));
         }
-        assertThat(started).filteredOn(name -> name.startsWith("1:")).isEqualTo(IntStream.range(0, 200).mapToObj(i -> "1:" + i).toList());
-        assertThat(started.indexOf("3:19")).isLessThan(60);
-        assertThat(turns.held()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4, 500, 2_000})
+    void backlogOnAnyNumberOfConnectionsWaitsInFrontOfABusyLog(int connections) {
+        IntStream.rangeClosed(1, connections).forEach(connection -> flood(connection, 2_000 / connections, 100));
+        runOneSecond();
+        for (int second = 0; second < 100; second++) {
+            assertThat(runOneSecond()).isGreaterThan((int) (0.85 * SECOND / writeNanos));
+            assertThat(log).hasSizeBetween(WriteWindow.PLACES_MIN, 650);
+        }
+        started.clear();
+        submit(NEIGHBOUR, 1);
+        assertThat(started).as("a quiet connection does not wait").containsExactly("-1:0");
+    }
+
+    @Test
+    void slowNetworkGetsAllTheWritesThatItNeeds() {
+        batchNanos = 50 * MILLI;
+        writeNanos = 5 * MICRO;
+        flood(FLOOD, 4_000, 100);
+        runOneSecond();
+        runOneSecond();
+        assertThat(log).hasSize(4_000);
+    }
+
+    @Test
+    void windowOpensAgainAfterTheClusterHasBecomeSlower() {
+        runOneSecond();
+        writeNanos = MICRO;
+        flood(FLOOD, 2_000, 100);
+        runOneSecond();
+        batchNanos = 40 * MILLI;
+        IntStream.range(0, 3).forEach(_ -> runOneSecond());
+        assertThat(log).hasSize(2_000);
     }
 
     @Test
     void largeWritesTakeMorePlacesButStillOverlap() {
-        writeAlone(NEIGHBOUR, MILLI);
-        submit(FLOOD, 50, 1 << 20);
-        assertThat(log).hasSize(WriteTurns.FREE_WRITES);
+        writeNanos = 10 * MILLI;
+        flood(FLOOD, 100, 1 << 20);
+        IntStream.range(0, 3).forEach(_ -> runOneSecond());
+        assertThat(log).hasSizeBetween(2, 10);
     }
 
     @Test
-    void windowGrowsWhereMoreWritesCostNoTimeAndShrinksWhereTheyDo() {
-        writeAlone(NEIGHBOUR, 30 * MILLI);
-        nowNanos += 2_000 * MILLI;
-        writeAlone(NEIGHBOUR, 30 * MILLI);
-        submit(FLOOD, 9_000, 100);
-        IntStream.range(0, 20).forEach(_ -> commit(35 * MILLI));
-        assertThat(log).hasSizeGreaterThan(300);
-        IntStream.range(0, 20).forEach(_ -> commit(100 * MILLI));
-        assertThat(log).hasSize(WriteWindow.PLACES_MIN);
+    void holdingEndsWithTheBacklog() {
+        closeWindow();
+        writeNanos = 30 * MICRO;
+        runOneSecond();
+        runOneSecond();
+        submit(FLOOD, 5_000);
+        assertThat(turns.held()).isZero();
     }
 
     @Test
-    void windowGrowsOnASlowDiskWhereWritesWaitForTheRunningSync() {
-        writeAlone(NEIGHBOUR, 10 * MILLI);
-        submit(FLOOD, 9_000, 100);
-        IntStream.range(0, 20).forEach(_ -> commit(21 * MILLI));
-        assertThat(log).hasSizeGreaterThan(300);
-    }
-
-    @Test
-    void steadyConnectionThatIsNeverIdleIsProtectedFromAMuchLongerBacklog() {
-        submit(NEIGHBOUR, 8, 100);
-        submit(FLOOD, 500, 100);
-        log.remove().end(true);
-        submit(FLOOD, 100, 100);
-        assertThat(turns.held()).isEqualTo(100);
-    }
-
-    @Test
-    void protectionEnds() {
-        writeAlone(NEIGHBOUR, MILLI);
-        nowNanos += WriteTurns.PROTECTION_NANOS;
-        submit(FLOOD, 500, 100);
-        assertThat(log).hasSize(500);
-    }
-
-    @Test
-    void loneWriteSlowsABacklogOnlyBriefly() {
-        writeAlone(NEIGHBOUR, MILLI);
-        nowNanos += WriteTurns.PROTECTION_NANOS_MIN;
-        submit(FLOOD, 500, 100);
-        assertThat(log).hasSize(500);
-    }
-
-    @Test
-    void rareWritesOnNewConnectionsAreProtectedFromTheSecondOn() {
-        writeAlone(NEIGHBOUR, MILLI);
-        nowNanos += 3_000 * MILLI;
-        writeAlone(NEIGHBOUR + 1, MILLI);
-        writeAlone(NEIGHBOUR + 2, MILLI);
-        nowNanos += 3_000 * MILLI;
-        submit(FLOOD, 500, 100);
-        assertThat(log).hasSize(WriteWindow.PLACES_MIN);
+    void backlogsTakeTurnsAndKeepTheirOrder() {
+        closeWindow();
+        submit(FLOOD, 900);
+        submit(2, 20);
+        while (!log.isEmpty()) {
+            commit();
+        }
+        assertThat(started).filteredOn(name -> name.startsWith("1:")).isEqualTo(IntStream.range(0, 900).mapToObj(i -> "1:" + i).toList());
+        assertThat(started.indexOf("2:19")).isLessThan(WriteWindow.PLACES_MIN + 40);
+        assertThat(turns.held()).isZero();
     }
 
     @Test
     void heldWritesAreBoundedInTimeAndNumber() {
-        writeAlone(NEIGHBOUR, MILLI);
-        submit(FLOOD, WriteTurns.HELD_MAX + 100, 100);
+        closeWindow();
+        submit(FLOOD, WriteTurns.HELD_MAX + 1_000);
         assertThat(turns.held()).isEqualTo(WriteTurns.HELD_MAX);
         nowNanos += WriteTurns.HELD_NANOS_MAX;
         turns.tick();
-        assertThat(log).hasSize(WriteTurns.HELD_MAX + 100);
+        assertThat(log).hasSize(WriteTurns.HELD_MAX + 1_000);
     }
 
     @Test
     void writesThatFailAtOnceDoNotRecurse() {
-        writeAlone(NEIGHBOUR, MILLI);
-        submit(FLOOD, WriteWindow.PLACES_MIN, 100);
+        closeWindow();
+        submit(FLOOD, WriteWindow.PLACES_MIN);
         List<Integer> depths = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             turns.submit(FLOOD, 100, turn -> {
@@ -165,7 +182,8 @@ final class WriteTurnsTest {
                 turn.end(false);
             });
         }
-        commit(MILLI);
+        assertThat(depths).isEmpty();
+        commit();
         assertThat(depths).hasSize(100).containsOnly(depths.getFirst());
     }
 }
