@@ -73,6 +73,10 @@ final class GrpcConnection extends Http2ConnectionHandler {
     private boolean flushPending;
     private long lastReadNanos = System.nanoTime();
     private boolean pinged;
+    /// Null except while [#runTasks] runs.
+    private @Nullable ResponseBatch responses;
+    /// Whether the next headers must confirm a new size of HPACK's table, which only Netty's encoder does.
+    private boolean isTableResized;
 
     /// [#lock] guards `tasks` and `tasksScheduled`.
     private List<Runnable> tasks = new ArrayList<>();
@@ -337,15 +341,40 @@ final class GrpcConnection extends Http2ConnectionHandler {
             tasksScheduled = false;
         }
         flushPending = true;
-        for (Runnable task : batch) {
-            try {
-                task.run();
-            } catch (RuntimeException e) {
-                LOG.error("cannot send a gRPC response", e);
-            }
+        ResponseBatch small = new ResponseBatch(this);
+        responses = small;
+        try {
+            batch.forEach(GrpcConnection::runTask);
+        } finally {
+            responses = null;
+            small.write();
         }
         flushPending = false;
         flush(context());
+    }
+
+    private static void runTask(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException e) {
+            LOG.error("cannot send a gRPC response", e);
+        }
+    }
+
+    /// The batch that can take the whole response of a call; null if there is none now.
+    @Nullable
+    ResponseBatch responses() {
+        ResponseBatch batch = responses;
+        while (batch != null && batch.isFull()) {
+            batch.write();
+            context().flush();
+        }
+        return isTableResized ? null : batch;
+    }
+
+    /// Netty's encoder has written the first headers of a response, which never wait for flow control.
+    void headWritten() {
+        isTableResized = false;
     }
 
     @Override
@@ -385,6 +414,11 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     /// Handles the client's frames.
     private final class Frames extends Http2FrameAdapter {
+        @Override
+        public void onSettingsRead(ChannelHandlerContext c, Http2Settings settings) {
+            isTableResized |= settings.headerTableSize() != null;
+        }
+
         @Override
         public void onHeadersRead(ChannelHandlerContext c, int id, Http2Headers headers, int dependency, short weight, boolean exclusive,
                 int padding, boolean last) {

@@ -411,6 +411,21 @@ final class GrpcStream implements GrpcCall {
     }
 
     @Override
+    public void respond(MessageLite message) {
+        connection.execute(() -> {
+            ResponseBatch batch = connection.responses();
+            if (batch != null && requestComplete && !ended && !headSent && batch.add(stream, message)) {
+                metrics.sent(message.getSerializedSize());
+                handler = null;
+                markEnded(GrpcStatus.GrpcCode.OK);
+            } else {
+                write(message.getSerializedSize(), encoder(message));
+                finish(GrpcStatus.OK);
+            }
+        });
+    }
+
+    @Override
     public void sendEncoded(byte[] message) {
         connection.execute(() -> write(message.length, buffer -> buffer.writeBytes(message)));
     }
@@ -529,6 +544,7 @@ final class GrpcStream implements GrpcCall {
         if (!headSent) {
             headSent = true;
             write(GrpcHeaders.HEAD, false);
+            connection.headWritten();
         }
         ChannelHandlerContext ctx = connection.context();
         ReadProgress progress = connection.unreadResponses().progress();

@@ -1,5 +1,6 @@
 package dev.raftd.server.grpc;
 
+import com.google.protobuf.MessageLite;
 import dev.raftd.server.gate.RequestMemory;
 import dev.raftd.server.memory.Budget;
 import org.jspecify.annotations.Nullable;
@@ -12,12 +13,14 @@ import org.slf4j.LoggerFactory;
 public final class PendingCall extends ForwardingCall {
     private static final Logger LOG = LoggerFactory.getLogger(PendingCall.class);
 
+    private final GrpcCall call;
     private volatile @Nullable Runnable release;
     private boolean waiting;
     private boolean cancelled;
 
     public PendingCall(GrpcCall call) {
         super(call);
+        this.call = call;
     }
 
     /// Counts memory that the request occupies.
@@ -90,6 +93,18 @@ public final class PendingCall extends ForwardingCall {
         execute(() -> {
             release();
             super.end(status);
+        });
+    }
+
+    @Override
+    public void respond(MessageLite message) {
+        if (release == null) {
+            call.respond(message);
+            return;
+        }
+        execute(() -> {
+            release();
+            call.respond(message);
         });
     }
 

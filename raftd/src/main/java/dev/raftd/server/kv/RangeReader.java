@@ -38,8 +38,8 @@ interface RangeReader {
     default RangeResult range(RangeQuery query, long revision, CopyLimit mayCopy) {
         if (query.keys().isSingle()) {
             KeyVersion found = get(query.keys().from());
-            List<KeyVersion> all = found == null ? List.of() : List.of(found);
-            return result(query, revision, all.stream().filter(v -> matches(query.filter(), v)).toList(), all.size(), mayCopy);
+            List<KeyVersion> matching = found != null && matches(query.filter(), found) ? List.of(found) : List.of();
+            return result(query, revision, matching, found == null ? 0 : 1, mayCopy);
         }
         long count = count(query.keys());
         if (query.detail() == RangeQuery.Detail.COUNT_ONLY) {

@@ -95,7 +95,8 @@ final class Proposals {
     /// @param full called after a rejection; true if the leader's limit of uncommitted entries caused it, false if there is no leader
     ///             or a leadership transfer is in progress
     void propose(Function<List<Entry>, StepResult> raft, BooleanSupplier full) {
-        List<PendingWrite> writes = held.stream().filter(w -> !w.answered()).toList();
+        List<PendingWrite> writes = held;
+        writes.removeIf(PendingWrite::answered);
         held = new ArrayList<>();
         long now = journeys.now();
         int from = 0;
