@@ -7,9 +7,11 @@ import java.util.List;
 /// Encodes records into a batch. Reuses one buffer; confined to one thread.
 final class BatchEncoder {
     private static final int RETAINED_BYTES_MAX = 4 << 20;
+    private static final int PAGE_BYTES = 4 << 10;
+    private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
     private final PositionChecksum checksum;
-    private ByteBuffer buffer = ByteBuffer.allocateDirect(4 << 10);
+    private ByteBuffer buffer = ByteBuffer.allocateDirect(2 * PAGE_BYTES);
 
     BatchEncoder(long clusterId) {
         checksum = new PositionChecksum(clusterId);
@@ -51,11 +53,21 @@ final class BatchEncoder {
         return new Encoded(out.flip(), offsets.toArray());
     }
 
-    private ByteBuffer emptyBuffer(long bytes) {
+    /// Extends an encoded batch with zeros to the end of its last page. To write only a part of a page that is not in the cache, the kernel
+    /// would first read that page from the disk.
+    static void fillLastPage(ByteBuffer batch, long offset) {
+        int end = batch.limit();
+        int zeros = Math.floorMod(-(offset + end), PAGE_BYTES);
+        batch.limit(end + zeros).put(end, ZEROS, 0, zeros);
+    }
+
+    /// Its capacity leaves room for [#fillLastPage].
+    private ByteBuffer emptyBuffer(long batchBytes) {
+        long bytes = batchBytes + PAGE_BYTES;
         boolean reusable = bytes <= buffer.capacity() && (buffer.capacity() <= RETAINED_BYTES_MAX || bytes > RETAINED_BYTES_MAX);
         if (!reusable) {
             buffer = ByteBuffer.allocateDirect((int) Math.max(bytes, Math.min(2L * bytes, RETAINED_BYTES_MAX)));
         }
-        return buffer.clear().limit((int) bytes);
+        return buffer.clear().limit((int) batchBytes);
     }
 }

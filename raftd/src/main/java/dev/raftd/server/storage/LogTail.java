@@ -95,6 +95,7 @@ final class LogTail {
     /// Writes a batch. Leaves out the trailing zeros if the segment ends there.
     private void writeAndSync(ByteBuffer batch) throws IOException {
         int batchBytes = batch.limit() - SegmentFormat.SECTOR_BYTES;
+        BatchEncoder.fillLastPage(batch, durable.offset());
         batch.limit((int) Math.min(batch.limit(), active.header().sizeBytes() - durable.offset()));
         writeAtEnd(batch);
         active.file().sync();

@@ -19,7 +19,8 @@
 ///              index and term of the preceding entry, hard state
 ///     batch    starts on a sector (512 bytes): magic, CRC, body length, durable position (sequence, offset), preceding index;
 ///              then records: length, CRC, type, payload, zeros to a multiple of 4; then zeros to the next sector.
-///              An empty body is a sync mark. A batch and the zero sector after it are written in one write.
+///              An empty body is a sync mark. A batch and the zero sector after it are written in one write, with
+///              further zeros up to a multiple of 4 KiB.
 ///     "followed" mark   an empty batch that ends a segment and states that the start of the next segment is durable. Written once
 ///              the next segment has its final name, so that the loss of the newest segment is detected.
 ///

@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -58,6 +59,23 @@ class SegmentedLogTest {
         assertThat(node.log().snapshot()).isEqualTo(Snapshot.EMPTY);
         assertThat(node.log().initialState()).isEqualTo(new Storage.InitialState(HardState.EMPTY, ConfState.EMPTY));
         assertThat(node.log().hasPending()).isFalse();
+    }
+
+    @Test
+    void aBatchIsWrittenWithZerosToTheEndOfItsPage() {
+        BatchEncoder encoder = new BatchEncoder(1);
+        for (int offset = 512; offset <= 8_192; offset += 512) {
+            LogPosition at = new LogPosition(1, offset);
+            // leaves other bytes than zeros in the reused buffer
+            ByteBuffer used = encoder.encode(List.of(), 0, at, at, 0).bytes().clear();
+            while (used.hasRemaining()) {
+                used.put((byte) 1);
+            }
+            ByteBuffer batch = encoder.encode(List.of(), 0, at, at, 0).bytes();
+            BatchEncoder.fillLastPage(batch, offset);
+            assertThat(offset + batch.limit()).isEqualTo(Math.ceilDiv(offset + 1_024, 4_096) * 4_096);
+            assertThat(batch.position(512)).isEqualTo(ByteBuffer.allocate(batch.remaining()));
+        }
     }
 
     @Test
