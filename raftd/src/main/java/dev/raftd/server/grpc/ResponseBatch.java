@@ -30,6 +30,8 @@ final class ResponseBatch {
     /// Every client accepts a frame of this size.
     private static final int DATA_BYTES_MAX = Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE;
     private static final int FULL_BYTES = 32 << 10;
+    /// The client can work on this many responses while the next ones are encoded.
+    private static final int FULL_COUNT = 32;
     /// Index 8 of the static table, and a literal value for the name at its index 31 (RFC 7541, 6.1 and 6.2.2).
     private static final byte[] HEAD = "\u0088\u000f\u0010\u0010application/grpc".getBytes(StandardCharsets.ISO_8859_1);
     /// A literal name and value, each after its length.
@@ -102,7 +104,7 @@ final class ResponseBatch {
 
     /// If so, [#write] must be called before the next [#add].
     boolean isFull() {
-        return frames.position() >= FULL_BYTES;
+        return frames.position() >= FULL_BYTES || streams.size() >= FULL_COUNT;
     }
 
     /// Passes the responses to the channel without flushing it, and closes their streams.
