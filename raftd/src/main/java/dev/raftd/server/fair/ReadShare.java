@@ -8,7 +8,7 @@ import java.util.function.LongUnaryOperator;
 public final class ReadShare {
     /// Only the encoding is measured. Sending the bytes takes about as long again.
     private static final int SHARE_DIVISOR = 16;
-    /// A small request that takes longer may have waited for a processor.
+    /// A small request that takes this much longer than usual may have waited for a processor.
     static final long SLOW_NANOS = 5_000_000;
     /// How long large responses give way after a slow request. The allowance covers this for a client that sends one request a second.
     static final long PROTECTION_NANOS = 100_000_000;
@@ -18,6 +18,17 @@ public final class ReadShare {
     static final long STEP_NANOS_MAX = 2_000_000;
     private static final long RENEWAL_NANOS = PROTECTION_NANOS / 10;
 
+    /// A moving average of durations. Races lose a sample.
+    private static final class UsualTime {
+        private static final int SAMPLES = 8;
+        private volatile long nanos;
+
+        void add(long sampleNanos) {
+            long before = nanos;
+            nanos = before + (sampleNanos - before) / SAMPLES;
+        }
+    }
+
     private record SmallRequest(long connection, long atNanos) {}
 
     private final int processors;
@@ -25,6 +36,10 @@ public final class ReadShare {
     /// The newest slow requests of two different connections. Races lose one of them, until the next request.
     private volatile SmallRequest newest;
     private volatile SmallRequest other;
+    /// Measured while there are no large responses, so that a slow disk or network does not look like their fault.
+    private final UsualTime usualRead = new UsualTime();
+    private final UsualTime usualWrite = new UsualTime();
+    private volatile long lastStepNanos;
     /// When the work so far is paid for.
     private long paidNanos;
 
@@ -34,10 +49,16 @@ public final class ReadShare {
         paidNanos = nanoTime.getAsLong() - SAVED_NANOS_MAX;
         newest = new SmallRequest(0, nanoTime.getAsLong() - PROTECTION_NANOS);
         other = newest;
+        lastStepNanos = paidNanos;
     }
 
-    public void smallRequest(long connection, long tookNanos, long nowNanos) {
-        if (tookNanos < SLOW_NANOS) {
+    public void smallRequest(long connection, boolean isWrite, long tookNanos, long nowNanos) {
+        UsualTime usual = isWrite ? usualWrite : usualRead;
+        if (nowNanos - lastStepNanos >= PROTECTION_NANOS) {
+            usual.add(tookNanos);
+            return;
+        }
+        if (tookNanos < usual.nanos + SLOW_NANOS) {
             return;
         }
         SmallRequest last = newest;
@@ -57,6 +78,7 @@ public final class ReadShare {
     public LongUnaryOperator pauses(long connection) {
         return workNanos -> {
             long nowNanos = nanoTime.getAsLong();
+            lastStepNanos = nowNanos;
             SmallRequest last = newest;
             SmallRequest foreign = last.connection == connection ? other : last;
             return nowNanos - foreign.atNanos >= PROTECTION_NANOS ? 0 : charge(Math.min(workNanos, STEP_NANOS_MAX), nowNanos);

@@ -89,8 +89,12 @@ public final class WriteTurns {
         boolean mustStart = false;
         synchronized (this) {
             Flow flow = flows.computeIfAbsent(connection, _ -> new Flow(nowNanos));
-            turn = new Turn(flow, 1 + (int) (sizeBytes / BYTES_PER_PLACE), start, nowNanos);
-            startsNow = (held == 0 && flow.unstarted == 0 && window.hasRoom()) || flow.isQuiet(nowNanos);
+            boolean hasRoom = held == 0 && flow.unstarted == 0 && window.hasRoom();
+            // a write that passes the line takes no place, so that many quiet connections cannot lock out the others
+            boolean passes = !hasRoom && flow.isQuiet(nowNanos);
+            int places = passes ? 0 : (int) Math.min(1 + sizeBytes / BYTES_PER_PLACE, WriteWindow.WRITE_PLACES_MAX);
+            turn = new Turn(flow, places, start, nowNanos);
+            startsNow = hasRoom || passes;
             if (startsNow) {
                 run(turn, nowNanos);
             } else {

@@ -5,20 +5,26 @@ package dev.raftd.server.fair;
 final class WriteWindow {
     /// Enough for batches that keep the log busy on a fast network.
     static final int PLACES_MIN = 256;
+    /// Two writes of any size overlap in the log.
+    static final int WRITE_PLACES_MAX = PLACES_MIN / 2;
     static final long INTERVAL_NANOS = 100_000_000;
+    /// A write that enters this early in an interval still shows the effect of the previous window.
+    static final long SETTLING_NANOS = INTERVAL_NANOS / 10;
     /// The delay that a standing queue may add.
     static final long TARGET_NANOS = 5_000_000;
+    /// After this many intervals with a backlog, the window closes to measure [#baseNanos] again, as in BBR.
+    static final int BACKLOG_INTERVALS_MAX = 100;
     private static final long UNLIMITED = Long.MAX_VALUE;
 
     private long places = UNLIMITED;
     private long usedPlaces;
-    /// The time of a write without a backlog: that of the last interval in which the smallest window would have been enough.
+    /// The fastest write of the last interval without a backlog in the log.
     private long baseNanos;
+    private int backlogIntervals;
 
     private long intervalStartNanos;
     private long fastestNanos = Long.MAX_VALUE;
     private long usedPlacesMax;
-    private boolean hadBacklog;
     private boolean wasFull;
 
     WriteWindow(long nowNanos) {
@@ -30,7 +36,6 @@ final class WriteWindow {
     }
 
     void entered(int writePlaces) {
-        hadBacklog |= usedPlaces >= PLACES_MIN;
         usedPlaces += writePlaces;
         usedPlacesMax = Math.max(usedPlacesMax, usedPlaces);
     }
@@ -41,19 +46,25 @@ final class WriteWindow {
 
     /// @param isHolding whether writes are waiting for the window
     void committed(long tookNanos, boolean isHolding, long nowNanos) {
-        fastestNanos = Math.min(fastestNanos, tookNanos);
         wasFull |= isHolding;
+        if (nowNanos - tookNanos - intervalStartNanos < SETTLING_NANOS) {
+            return;
+        }
+        fastestNanos = Math.min(fastestNanos, tookNanos);
         if (nowNanos - intervalStartNanos < INTERVAL_NANOS) {
             return;
         }
-        if (!hadBacklog) {
+        // the last write that enters a window may exceed it
+        if (usedPlacesMax <= PLACES_MIN + (places == PLACES_MIN ? WRITE_PLACES_MAX : 0)) {
             baseNanos = fastestNanos;
+            backlogIntervals = 0;
+        } else {
+            backlogIntervals++;
         }
-        places = nextPlaces();
+        places = backlogIntervals >= BACKLOG_INTERVALS_MAX ? PLACES_MIN : nextPlaces();
         intervalStartNanos = nowNanos;
         fastestNanos = Long.MAX_VALUE;
         usedPlacesMax = usedPlaces;
-        hadBacklog = usedPlaces > PLACES_MIN;
         wasFull = false;
     }
 

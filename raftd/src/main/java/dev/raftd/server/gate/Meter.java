@@ -207,7 +207,7 @@ final class Meter {
             isBooked = true;
             long nowNanos = System.nanoTime();
             if (share != null && readBytes < LargeResponses.LARGE_BYTES) {
-                share.smallRequest(connection, nowNanos - startNanos, nowNanos);
+                share.smallRequest(connection, writes > 0, nowNanos - startNanos, nowNanos);
             }
             Load.Calls calls = new Load.Calls(1, writes, (nowNanos - startNanos) / 1_000, error == null ? 0 : 1, failedCompares);
             accounts.add(client, key, new Load(calls, writtenBytes, readBytes, watches, leases, scannedKeys), error);

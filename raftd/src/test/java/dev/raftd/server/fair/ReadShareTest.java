@@ -16,7 +16,7 @@ final class ReadShareTest {
     private long pausedMillis(int steps, long stepNanos, long smallRequestsFrom) {
         long pausedNanos = 0;
         for (int i = 0; i < steps; i++) {
-            share.smallRequest(smallRequestsFrom, ReadShare.SLOW_NANOS, nowNanos);
+            share.smallRequest(smallRequestsFrom, false, 2 * ReadShare.SLOW_NANOS, nowNanos);
             nowNanos += stepNanos;
             long pauseNanos = share.pauses(READER).applyAsLong(stepNanos);
             nowNanos += pauseNanos;
@@ -33,7 +33,7 @@ final class ReadShareTest {
     @Test
     void neighbourWhoseRequestsAreFastCausesNoPause() {
         for (int step = 0; step < 10_000; step++) {
-            share.smallRequest(NEIGHBOUR, ReadShare.SLOW_NANOS - 1, nowNanos);
+            share.smallRequest(NEIGHBOUR, false, ReadShare.SLOW_NANOS - 1, nowNanos);
             nowNanos += MILLI;
             assertThat(share.pauses(READER).applyAsLong(MILLI)).isZero();
         }
@@ -43,11 +43,24 @@ final class ReadShareTest {
     void neighbourWithOneSlowRequestASecondCausesNoPause() {
         for (int step = 0; step < 60_000; step++) {
             if (step % 1_000 == 0) {
-                share.smallRequest(NEIGHBOUR, 50 * MILLI, nowNanos);
+                share.smallRequest(NEIGHBOUR, false, 50 * MILLI, nowNanos);
             }
             nowNanos += MILLI;
             assertThat(share.pauses(READER).applyAsLong(MILLI)).isZero();
         }
+    }
+
+    @Test
+    void writesThatAreAsSlowAsUsualCauseNoPause() {
+        for (int write = 0; write < 50; write++) {
+            share.smallRequest(NEIGHBOUR, true, 30 * MILLI, nowNanos);
+        }
+        for (int step = 0; step < 10_000; step++) {
+            share.smallRequest(NEIGHBOUR, true, 32 * MILLI, nowNanos);
+            nowNanos += MILLI;
+            assertThat(share.pauses(READER).applyAsLong(MILLI)).isZero();
+        }
+        assertThat(pausedMillis(1_000, MILLI, NEIGHBOUR)).as("slow reads still count").isPositive();
     }
 
     @Test

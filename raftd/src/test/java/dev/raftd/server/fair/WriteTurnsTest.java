@@ -71,6 +71,7 @@ final class WriteTurnsTest {
     /// Leaves the smallest window, an empty log and no held writes.
     private void closeWindow() {
         writeNanos = MILLI;
+        nowNanos += WriteWindow.SETTLING_NANOS;
         submit(FLOOD, 1_000);
         nowNanos += SECOND;
         while (!log.isEmpty()) {
@@ -102,7 +103,7 @@ final class WriteTurnsTest {
         runOneSecond();
         for (int second = 0; second < 100; second++) {
             assertThat(runOneSecond()).isGreaterThan((int) (0.85 * SECOND / writeNanos));
-            assertThat(log).hasSizeBetween(WriteWindow.PLACES_MIN, 650);
+            assertThat(log.size()).isBetween(WriteWindow.PLACES_MIN, 650);
         }
         started.clear();
         submit(NEIGHBOUR, 1);
@@ -114,9 +115,8 @@ final class WriteTurnsTest {
         batchNanos = 50 * MILLI;
         writeNanos = 5 * MICRO;
         flood(FLOOD, 4_000, 100);
-        runOneSecond();
-        runOneSecond();
-        assertThat(log).hasSize(4_000);
+        int total = IntStream.range(0, 60).map(_ -> runOneSecond()).sum();
+        assertThat(total).isGreaterThan((int) (0.9 * 60 * 4_000 * SECOND / (batchNanos + 4_000 * writeNanos)));
     }
 
     @Test
@@ -131,11 +131,36 @@ final class WriteTurnsTest {
     }
 
     @Test
+    void quietConnectionsDoNotKeepTheWindowClosedOnASlowNetwork() {
+        batchNanos = 40 * MILLI;
+        writeNanos = MICRO;
+        flood(FLOOD, 2_000, 100);
+        for (int batch = 1; batch <= 80; batch++) {
+            for (int connection = 0; connection < 400; connection++) {
+                submit(1_000L * batch + connection, 1);
+            }
+            commit();
+        }
+        assertThat(log.size()).isGreaterThan(1_500);
+    }
+
+    @Test
+    void windowClosesAgainAfterASlowSpellOfTheDisk() {
+        flood(FLOOD, 2_000, 100);
+        runOneSecond();
+        batchNanos = 100 * MILLI;
+        runOneSecond();
+        batchNanos = MILLI;
+        IntStream.range(0, 15).forEach(_ -> runOneSecond());
+        assertThat(log.size()).isBetween(WriteWindow.PLACES_MIN, 650);
+    }
+
+    @Test
     void largeWritesTakeMorePlacesButStillOverlap() {
         writeNanos = 10 * MILLI;
         flood(FLOOD, 100, 1 << 20);
         IntStream.range(0, 3).forEach(_ -> runOneSecond());
-        assertThat(log).hasSizeBetween(2, 10);
+        assertThat(log.size()).isBetween(2, 10);
     }
 
     @Test
