@@ -97,7 +97,7 @@ final class HealthEndpoint {
         Failure reason = gate.notServingReason();
         if (reason != null) {
             respond(exchange, reason.detail());
-        } else if (!serializable && gate.leader() == 0) {
+        } else if (!serializable && !gate.expectsLeader()) {
             respond(exchange, "RAFT NO LEADER");
         } else {
             read(exchange.caller(), serializable,

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /// Rejects calls that a learner does not serve, or that would wait for a new member to catch up. Also rejects calls that require a leader
-/// (metadata `hasleader`) while there is none. After three election timeouts without a leader, it ends such streams.
+/// (metadata `hasleader`) while none is expected. After three election timeouts in that state, it ends such streams.
 final class CallGuard {
     private static final String REQUIRE_LEADER_KEY = "hasleader";
     /// Learners serve ranges only if they are serializable; [KvService] checks that.
@@ -63,7 +63,7 @@ final class CallGuard {
             tooEarly.add(call);
         } else if (role == ServingRole.LEARNER && !ALWAYS_SERVED.contains(path) && !SERVED_BY_LEARNERS.contains(path)) {
             call.end(STREAMS.contains(path) ? LearnerRefusals.UNAVAILABLE : LearnerRefusals.ofUnary(call, false));
-        } else if (gate.leader() == 0 && needsLeader(call)) {
+        } else if (needsLeader(call) && !gate.expectsLeader()) {
             call.end(EtcdErrors.NO_LEADER);
         } else {
             return false;
@@ -76,7 +76,7 @@ final class CallGuard {
         for (int left = tooEarly.size(); left > 0; left--) {
             tooEarly.remove().end(LearnerRefusals.NO_CONNECTION);
         }
-        ticksWithoutLeader = gate.leader() == 0 ? ticksWithoutLeader + 1 : 0;
+        ticksWithoutLeader = gate.expectsLeader() ? 0 : ticksWithoutLeader + 1;
         if (ticksWithoutLeader >= leaderlessTicks) {
             streams.forEach(LeaderStream::leaderLost);
         }

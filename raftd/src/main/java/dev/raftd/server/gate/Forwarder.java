@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Forwards calls to the leader's peer port, together with their caller. Thread-safe.
 ///
-/// A forwarded call is never forwarded again. If no leader is known, the call is served here, so that the client receives the reason. A
-/// call that is safe to repeat is retried until the timeout if the leader changes or cannot be reached. Other calls are sent once.
+/// A forwarded call is never forwarded again. During an election, a call waits. If no leader is expected, the call is served here, so that
+/// the client receives the reason. A call that is safe to repeat is retried until the timeout if the leader changes or cannot be reached.
+/// Other calls are sent once.
 public final class Forwarder {
     /// Approximate memory of a forwarded call without its request.
     private static final int CALL_BYTES = 1 << 10;
@@ -122,6 +123,11 @@ public final class Forwarder {
             }
             long leader = requests.leader();
             String url = requests.leaderPeerUrl();
+            // the URL belongs to the leader only if that has not changed in between
+            boolean isElecting = leader == 0 ? requests.expectsLeader() : leader != requests.leader();
+            if (isElecting && attemptLater()) {
+                return;
+            }
             if (caller.isForwarded() || leader == self || leader == 0) {
                 listener.serveHere(this);
             } else if (url == null || !ForwardingClient.isValid(url)) {
@@ -184,8 +190,12 @@ public final class Forwarder {
         ///
         /// @return false if the call is not repeatable or has run out of time; then the listener must answer the client
         public boolean retry() {
+            return repeatable && attemptLater();
+        }
+
+        private boolean attemptLater() {
             boolean hasTime = System.nanoTime() - startNanos < TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-            return repeatable && !caller.isForwarded() && !cancelled && hasTime && claimMemory() && retries.add(this);
+            return !caller.isForwarded() && !cancelled && hasTime && claimMemory() && retries.add(this);
         }
 
         private void leaderChanged(long leader) {

@@ -180,6 +180,11 @@ public final class Gate implements AutoCloseable {
         return requests.leader();
     }
 
+    /// See [Requests#expectsLeader].
+    public boolean expectsLeader() {
+        return requests.expectsLeader();
+    }
+
     public ServingRole servingRole() {
         return requests.servingRole();
     }

@@ -295,6 +295,11 @@ final class ClientRequests implements Requests {
     }
 
     @Override
+    public boolean expectsLeader() {
+        return replica.expectsLeader();
+    }
+
+    @Override
     public StoreView store() {
         return replica.store();
     }

@@ -18,6 +18,8 @@ final class ClusterEvents {
     private final Consumer<String> log;
     /// The membership of the last line; null before the first.
     private @Nullable ConfState logged;
+    /// Why the core is about to forget the leader, as a suffix of the next line; empty if it is not.
+    private String downReason = "";
 
     /// @param startCommit the commit index at the start; the changes up to it are old, and only their result is logged
     ClusterEvents(long self, long startCommit, Consumer<String> log) {
@@ -26,14 +28,19 @@ final class ClusterEvents {
         this.log = log;
     }
 
+    void leaderDown(String reason) {
+        downReason = ", because " + reason;
+    }
+
     void leaderChanged(MemberView before, MemberView now) {
         if (now.leader() != 0) {
             log.accept(describe(now.leader(), now) + " is the leader in term " + now.term());
         } else if (before.leader() == self) {
             log.accept("stepped down as the leader; waiting for an election");
         } else {
-            log.accept("lost the leader, " + describe(before.leader(), before) + "; waiting for an election");
+            log.accept("lost the leader, " + describe(before.leader(), before) + downReason + "; waiting for an election");
         }
+        downReason = "";
     }
 
     /// Called after entries were applied or a snapshot was installed.

@@ -28,6 +28,11 @@ final class CountingTransport implements Transport {
     }
 
     @Override
+    public void probe(long peer, Runnable refused) {
+        transport.probe(peer, refused);
+    }
+
+    @Override
     public List<Evidence.Link> links() {
         return transport.links();
     }

@@ -33,6 +33,10 @@ final class Handover {
         correctMembers = correct;
     }
 
+    boolean hasDiverged() {
+        return hasDiverged;
+    }
+
     /// The active voter with the most up-to-date log, other than this member; 0 if there is none. See also [#nextInTurn].
     long successor() {
         if (hasDiverged) {

@@ -275,6 +275,10 @@ final class ReadyProcessor implements ReadyHandler {
         return handover;
     }
 
+    ClusterEvents events() {
+        return events;
+    }
+
     /// Whether this member serves requests.
     boolean isOpen() {
         return closed == null;

@@ -9,7 +9,9 @@ import dev.raftd.node.Node;
 import dev.raftd.node.NodeConfig;
 import dev.raftd.raft.RawNode;
 import dev.raftd.raft.SnapshotStatus;
+import dev.raftd.raftpb.ConfState;
 import dev.raftd.raftpb.Message;
+import dev.raftd.raftpb.MessageType;
 import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.recording.FlightRecorder;
 import dev.raftd.recording.RecordingSink;
@@ -105,6 +107,8 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     final ReadyProcessor processor;
     final Node node;
     private final Inbox inbox;
+    private final Failover failover;
+    private final LeaderTimeout leaderTimeout;
     private final StateComparison comparison;
     private final RequestLimiter limiter;
     private final ClientRequests requests;
@@ -165,6 +169,8 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
                 store, hashes, start.conf(), bootstrap.peerUrls());
         requests = new ClientRequests(this, limiter, files, environment);
         repairs = new RepairRequests(config, processor, inbox);
+        failover = new Failover(self, config.timing(), raft, new FailoverHost());
+        leaderTimeout = new LeaderTimeout(self, config.timing(), raft, inbox::lastHeardTick);
         node = new Node(NodeConfig.of(config.timing().tickNanos()), raft, processor,
                 () -> WakeUpBatch.atEnd(() -> LockSupport.unpark(loop)));
         inspector = new Inspector(
@@ -226,6 +232,38 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         }
     }
 
+    private final class FailoverHost implements Failover.Host {
+        @Override
+        public ConfState conf() {
+            return view().conf();
+        }
+
+        @Override
+        public boolean mayLead() {
+            return isFitToLead() && view().isVoter(self);
+        }
+
+        @Override
+        public long silentTicks(long peer) {
+            return processor.tick() - inbox.lastHeardTick(peer);
+        }
+
+        @Override
+        public void probe(long peer, Runnable refused) {
+            transport.probe(peer, () -> runOnLoop(refused));
+        }
+
+        @Override
+        public void leaderDown(String reason) {
+            processor.events().leaderDown(reason);
+            leaderTimeout.rankAgain();
+        }
+    }
+
+    private boolean isFitToLead() {
+        return recovered.isDone() && processor.isOpen() && !diskFull && !processor.handover().hasDiverged();
+    }
+
     private void runOnLoop(Runnable action) {
         node.post(new Event.LoopAction(raft -> action.run()));
     }
@@ -249,13 +287,20 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         return more;
     }
 
+    /// When the next turn is due if no event arrives.
+    long nextTurnNanos() {
+        return failover.dueNanos(node.nextTickNanos());
+    }
+
     /// If the turn fails, saves the recording, whose last event shows the cause.
     private boolean turn(long nowNanos) {
         try {
             boolean more = node.runOnce(nowNanos);
             more |= processor.leases().expire();
             more |= processor.leases().checkpoint();
-            return endRecovery() || more;
+            more |= endRecovery();
+            leaderTimeout.run(processor.view(), processor.tick(), isFitToLead());
+            return failover.run(nowNanos) || more;
         } catch (RuntimeException | Error failure) {
             recordCrash(failure);
             throw failure;
@@ -372,7 +417,28 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     public boolean received(Message message) {
         counters.messagesReceived.increment();
         instruments.traffic().received(message);
+        if (message.type() == MessageType.MSG_PRE_VOTE && !failover.admitsPreVote(message, nanoTime.getAsLong())) {
+            LockSupport.unpark(loop);
+            return true;
+        }
         return inbox.received(message, processor.view(), processor.tick(), node);
+    }
+
+    @Override
+    public void streamOpened(long peer) {
+        runOnLoop(() -> failover.streamOpened(peer));
+    }
+
+    @Override
+    public void streamEnded(long peer) {
+        runOnLoop(() -> failover.streamEnded(peer));
+    }
+
+    @Override
+    public void exitAnnounced(long peer) {
+        long nowNanos = nanoTime.getAsLong();
+        // any client of the peer port can send notices, so they must not fill an unbounded queue
+        onLoop(_ -> failover.exitAnnounced(peer, nowNanos));
     }
 
     @Override
@@ -459,6 +525,12 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
 
     public long leader() {
         return processor.view().leader();
+    }
+
+    /// See [Requests#expectsLeader].
+    boolean expectsLeader() {
+        // in this order, because a member that wins the election publishes its view before it ends the expectation
+        return leaderTimeout.isElectionExpected(processor.tick()) || leader() != 0;
     }
 
     public ExpiryCounter expiries() {

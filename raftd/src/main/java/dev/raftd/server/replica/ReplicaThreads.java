@@ -60,7 +60,7 @@ public final class ReplicaThreads implements AutoCloseable {
             while (!stopping) {
                 long now = System.nanoTime();
                 if (!replica.runOnce(now)) {
-                    LockSupport.parkNanos(this, Math.max(0, replica.node.nextTickNanos() - System.nanoTime()));
+                    LockSupport.parkNanos(this, Math.max(0, replica.nextTurnNanos() - System.nanoTime()));
                 }
             }
         } finally {

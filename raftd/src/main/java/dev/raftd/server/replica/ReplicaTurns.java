@@ -43,6 +43,11 @@ public final class ReplicaTurns {
         return replica.node.nextTickNanos();
     }
 
+    /// When the next turn is due if no event arrives: at the next tick, or earlier during a failover.
+    public long nextTurnNanos() {
+        return replica.nextTurnNanos();
+    }
+
     /// Whether the log writer has queued work.
     public boolean isWriterDue() {
         return replica.writer.isDue();

@@ -130,4 +130,10 @@ public interface Requests {
 
     /// The known leader, 0 for none.
     long leader();
+
+    /// Whether a leader is known, or was heard less than two election timeouts ago. While this holds, a call that needs a leader should
+    /// wait for the election instead of failing.
+    default boolean expectsLeader() {
+        return leader() != 0;
+    }
 }

@@ -23,6 +23,9 @@ public interface Transport {
     /// MsgSnap is sent on a separate connection, together with the snapshot file that its metadata identifies.
     void send(Message message);
 
+    /// Opens a connection to a member's peer port and closes it again. Runs `refused`, on any thread, only if the port is closed.
+    default void probe(long peer, Runnable refused) {}
+
     /// The state of the connections to the other members; empty if there are none. Any thread.
     List<Evidence.Link> links();
 
@@ -46,6 +49,15 @@ public interface Transport {
 
         /// A member has connected and announced the highest [FormatLevel] that it supports. Called before the connection's first message.
         default void peerSupports(long peer, int level) {}
+
+        /// A member has opened its stream of messages, which replaces any earlier one. Called before the stream's first message.
+        default void streamOpened(long peer) {}
+
+        /// A member's newest stream of messages has ended. Called after the stream's last message.
+        default void streamEnded(long peer) {}
+
+        /// A process claims to be this peer and to be exiting. The claim is not authenticated.
+        default void exitAnnounced(long peer) {}
     }
 
     /// The snapshot files, for sending and receiving. Called on the transport's own threads, because the methods may block.

@@ -63,7 +63,7 @@ final class WatchEndpoint {
                 ? Long.parseLong(lastEventId)
                 : query.number("after", -1, 0, Long.MAX_VALUE - 1);
         WatchRequest watch = new WatchRequest(keys, after + 1, query.flag("previous"), !NO_PUT.equals(filter), !NO_DELETE.equals(filter));
-        if (gate.leader() == 0) {
+        if (!gate.expectsLeader()) {
             exchange.problem(ErrorCode.NO_LEADER, "this member has no leader, so a watch could miss changes");
             return;
         }
@@ -192,7 +192,7 @@ final class WatchEndpoint {
             Watch current = watch;
             if (current != null && unreceivedBytes == 0 && System.nanoTime() - sentNanos >= progressNanos) {
                 sentNanos = System.nanoTime();
-                if (gate.leader() == 0) {
+                if (!gate.expectsLeader()) {
                     // end the watch, so that the client continues with a member that has a leader
                     out.end();
                     return;

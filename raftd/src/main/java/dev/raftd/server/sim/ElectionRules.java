@@ -114,6 +114,7 @@ final class ElectionRules {
         LeadingProcess leader = leading.get(process);
         if (leader == null || leader.term != status.term()) {
             requireVotes(process, status.term());
+            world.coverage.hit("leader elected");
             leading.put(process, new LeadingProcess(status.term(), process.turns().conf(), status.commit(), process.localNanos()));
             return;
         }

@@ -61,7 +61,9 @@ enum FaultKind {
     /// A read of a running member returns a wrong bit, although the file is intact.
     CORRUPT_READ,
     /// A member crashes while it writes its index file, or restarts with a damaged, missing or stale one.
-    INDEX_FILE;
+    INDEX_FILE,
+    /// The proxy in front of a member's peer port restarts: it ends its connections, and refuses new ones for a while.
+    PROXY_RESTART;
 
     /// Whether the fault occurs at a specific time, rather than continuously.
     boolean isEvent() {

@@ -49,7 +49,7 @@ final class Nemesis {
             case RECOVERY_KILL -> killInRecovery(pickNode(random), fault, random);
             case RESTART_STORM -> restartStorm(fault, random);
             case PAUSE -> pause(pickNode(random), random.percent(50) ? fault.durationNanos() : random.between(1, 50) * MILLIS, random);
-            case PARTITION, ONE_WAY, CLOG, RESET, CORRUPT_BYTE, REPLAY, SLOW_RECEIVER -> net.inject(fault, random);
+            case PARTITION, ONE_WAY, CLOG, RESET, CORRUPT_BYTE, REPLAY, SLOW_RECEIVER, PROXY_RESTART -> net.inject(fault, random);
             case DISK_SLOW, DISK_STALL, SYNC_ERROR, WRITE_ERROR, READ_ERROR, CORRUPT_READ, DISK_FULL, DAMAGE -> disks.inject(fault, random);
             case INDEX_FILE -> indexes.inject(fault, random);
             case DATA_LOST -> losses.inject(fault, random);

@@ -32,6 +32,7 @@ final class NetFaults {
             case CORRUPT_BYTE -> world.net.path(a, b).corruptNext();
             case REPLAY -> replay(a, b);
             case SLOW_RECEIVER -> world.net.path(a, b).slow(nanos);
+            case PROXY_RESTART -> world.net.restartProxy(a, nanos / 8);
             default -> throw new IllegalArgumentException("not a network fault: " + fault);
         }
     }

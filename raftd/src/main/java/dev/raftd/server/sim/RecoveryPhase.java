@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// The last phase of a run. First, a quorum is healed and must serve requests. Then all members are healed and must converge. Finally,
-/// a fault is injected into one member, and the others must not be affected.
+/// a fault is injected into one member, and the others must not be affected. [FailoverCheck] precedes that fault.
 final class RecoveryPhase {
     private static final int TIMEOUT_ELECTIONS = 60;
     private static final int FAULT_ELECTIONS = 12;
@@ -68,6 +68,9 @@ final class RecoveryPhase {
         if (!world.events.isStopped()) {
             world.net.heal();
             healAndVerify("all", nodes, 10);
+        }
+        if (!world.events.isStopped()) {
+            testFailover(nodes);
         }
         if (!world.events.isStopped()) {
             testMemberFault(nodes);
@@ -160,6 +163,20 @@ final class RecoveryPhase {
         clients.forEach(SimClient::retire);
         requireWritesCommit(name, nodes);
         requireStableLeader(name, nodes, stableElections * world.parameters.electionNanos());
+    }
+
+    private void testFailover(List<SimNode> nodes) {
+        SimProcess leader = world.leader();
+        // a damaged member may stop when it is restarted
+        if (leader == null || !nodes.stream().allMatch(RecoveryPhase::isHealthy)) {
+            return;
+        }
+        FailoverCheck check = new FailoverCheck(world, leader, members(nodes));
+        if (check.isApplicable()) {
+            check.run();
+            world.net.heal();
+            healAndVerify("failover", nodes, 2);
+        }
     }
 
     /// Injects a fault into one member. The others must keep serving, and the faulty member must catch up afterwards.

@@ -68,6 +68,8 @@ enum Rule {
     LIVENESS,
     /// A single slow or unstable member does not affect the others.
     STEADY,
+    /// A dead leader is replaced at once and a silent one after one election timeout, but link faults depose no leader.
+    FAILOVER,
     /// At the end, all members have the same state, in memory and on disk.
     CONVERGENCE,
     /// The clients' history is linearizable.

@@ -22,6 +22,7 @@ final class SimConnection {
     private final Deque<byte[]> inFlight = new ArrayDeque<>();
     private int scheduledArrivals;
     private boolean broken;
+    private boolean isFinishing;
     private boolean corrupted;
     private boolean feeding;
 
@@ -84,6 +85,17 @@ final class SimConnection {
             path.travel(this::arrive);
         }
         onDelivered.run();
+        if (isFinishing) {
+            finish();
+        }
+    }
+
+    /// Ends the connection after the data in flight has arrived.
+    void finish() {
+        isFinishing = true;
+        if (inFlight.isEmpty()) {
+            fail();
+        }
     }
 
     private byte @Nullable [] next() {
@@ -140,13 +152,14 @@ final class SimConnection {
         fail();
     }
 
-    /// Breaks the connection and notifies the sender.
+    /// Breaks the connection and notifies both ends.
     void fail() {
         if (!broken) {
             broken = true;
             inFlight.clear();
             inbound.abort();
             path.back().travel(onBroken);
+            path.travel(() -> to.run(inbound::ended));
         }
     }
 }

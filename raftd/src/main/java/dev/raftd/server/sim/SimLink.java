@@ -29,6 +29,7 @@ final class SimLink {
     private int attempt;
     private int failures;
     private boolean closed;
+    private boolean dropsMessages;
     private long silentSinceNanos;
     private long lastReceivedNanos;
 
@@ -55,7 +56,7 @@ final class SimLink {
     }
 
     void send(Message m) {
-        if (state == SimLinkState.DOWN || queue.size() >= world.parameters.network().queueMessages()) {
+        if (state == SimLinkState.DOWN || dropsMessages || queue.size() >= world.parameters.network().queueMessages()) {
             world.coverage.hit("message dropped by its sender");
             from.transport().unreachable(peer);
             return;
@@ -113,7 +114,7 @@ final class SimLink {
     private void arrive(MemoryPort.Hello hello, int attemptId) {
         SimNode node = world.nodes.get(peer);
         SimProcess to = node == null ? null : node.process();
-        if (to == null || !to.isServing()) {
+        if (to == null || !to.isServing() || path.isRefusing()) {
             path.back().travel(() -> disconnected(attemptId));
             return;
         }
@@ -182,6 +183,18 @@ final class SimLink {
                 connect();
             }
         });
+    }
+
+    /// Drops all further messages, as if the queue were full.
+    void dropMessages() {
+        dropsMessages = true;
+    }
+
+    /// Called when the sending process has ended, and its kernel closes the connection.
+    void senderEnded() {
+        if (connection != null) {
+            connection.finish();
+        }
     }
 
     void reset() {

@@ -1,5 +1,6 @@
 package dev.raftd.server.sim;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -15,6 +16,7 @@ final class SimNet {
         private long cutUntilNanos;
         private long clogUntilNanos;
         private long slowUntilNanos;
+        private long refuseUntilNanos;
         private boolean corruptNext;
 
         Path(long from, long to) {
@@ -33,6 +35,15 @@ final class SimNet {
 
         void slow(long nanos) {
             slowUntilNanos = Math.max(slowUntilNanos, world.events.nowNanos() + nanos);
+        }
+
+        /// Refuses new connections.
+        void refuse(long nanos) {
+            refuseUntilNanos = Math.max(refuseUntilNanos, world.events.nowNanos() + nanos);
+        }
+
+        boolean isRefusing() {
+            return refuseUntilNanos > world.events.nowNanos();
         }
 
         void corruptNext() {
@@ -84,12 +95,14 @@ final class SimNet {
             cutUntilNanos = 0;
             clogUntilNanos = 0;
             slowUntilNanos = 0;
+            refuseUntilNanos = 0;
             corruptNext = false;
         }
     }
 
     private final World world;
     private final Map<Long, Path> paths = new LinkedHashMap<>();
+    private final Map<Long, Long> portHeldUntilNanos = new HashMap<>();
     private boolean noiseEnded;
 
     SimNet(World world) {
@@ -103,6 +116,31 @@ final class SimNet {
     void cut(long a, long b, long nanos) {
         path(a, b).cut(nanos);
         path(b, a).cut(nanos);
+    }
+
+    /// Ends the connections to a member, and refuses new ones for a while. Its own connections continue.
+    void restartProxy(long id, long nanos) {
+        for (SimNode other : world.nodes.values()) {
+            path(other.id(), id).refuse(nanos);
+            SimProcess process = other.process();
+            SimLink link = process != null && process.isServing() ? process.transport().link(id) : null;
+            if (link != null) {
+                link.reset();
+            }
+        }
+    }
+
+    /// Keeps a member's port open for a while, even if its process has ended.
+    void holdPort(long id, long nanos) {
+        portHeldUntilNanos.merge(id, world.events.nowNanos() + nanos, Math::max);
+    }
+
+    /// Whether a connection that arrives now finds the port closed.
+    boolean isRefused(long from, long to) {
+        SimNode node = world.nodes.get(to);
+        SimProcess process = node == null ? null : node.process();
+        boolean isOpen = (process != null && process.isServing()) || portHeldUntilNanos.getOrDefault(to, 0L) > world.events.nowNanos();
+        return !isOpen || path(from, to).isRefusing();
     }
 
     /// Ends the loss, duplication and reordering of frames.

@@ -285,7 +285,7 @@ final class SimProcess {
         }
         observe(() -> world.rules.afterLoop(this));
         wakeWriter();
-        loopAt(more ? world.events.nowNanos() + 1_000 : node.worldNanos(turns.nextTickNanos()));
+        loopAt(more ? world.events.nowNanos() + 1_000 : node.worldNanos(turns.nextTurnNanos()));
     }
 
     /// Inspects the member after its first turn and then regularly, to find crashes in the status and in the diagnosis.
@@ -461,6 +461,9 @@ final class SimProcess {
     /// Called when one of the process's threads ends with an error.
     void failed(Throwable cause) {
         if (alive && !world.events.isStopped() && !(cause instanceof SimDisk.Crash)) {
+            if (transport != null) {
+                transport.announceExit();
+            }
             node.failed(cause);
         }
     }
@@ -498,6 +501,8 @@ final class SimProcess {
         alive = false;
         if (transport != null) {
             transport.ended();
+            // the kernel closes the sockets of a process in any order
+            world.net.holdPort(id(), random.percent(50) ? 0 : random.between(0, world.parameters.tickMillis() * RunParameters.MILLIS / 4));
         }
     }
 }

@@ -97,6 +97,30 @@ final class SimTransport implements Transport, ClusterView {
         }
     }
 
+    @Override
+    public void probe(long peer, Runnable refused) {
+        SimNet.Path path = world.net.path(process.id(), peer);
+        path.travel(() -> {
+            if (world.net.isRefused(process.id(), peer)) {
+                world.coverage.hit("probe refused");
+                path.back().travel(() -> process.run(refused));
+            }
+        });
+    }
+
+    /// Sends an exit notice to all peers.
+    void announceExit() {
+        for (long peer : links.keySet()) {
+            world.net.path(process.id(), peer).travel(() -> {
+                SimNode node = world.nodes.get(peer);
+                SimProcess to = node == null ? null : node.process();
+                if (to != null && to.isServing()) {
+                    to.run(() -> to.replica().exitAnnounced(process.id()));
+                }
+            });
+        }
+    }
+
     /// Not needed in simulations.
     @Override
     public List<Evidence.Link> links() {
@@ -187,6 +211,16 @@ final class SimTransport implements Transport, ClusterView {
             boolean accepted = replica.received(m);
             process.wakeLoop();
             return accepted;
+        }
+
+        @Override
+        public void streamOpened(long peer) {
+            replica.streamOpened(peer);
+        }
+
+        @Override
+        public void streamEnded(long peer) {
+            replica.streamEnded(peer);
         }
 
         @Override
@@ -285,6 +319,7 @@ final class SimTransport implements Transport, ClusterView {
     void ended() {
         if (!silent) {
             accepted.forEach(SimConnection::fail);
+            links.values().forEach(SimLink::senderEnded);
         }
         accepted.clear();
     }

@@ -155,6 +155,14 @@ public final class HttpTransport implements Transport, AutoCloseable {
     }
 
     @Override
+    public void probe(long peer, Runnable refused) {
+        PeerLink link = links.get(peer);
+        if (link != null) {
+            link.probe(refused);
+        }
+    }
+
+    @Override
     public List<Evidence.Link> links() {
         return new TreeMap<>(links).entrySet().stream()
                 .map(e -> e.getValue().evidence(notices.exit(e.getKey()), notices.shortage(e.getKey()),

@@ -136,6 +136,9 @@ public final class MemoryPort {
         if (stream == null) {
             return new OpenedConnection(null, (refusal == null ? PeerRejection.REPLAYED : refusal).code());
         }
+        if (snapshotBytes < 0) {
+            receiver.streamOpened(h.from());
+        }
         return new OpenedConnection(new Inbound(stream, snapshotBytes), "");
     }
 
@@ -249,6 +252,13 @@ public final class MemoryPort {
                 return false;
             }
             return receiver.received(m);
+        }
+
+        /// Called when the receiver notices that a stream of messages has ended.
+        public void ended() {
+            if (!stream.isSuperseded()) {
+                receiver.streamEnded(stream.peer());
+            }
         }
 
         /// Called when the connection was closed.

@@ -88,6 +88,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private PeerConnectionState state = PeerConnectionState.HEAD;
     private @Nullable FrameReader frames;
     private @Nullable PeerStream stream;
+    /// Whether `stream` carries messages, and not a snapshot.
+    private boolean carriesMessages;
     private @Nullable SnapshotReceiver snapshot;
     private int echoBytes;
     private @Nullable Future<?> echoTimeout;
@@ -121,6 +123,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         state = PeerConnectionState.DONE;
         if (snapshot != null) {
             snapshot.abort();
+        }
+        if (carriesMessages && stream != null && !stream.isSuperseded()) {
+            server.member().receiver().streamEnded(stream.peer());
         }
         cancelEchoTimeout();
         admission.closed(ctx.channel());
@@ -213,7 +218,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
                                 .map(PeerUrl::parse).anyMatch(url -> url != null && url.host().equals(host)));
     }
 
-    /// Stores what a member reports about its process. Any client can send this request, so only `raftctl why` uses the report.
+    /// Stores what a member reports about its process. Any client can send this request, so the report alone never starts an election.
     private void notice(ChannelHandlerContext ctx, HttpRequest request) {
         ProcessNotice notice = ProcessNotice.of(request.headers());
         long from = ProcessNotice.from(request.headers());
@@ -223,6 +228,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         server.senders().notices().received(from, notice);
+        if (notice.status() != null) {
+            server.member().receiver().exitAnnounced(from);
+        }
         respond(ctx, HttpResponseStatus.OK, "application/json", Unpooled.EMPTY_BUFFER);
     }
 
@@ -350,6 +358,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         server.member().receiver().peerSupports(h.from(), h.level());
         admission.identified(ctx.channel());
         if (offset == SnapshotOffset.NONE) {
+            carriesMessages = true;
+            server.member().receiver().streamOpened(h.from());
             server.senders().accepted().accept(h.from());
             startReceiving(ctx, PeerConnectionState.STREAM);
             return;

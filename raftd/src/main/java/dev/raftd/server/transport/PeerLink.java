@@ -139,6 +139,15 @@ final class PeerLink {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
     }
 
+    /// Uses a connection of its own, so that the answer depends neither on the backoff nor on an attempt that started earlier.
+    void probe(Runnable refused) {
+        Thread.ofVirtual().name("peer-probe").start(() -> {
+            if (PortProbe.isRefused(context.dialer(), context.url())) {
+                refused.run();
+            }
+        });
+    }
+
     void sendSnapshot(Message m) {
         snapshots.send(m);
     }

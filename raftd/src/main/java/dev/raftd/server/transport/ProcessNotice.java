@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Reports to the other members why this process is exiting, or that it is short of CPU or memory. The notice is not authenticated, so
-/// they use it only for `raftctl why`.
+/// they use it only for `raftctl why`, and to replace a leader whose stream has also ended.
 ///
 /// @param status  the exit status; null while the process runs
 /// @param code    the reason code, in lower case
