@@ -54,8 +54,24 @@ final class EtcdClient implements AutoCloseable {
     }
 
     EtcdClient(String name, int port) {
+        this(name, port, new Metadata());
+    }
+
+    private EtcdClient(String name, int port, Metadata headers) {
         this.name = name;
-        channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().directExecutor().build();
+        channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().directExecutor()
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers)).build();
+    }
+
+    /// A client whose calls fail if the server has no leader.
+    static EtcdClient requiringLeader(String name, int port) {
+        return new EtcdClient(name, port, leaderRequired());
+    }
+
+    private static Metadata leaderRequired() {
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+        return headers;
     }
 
     Future<Message> start(Method method, Message request) {
@@ -97,9 +113,7 @@ final class EtcdClient implements AutoCloseable {
 
     /// Opens a stream that ends when the server has no leader.
     StreamObserver<EtcdApi.WatchRequest> watchWithLeader(StreamObserver<EtcdApi.WatchResponse> responses) {
-        Metadata headers = new Metadata();
-        headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
-        Channel needsLeader = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+        Channel needsLeader = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(leaderRequired()));
         return ClientCalls.asyncBidiStreamingCall(needsLeader.newCall(WATCH, CallOptions.DEFAULT), responses);
     }
 

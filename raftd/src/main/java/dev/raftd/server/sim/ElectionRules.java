@@ -42,6 +42,7 @@ final class ElectionRules {
     private final Map<SimProcess, LeadingProcess> leading = new HashMap<>();
     private final Map<Candidacy, Set<Long>> preVotes = new HashMap<>();
     private final Map<Candidacy, Set<Long>> votes = new HashMap<>();
+    private boolean hasElected;
 
     ElectionRules(World world, DurabilityRules durability) {
         this.world = world;
@@ -114,7 +115,10 @@ final class ElectionRules {
         LeadingProcess leader = leading.get(process);
         if (leader == null || leader.term != status.term()) {
             requireVotes(process, status.term());
-            world.coverage.hit("leader elected");
+            if (hasElected && !world.haveFaultsEnded()) {
+                world.coverage.hit("leader replaced during faults");
+            }
+            hasElected = true;
             leading.put(process, new LeadingProcess(status.term(), process.turns().conf(), status.commit(), process.localNanos()));
             return;
         }

@@ -9,7 +9,7 @@
 ///        │       └── SimTransport ── MemoryPort: frames, handshakes, checks: as in raftd ── SimLink ── SimConnection ── SimNet
 ///        └── SimNode ── SimDisk: crash copies, failed syncs, full disk, damage
 ///     Rules: LogRules, DurabilityRules, StoreRules, ElectionRules, ClientRecords ──> Violation
-///     end of the run: RecoveryPhase (heals a quorum, heals all, adds a MemberFault) ── FinalChecks (histories, reopened disks)
+///     end of the run: RecoveryPhase (heals a quorum, then all; FailoverCheck; MemberFault) ── FinalChecks (histories, reopened disks)
 ///
 /// 1. A run is fully determined by its seed and its [SimOptions], on every machine and in every JVM.
 /// 2. A sync blocks its caller in virtual time; meanwhile all other events continue, including other threads of the same process

@@ -28,7 +28,8 @@
 /// 6. A removed member receives 410 `member_removed`. An unknown member is rejected until a known member lists it. If all the peers that a
 ///    member knows have been replaced, it cannot find the cluster and must be replaced, too.
 ///
-/// The transport does not interpret entries, makes no Raft decisions and never resends a message.
+/// The transport does not interpret entries, makes no Raft decisions and never resends a message. It reports the start and end of each
+/// stream and the exit notices, and probes a port on request; the replica decides whether its leader is dead.
 ///
 /// Threads: one event loop reads from all peers. Senders write small messages themselves; a platform thread per peer connects and writes
 /// the rest. Virtual threads transfer snapshots and store new incarnations. [HttpTransport] is thread-safe and does not block its callers,

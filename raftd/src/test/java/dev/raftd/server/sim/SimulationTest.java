@@ -37,7 +37,8 @@ class SimulationTest {
             "write denied: NO_IDENTITY", "write denied: OLD_REVISION", "write denied: PERMISSION_DENIED",
             "deferred result read", "corrupted read detected", "member stops instead of returning a value",
             "view read after its files were deleted", "started from the index file", "INDEX_FILE crash while writing",
-            "INDEX_FILE damaged", "INDEX_FILE truncated", "INDEX_FILE missing", "INDEX_FILE stale");
+            "INDEX_FILE damaged", "INDEX_FILE truncated", "INDEX_FILE missing", "INDEX_FILE stale", "PROXY_RESTART leader",
+            "probe refused", "failover KILL", "failover EXIT", "failover SILENCE", "failover SHARED_PROXY");
 
     private static Stream<String> violations(SeedRun.Summary summary) {
         return summary.violations().stream()

@@ -48,6 +48,8 @@ public final class TestPeer implements AutoCloseable, Transport.MessageReceiver,
     final BlockingQueue<Message> received = new LinkedBlockingQueue<>();
     final BlockingQueue<Message> dropped = new LinkedBlockingQueue<>();
     final BlockingQueue<Long> unreachable = new LinkedBlockingQueue<>();
+    /// Streams that opened and ended, and exit notices.
+    final BlockingQueue<String> signs = new LinkedBlockingQueue<>();
     final BlockingQueue<Sent> snapshotsSent = new LinkedBlockingQueue<>();
     /// Bytes of each chunk written to a snapshot's file.
     final BlockingQueue<Integer> written = new LinkedBlockingQueue<>();
@@ -179,6 +181,21 @@ public final class TestPeer implements AutoCloseable, Transport.MessageReceiver,
     @Override
     public void unreachable(long peer) {
         unreachable.add(peer);
+    }
+
+    @Override
+    public void streamOpened(long peer) {
+        signs.add("opened " + peer);
+    }
+
+    @Override
+    public void streamEnded(long peer) {
+        signs.add("ended " + peer);
+    }
+
+    @Override
+    public void exitAnnounced(long peer) {
+        signs.add("exit " + peer);
     }
 
     @Override

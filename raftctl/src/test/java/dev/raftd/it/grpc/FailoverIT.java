@@ -1,0 +1,181 @@
+package dev.raftd.it.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.protobuf.ByteString;
+import dev.raftd.it.Dist;
+import dev.raftd.it.Member;
+import dev.raftd.it.RealCluster;
+import dev.raftd.server.etcd.EtcdApi;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Kills the leader while clients that require a leader use the other members. No call may fail.
+@Timeout(600)
+final class FailoverIT {
+    private static final String RELEASE_030 = "c64250f6";
+    private static final long LEASE = 7;
+    private static final int CALLS = 20;
+    /// Longer than the test, so that only the leader's death can start an election.
+    private static final List<String> PATIENT = List.of("--election", "50s", "--request-timeout", "30s");
+    private static final List<String> EAGER = List.of("--election", "4s", "--request-timeout", "30s");
+
+    private final List<Integer> ports = Dist.freePorts(6);
+    private final List<Member> members = new ArrayList<>();
+    private final List<EtcdClient> clients = new ArrayList<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<Future<?>> loops = new ArrayList<>();
+    private final List<AtomicInteger> counts = new ArrayList<>();
+    private volatile boolean isRunning = true;
+    @TempDir
+    private Path dir;
+
+    private interface Call {
+        void run() throws Exception;
+    }
+
+    /// Collects the revisions of a watch's events, and -1 when it ends.
+    private static final class Revisions implements StreamObserver<EtcdApi.WatchResponse> {
+        final BlockingQueue<Long> received = new LinkedBlockingQueue<>();
+
+        @Override
+        public void onNext(EtcdApi.WatchResponse response) {
+            response.getEventsList().forEach(event -> received.add(event.getKv().getModRevision()));
+        }
+
+        @Override
+        public void onError(Throwable t) {
+            received.add(-1L);
+        }
+
+        @Override
+        public void onCompleted() {
+            received.add(-1L);
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        isRunning = false;
+        clients.forEach(EtcdClient::close);
+        members.forEach(Member::close);
+        threads.shutdownNow();
+    }
+
+    @Test
+    void theSurvivorsReplaceAKilledLeaderWithoutAnElectionTimeout() throws Exception {
+        start(Dist.HOME, EAGER);
+        start(Dist.HOME, PATIENT);
+        start(Dist.HOME, PATIENT);
+        killLeaderUnderLoad(members.subList(1, 3));
+        for (Member survivor : members.subList(1, 3)) {
+            assertThat(survivor.output())
+                    .containsOnlyOnce("lost the leader, member 1, because its connection ended and its peer port refuses new ones");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("soak-faults")
+    void aSurvivorOfRelease030VotesAfterItsElectionTimeout() throws Exception {
+        Path release = Path.of(System.getProperty("releases.dir", ""), RELEASE_030, "target/dist");
+        assumeTrue(Files.isDirectory(release), "release " + RELEASE_030 + " is not built; run .ci/build-release " + RELEASE_030);
+        start(Dist.HOME, EAGER);
+        start(Dist.HOME, EAGER);
+        start(release, EAGER);
+        killLeaderUnderLoad(members.subList(1, 2));
+    }
+
+    private String peerUrl(int id) {
+        return "http://127.0.0.1:" + ports.get(id - 1);
+    }
+
+    private void start(Path dist, List<String> options) throws IOException {
+        int id = members.size() + 1;
+        String clientUrl = "http://127.0.0.1:" + ports.get(id + 2);
+        List<String> command = new ArrayList<>(List.of(dist.resolve("bin/raftd").toString(), "start", "--id", Integer.toString(id),
+                "--data-dir", dir.resolve("m" + id).toString(), "--listen-client", clientUrl, "--listen-peer", peerUrl(id), "--peers",
+                "1=" + peerUrl(1) + ",2=" + peerUrl(2) + ",3=" + peerUrl(3)));
+        command.addAll(options);
+        Member member = new Member(id, clientUrl, dir.resolve("m" + id + ".log"), command, Map.of());
+        members.add(member);
+        member.start();
+    }
+
+    private void await(String what, RealCluster.Condition condition) {
+        RealCluster.await(what, condition, () -> members.get(1).output() + "\n" + members.get(2).output());
+    }
+
+    private void killLeaderUnderLoad(List<Member> used) throws Exception {
+        Member leader = members.getFirst();
+        members.forEach(Member::awaitStartOrExit);
+        await("member 1 to lead", () -> leader.post("/v1/transfer", "{\"to\":1}").statusCode() == 200);
+        await("the followers to connect", () -> members.get(1).output().contains("connected to peer 3")
+                && members.get(2).output().contains("connected to peer 2"));
+        used.forEach(member -> clients.add(EtcdClient.requiringLeader("member " + member.id, member.clientPort())));
+        clients.getFirst().call(Method.GRANT, EtcdApi.LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(60).build(),
+                EtcdApi.LeaseGrantResponse.class);
+        for (int i = 0; i < used.size(); i++) {
+            startLoad(used.get(i), clients.get(i));
+        }
+        awaitCalls();
+        leader.kill();
+        awaitCalls();
+        isRunning = false;
+        for (Future<?> loop : loops) {
+            loop.get();
+        }
+    }
+
+    private void startLoad(Member member, EtcdClient client) {
+        ByteString key = ByteString.copyFromUtf8("k" + member.id);
+        Revisions watch = new Revisions();
+        client.watch(watch).onNext(EtcdApi.WatchRequest.newBuilder()
+                .setCreateRequest(EtcdApi.WatchCreateRequest.newBuilder().setKey(key).setStartRevision(1)).build());
+        repeat(() -> {
+            EtcdApi.PutResponse put = client.call(Method.PUT, EtcdApi.PutRequest.newBuilder().setKey(key).setLease(LEASE).build(),
+                    EtcdApi.PutResponse.class);
+            assertThat(watch.received.take()).isEqualTo(put.getHeader().getRevision());
+        });
+        repeat(() -> client.call(Method.RANGE, EtcdApi.RangeRequest.newBuilder().setKey(key).build(), EtcdApi.RangeResponse.class));
+        repeat(() -> assertThat(client.call(Method.KEEP_ALIVE, EtcdApi.LeaseKeepAliveRequest.newBuilder().setID(LEASE).build(),
+                EtcdApi.LeaseKeepAliveResponse.class).getTTL()).isPositive());
+        repeat(() -> assertThat(member.post("/v1/leases/" + LEASE + "/keep-alive", "{}").body()).doesNotContain("\"code\""));
+        repeat(() -> assertThat(member.get("/health").body()).contains("\"true\""));
+    }
+
+    private void repeat(Call call) {
+        AtomicInteger count = new AtomicInteger();
+        counts.add(count);
+        loops.add(threads.submit(() -> {
+            while (isRunning) {
+                call.run();
+                count.incrementAndGet();
+            }
+            return null;
+        }));
+    }
+
+    /// Waits until each loop has made further calls, or one has failed.
+    private void awaitCalls() {
+        counts.forEach(count -> count.set(0));
+        await("further calls", () -> loops.stream().anyMatch(Future::isDone) || counts.stream().allMatch(count -> count.get() >= CALLS));
+    }
+}
