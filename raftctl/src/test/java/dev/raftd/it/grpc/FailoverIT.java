@@ -157,7 +157,7 @@ final class FailoverIT {
         repeat(() -> client.call(Method.RANGE, EtcdApi.RangeRequest.newBuilder().setKey(key).build(), EtcdApi.RangeResponse.class));
         repeat(() -> assertThat(client.call(Method.KEEP_ALIVE, EtcdApi.LeaseKeepAliveRequest.newBuilder().setID(LEASE).build(),
                 EtcdApi.LeaseKeepAliveResponse.class).getTTL()).isPositive());
-        repeat(() -> assertThat(member.post("/v1/leases/" + LEASE + "/keep-alive", "{}").body()).doesNotContain("\"code\""));
+        repeat(() -> assertThat(member.post("/v1/leases/" + LEASE + "/keep-alive", "").statusCode()).isEqualTo(200));
         repeat(() -> assertThat(member.get("/health").body()).contains("\"true\""));
     }
 

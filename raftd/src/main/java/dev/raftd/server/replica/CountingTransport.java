@@ -33,6 +33,11 @@ final class CountingTransport implements Transport {
     }
 
     @Override
+    public void restartSilenceTimers() {
+        transport.restartSilenceTimers();
+    }
+
+    @Override
     public List<Evidence.Link> links() {
         return transport.links();
     }

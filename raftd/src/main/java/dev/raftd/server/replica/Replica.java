@@ -257,6 +257,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         public void leaderDown(String reason) {
             processor.events().leaderDown(reason);
             leaderTimeout.rankAgain();
+            transport.restartSilenceTimers();
         }
     }
 

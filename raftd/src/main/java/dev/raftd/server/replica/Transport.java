@@ -26,6 +26,10 @@ public interface Transport {
     /// Opens a connection to a member's peer port and closes it again. Runs `refused`, on any thread, only if the port is closed.
     default void probe(long peer, Runnable refused) {}
 
+    /// Restarts the timers that close a connection to a silent peer. Requests for pre-votes that a peer has ignored must not cost the
+    /// connection just when an election needs it.
+    default void restartSilenceTimers() {}
+
     /// The state of the connections to the other members; empty if there are none. Any thread.
     List<Evidence.Link> links();
 

@@ -27,10 +27,10 @@ final class FailoverCheck {
         RESET_STREAMS,
         /// The same, some time after a second process with the leader's id has announced its exit.
         OLD_NOTICE,
-        /// One follower loses the leader's stream, and is refused.
-        ONE_FOLLOWER,
         /// One proxy in front of all members restarts.
-        SHARED_PROXY
+        SHARED_PROXY,
+        /// One follower loses the leader's stream, and is refused.
+        ONE_FOLLOWER
     }
 
     private enum LeaderFault {
@@ -77,6 +77,8 @@ final class FailoverCheck {
                 requireSameLeader(fault);
             }
         }
+        // long enough for a link to notice that the requests of that follower were never answered
+        runFor(random.percent(50) ? 0 : 3 * world.parameters.electionNanos(), () -> false);
         if (isSettled()) {
             requireNewLeader(random.pick(List.of(LeaderFault.KILL, LeaderFault.KILL, LeaderFault.EXIT, LeaderFault.SILENCE)));
         }

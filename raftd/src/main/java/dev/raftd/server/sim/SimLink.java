@@ -92,7 +92,11 @@ final class SimLink {
         if (lastReceivedNanos >= silentSinceNanos) {
             silentSinceNanos = now;
         } else if (now - silentSinceNanos > 3 * world.parameters.electionNanos()) {
-            disconnected(attempt);
+            finishConnection();
+            previous = connection;
+            connection = null;
+            from.transport().unreachable(peer);
+            connect();
         }
     }
 
@@ -190,8 +194,8 @@ final class SimLink {
         dropsMessages = true;
     }
 
-    /// Called when the sending process has ended, and its kernel closes the connection.
-    void senderEnded() {
+    /// Closes the connection after the data in flight, as the kernel also does for a process that has ended.
+    void finishConnection() {
         if (connection != null) {
             connection.finish();
         }

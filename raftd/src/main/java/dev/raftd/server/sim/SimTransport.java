@@ -108,6 +108,11 @@ final class SimTransport implements Transport, ClusterView {
         });
     }
 
+    @Override
+    public void restartSilenceTimers() {
+        links.values().forEach(SimLink::received);
+    }
+
     /// Sends an exit notice to all peers.
     void announceExit() {
         for (long peer : links.keySet()) {
@@ -319,7 +324,7 @@ final class SimTransport implements Transport, ClusterView {
     void ended() {
         if (!silent) {
             accepted.forEach(SimConnection::fail);
-            links.values().forEach(SimLink::senderEnded);
+            links.values().forEach(SimLink::finishConnection);
         }
         accepted.clear();
     }

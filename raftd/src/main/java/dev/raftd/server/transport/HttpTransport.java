@@ -163,6 +163,11 @@ public final class HttpTransport implements Transport, AutoCloseable {
     }
 
     @Override
+    public void restartSilenceTimers() {
+        links.values().forEach(PeerLink::restartSilenceTimer);
+    }
+
+    @Override
     public List<Evidence.Link> links() {
         return new TreeMap<>(links).entrySet().stream()
                 .map(e -> e.getValue().evidence(notices.exit(e.getKey()), notices.shortage(e.getKey()),

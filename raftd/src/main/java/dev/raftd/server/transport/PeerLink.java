@@ -24,10 +24,11 @@ import org.slf4j.LoggerFactory;
 ///         └───────────────── refused, failed ──────────────────────────────────┘
 ///
 /// Messages are queued while connecting and dropped while down. The peer is reported as unreachable once when the connection goes down,
-/// and again for each dropped message.
+/// and again for each dropped message. After silence, the link reconnects without a pause and keeps its queue.
 final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
     private static final String CONNECTING = "connecting";
+    private static final String SILENT = "silent";
     /// The period over which broken connections are counted.
     private static final int BREAKS_WINDOW_SECONDS = 60;
     /// Several heartbeat intervals, with the default options.
@@ -157,6 +158,10 @@ final class PeerLink {
         timer.heard(nowNanos);
     }
 
+    void restartSilenceTimer() {
+        heardNanos = System.nanoTime();
+    }
+
     void reported(Evidence.Descriptors report) {
         descriptors = new ReceivedDescriptors(report, System.nanoTime());
     }
@@ -202,7 +207,13 @@ final class PeerLink {
                     return;
                 }
                 markDisconnected(reason);
-                dropQueueAndReport(reason.detail);
+                if (reason.cause.equals(SILENT)) {
+                    // the peer may only have ignored requests for pre-votes, and the next message may be the one that it answers
+                    report(reason.detail);
+                    continue;
+                }
+                context.metrics().droppedOut(context.peer(), queue.refuse());
+                report(reason.detail);
                 pause(pauseMillis);
                 pauseMillis = wasConnected
                         ? context.limits().link().backoffMillisMin()
@@ -234,8 +245,7 @@ final class PeerLink {
         status = new LinkStatus(isNewOutage ? System.nanoTime() : before.sinceNanos, reason.cause, reason.detail);
     }
 
-    private void dropQueueAndReport(String why) {
-        context.metrics().droppedOut(context.peer(), queue.refuse());
+    private void report(String why) {
         if (reportedUnreachable && !wasConnected) {
             return;
         }
@@ -285,7 +295,7 @@ final class PeerLink {
             case HandshakeException tls -> tls.code();
             case ConnectException refused -> "connection_refused";
             case UnknownHostException unknown -> "unknown_host";
-            case StreamWriter.SilentPeerException silent -> "silent";
+            case StreamWriter.SilentPeerException silent -> SILENT;
             case InterruptedIOException timeout -> "no_answer";
             default -> "connection_broken";
         };

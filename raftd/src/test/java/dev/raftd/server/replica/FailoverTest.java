@@ -44,7 +44,7 @@ final class FailoverTest {
             MemoryStorage storage = new MemoryStorage();
             storage.applySnapshot(new Snapshot(new byte[0], new SnapshotMetadata(conf, LAST_INDEX, TERM)));
             raft = new RawNode(Config.builder(id, storage, ticks -> ticks).electionTick(10).heartbeatTick(1).applied(LAST_INDEX)
-                    .checkQuorum(true).preVote(true).build());
+                    .maxInflightMsgs(1).checkQuorum(true).preVote(true).build());
             failover = new Failover(id, new ReplicaConfig.ReplicaTiming(100, 10, ticks -> ticks), raft, this);
             conf.voters().stream().filter(peer -> peer != id).forEach(failover::streamOpened);
             receive(Message.builder(MessageType.MSG_HEARTBEAT).from(LEADER).term(TERM));
