@@ -37,7 +37,9 @@ final class FailoverIT {
     private static final List<String> PATIENT = List.of("--election", "50s", "--request-timeout", "30s");
     private static final List<String> EAGER = List.of("--election", "4s", "--request-timeout", "30s");
 
-    private final List<Integer> ports = Dist.freePorts(6);
+    private final List<Integer> ports = Dist.freePorts(7);
+    /// The port on which member 1 listens for peers.
+    private int firstPeerPort = ports.getFirst();
     private final List<Member> members = new ArrayList<>();
     private final List<EtcdClient> clients = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -103,6 +105,30 @@ final class FailoverIT {
         killLeaderUnderLoad(members.subList(1, 2));
     }
 
+    @Test
+    @Tag("full")
+    @Tag("soak-faults")
+    void aRestartOfTheProxyInFrontOfTheLeaderDoesNotDeposeIt() throws Exception {
+        firstPeerPort = ports.getLast();
+        List<Member> followers;
+        try (TcpProxy _ = new TcpProxy(ports.getFirst(), firstPeerPort)) {
+            start(Dist.HOME, EAGER);
+            start(Dist.HOME, PATIENT);
+            start(Dist.HOME, PATIENT);
+            followers = members.subList(1, 3);
+            awaitFirstMemberLeads();
+        }
+        for (Member follower : followers) {
+            await("a refused connection", () -> follower.get("/v1/why").body().contains("connection_refused"));
+        }
+        try (TcpProxy _ = new TcpProxy(ports.getFirst(), firstPeerPort)) {
+            for (Member follower : followers) {
+                await("a new connection", () -> !follower.get("/v1/why").body().contains("connection_refused"));
+                assertThat(follower.output()).doesNotContain("lost the leader, member 1, because");
+            }
+        }
+    }
+
     private String peerUrl(int id) {
         return "http://127.0.0.1:" + ports.get(id - 1);
     }
@@ -110,8 +136,9 @@ final class FailoverIT {
     private void start(Path dist, List<String> options) throws IOException {
         int id = members.size() + 1;
         String clientUrl = "http://127.0.0.1:" + ports.get(id + 2);
+        String listenUrl = id == 1 ? "http://127.0.0.1:" + firstPeerPort : peerUrl(id);
         List<String> command = new ArrayList<>(List.of(dist.resolve("bin/raftd").toString(), "start", "--id", Integer.toString(id),
-                "--data-dir", dir.resolve("m" + id).toString(), "--listen-client", clientUrl, "--listen-peer", peerUrl(id), "--peers",
+                "--data-dir", dir.resolve("m" + id).toString(), "--listen-client", clientUrl, "--listen-peer", listenUrl, "--peers",
                 "1=" + peerUrl(1) + ",2=" + peerUrl(2) + ",3=" + peerUrl(3)));
         command.addAll(options);
         Member member = new Member(id, clientUrl, dir.resolve("m" + id + ".log"), command, Map.of());
@@ -123,12 +150,16 @@ final class FailoverIT {
         RealCluster.await(what, condition, () -> members.get(1).output() + "\n" + members.get(2).output());
     }
 
-    private void killLeaderUnderLoad(List<Member> used) throws Exception {
+    private void awaitFirstMemberLeads() {
         Member leader = members.getFirst();
         members.forEach(Member::awaitStartOrExit);
         await("member 1 to lead", () -> leader.post("/v1/transfer", "{\"to\":1}").statusCode() == 200);
         await("the followers to connect", () -> members.get(1).output().contains("connected to peer 3")
                 && members.get(2).output().contains("connected to peer 2"));
+    }
+
+    private void killLeaderUnderLoad(List<Member> used) throws Exception {
+        awaitFirstMemberLeads();
         used.forEach(member -> clients.add(EtcdClient.requiringLeader("member " + member.id, member.clientPort())));
         clients.getFirst().call(Method.GRANT, EtcdApi.LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(60).build(),
                 EtcdApi.LeaseGrantResponse.class);
@@ -136,7 +167,7 @@ final class FailoverIT {
             startLoad(used.get(i), clients.get(i));
         }
         awaitCalls();
-        leader.kill();
+        members.getFirst().kill();
         awaitCalls();
         isRunning = false;
         for (Future<?> loop : loops) {
