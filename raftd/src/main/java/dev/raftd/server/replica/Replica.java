@@ -107,7 +107,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     final ReadyProcessor processor;
     final Node node;
     private final Inbox inbox;
-    private final Failover failover;
+    private final LeaderFailover failover;
     private final LeaderTimeout leaderTimeout;
     private final StateComparison comparison;
     private final RequestLimiter limiter;
@@ -169,7 +169,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
                 store, hashes, start.conf(), bootstrap.peerUrls());
         requests = new ClientRequests(this, limiter, files, environment);
         repairs = new RepairRequests(config, processor, inbox);
-        failover = new Failover(self, config.timing(), raft, new FailoverHost());
+        failover = new LeaderFailover(self, config.timing(), raft, new FailoverHost());
         leaderTimeout = new LeaderTimeout(self, config.timing(), raft, inbox::lastHeardTick);
         node = new Node(NodeConfig.of(config.timing().tickNanos()), raft, processor,
                 () -> WakeUpBatch.atEnd(() -> LockSupport.unpark(loop)));
@@ -232,7 +232,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         }
     }
 
-    private final class FailoverHost implements Failover.Host {
+    private final class FailoverHost implements LeaderFailover.Host {
         @Override
         public ConfState conf() {
             return view().conf();

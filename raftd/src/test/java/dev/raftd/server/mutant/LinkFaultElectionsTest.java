@@ -20,7 +20,7 @@ final class LinkFaultElectionsTest {
     private static final int SEEDS = 60;
     private static final String SOURCES = "raftd/src/main/java/dev/raftd/server/";
     private static final Mutant RANDOM_TIMEOUTS = new Mutant("random-timeouts", "Members wait for a random election timeout.", "", List.of(
-            new Mutant.Edit(SOURCES + "replica/Failover.java", "endedStreams.add(peer);", ""),
+            new Mutant.Edit(SOURCES + "replica/LeaderFailover.java", "endedStreams.add(peer);", ""),
             new Mutant.Edit(SOURCES + "replica/LeaderTimeout.java", "if (mayLead) {", "if (false) {"),
             new Mutant.Edit(SOURCES + "sim/RecoveryPhase.java", "if (check.isApplicable()) {", "if (false) {")));
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///    worse ones. Otherwise two members could grant each other's pre-votes and then split the vote.
 ///
 /// Has no clock and does no I/O. Confined to the raft loop, except for [#admitsPreVote].
-final class Failover {
+final class LeaderFailover {
     private static final long TURN_NANOS_MAX = 20_000_000;
     private static final int TURNS_PER_TICK_MIN = 5;
     private static final int PROBES_PER_TURN = 10;
@@ -112,7 +112,7 @@ final class Failover {
     /// The best known candidate; null without a suspicion.
     private volatile @Nullable Candidacy best;
 
-    Failover(long self, ReplicaConfig.ReplicaTiming timing, RawNode raft, Host host) {
+    LeaderFailover(long self, ReplicaConfig.ReplicaTiming timing, RawNode raft, Host host) {
         this.self = self;
         this.raft = raft;
         this.host = host;

@@ -17,21 +17,21 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// One follower of member 1 with a real core. The test plays the other members, the transport and the clock.
-final class FailoverTest {
+final class LeaderFailoverTest {
     private static final long MILLIS = 1_000_000;
     private static final long LEADER = 1;
     private static final long TERM = 2;
     private static final long LAST_INDEX = 5;
     private static final ConfState THREE = new ConfState(List.of(1L, 2L, 3L), List.of(), List.of(), List.of(), false);
 
-    private static final class TestFollower implements Failover.Host {
+    private static final class TestFollower implements LeaderFailover.Host {
         final List<Runnable> probes = new ArrayList<>();
         final List<String> reasons = new ArrayList<>();
         /// When this member asked for pre-votes, in milliseconds.
         final List<Long> turns = new ArrayList<>();
         final List<Long> grants = new ArrayList<>();
         final RawNode raft;
-        final Failover failover;
+        final LeaderFailover failover;
         private final long id;
         private final ConfState conf;
         boolean mayLead = true;
@@ -45,7 +45,7 @@ final class FailoverTest {
             storage.applySnapshot(new Snapshot(new byte[0], new SnapshotMetadata(conf, LAST_INDEX, TERM)));
             raft = new RawNode(Config.builder(id, storage, ticks -> ticks).electionTick(10).heartbeatTick(1).applied(LAST_INDEX)
                     .maxInflightMsgs(1).checkQuorum(true).preVote(true).build());
-            failover = new Failover(id, new ReplicaConfig.ReplicaTiming(100, 10, ticks -> ticks), raft, this);
+            failover = new LeaderFailover(id, new ReplicaConfig.ReplicaTiming(100, 10, ticks -> ticks), raft, this);
             conf.voters().stream().filter(peer -> peer != id).forEach(failover::streamOpened);
             receive(Message.builder(MessageType.MSG_HEARTBEAT).from(LEADER).term(TERM));
         }
