@@ -28,6 +28,16 @@ final class CountingTransport implements Transport {
     }
 
     @Override
+    public void probe(long peer, Runnable refused) {
+        transport.probe(peer, refused);
+    }
+
+    @Override
+    public void restartSilenceTimers() {
+        transport.restartSilenceTimers();
+    }
+
+    @Override
     public List<Evidence.Link> links() {
         return transport.links();
     }

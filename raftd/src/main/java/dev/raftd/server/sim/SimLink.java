@@ -29,6 +29,7 @@ final class SimLink {
     private int attempt;
     private int failures;
     private boolean closed;
+    private boolean dropsMessages;
     private long silentSinceNanos;
     private long lastReceivedNanos;
 
@@ -55,7 +56,7 @@ final class SimLink {
     }
 
     void send(Message m) {
-        if (state == SimLinkState.DOWN || queue.size() >= world.parameters.network().queueMessages()) {
+        if (state == SimLinkState.DOWN || dropsMessages || queue.size() >= world.parameters.network().queueMessages()) {
             world.coverage.hit("message dropped by its sender");
             from.transport().unreachable(peer);
             return;
@@ -91,7 +92,11 @@ final class SimLink {
         if (lastReceivedNanos >= silentSinceNanos) {
             silentSinceNanos = now;
         } else if (now - silentSinceNanos > 3 * world.parameters.electionNanos()) {
-            disconnected(attempt);
+            finishConnection();
+            previous = connection;
+            connection = null;
+            from.transport().unreachable(peer);
+            connect();
         }
     }
 
@@ -113,7 +118,7 @@ final class SimLink {
     private void arrive(MemoryPort.Hello hello, int attemptId) {
         SimNode node = world.nodes.get(peer);
         SimProcess to = node == null ? null : node.process();
-        if (to == null || !to.isServing()) {
+        if (to == null || !to.isServing() || path.isRefusing()) {
             path.back().travel(() -> disconnected(attemptId));
             return;
         }
@@ -182,6 +187,18 @@ final class SimLink {
                 connect();
             }
         });
+    }
+
+    /// Drops all further messages, as if the queue were full.
+    void dropMessages() {
+        dropsMessages = true;
+    }
+
+    /// Closes the connection after the data in flight, as the kernel also does for a process that has ended.
+    void finishConnection() {
+        if (connection != null) {
+            connection.finish();
+        }
     }
 
     void reset() {
