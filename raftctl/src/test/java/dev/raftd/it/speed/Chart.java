@@ -6,9 +6,9 @@ import java.util.Locale;
 
 /// Draws one bar for each figure: the factor by which raftd is better or worse than etcd, on a logarithmic scale.
 final class Chart {
-    private static final int WIDTH = 900;
-    private static final int TITLE_WIDTH = 400;
-    private static final int CENTRE = 650;
+    private static final int WIDTH = 1000;
+    private static final int TITLE_WIDTH = 500;
+    private static final int CENTRE = 750;
     private static final int PIXELS_PER_DOUBLING = 48;
     private static final int DOUBLINGS_MAX = 4;
     private static final int TOP = 36;

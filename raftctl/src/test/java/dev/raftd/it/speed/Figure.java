@@ -2,7 +2,9 @@ package dev.raftd.it.speed;
 
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /// One measured quantity, with each program's value in each round.
@@ -16,8 +18,7 @@ final class Figure {
 
     final String title;
     final Better better;
-    private final List<Double> raftd = new ArrayList<>();
-    private final List<Double> etcd = new ArrayList<>();
+    private final Map<Program, List<Double>> values = new EnumMap<>(Program.class);
 
     /// @param title ends with the unit
     Figure(String title, Better better) {
@@ -30,7 +31,7 @@ final class Figure {
     }
 
     private List<Double> values(Program program) {
-        return program == Program.RAFTD ? raftd : etcd;
+        return values.computeIfAbsent(program, _ -> new ArrayList<>());
     }
 
     /// NaN if the program was not measured.
@@ -45,6 +46,8 @@ final class Figure {
     }
 
     DoubleSummaryStatistics ratiosOfRounds() {
+        List<Double> raftd = values(Program.RAFTD);
+        List<Double> etcd = values(Program.ETCD);
         return IntStream.range(0, Math.min(raftd.size(), etcd.size())).mapToDouble(i -> raftd.get(i) / etcd.get(i)).summaryStatistics();
     }
 }

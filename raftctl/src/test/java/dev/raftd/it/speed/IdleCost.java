@@ -17,19 +17,19 @@ final class IdleCost {
     private IdleCost() {}
 
     static void compare(Path dir, Report report) throws IOException, InterruptedException {
-        try (Servers raftd = Servers.start(Program.RAFTD, 3, Servers.Limits.DEFAULT, dir);
-                Servers etcd = Servers.start(Program.ETCD, 3, Servers.Limits.DEFAULT, dir)) {
+        try (Clusters clusters = Clusters.start(3, dir)) {
             Thread.sleep(SETTLE);
             for (int round = 0; round < Figure.ROUNDS; round++) {
-                double raftdSeconds = raftd.cpuSeconds();
-                double etcdSeconds = etcd.cpuSeconds();
+                double[] cpuSeconds = clusters.all.stream().mapToDouble(Servers::cpuSeconds).toArray();
                 Thread.sleep(ROUND);
-                resources(raftd, raftdSeconds, report);
-                resources(etcd, etcdSeconds, report);
+                for (int i = 0; i < cpuSeconds.length; i++) {
+                    resources(clusters.all.get(i), cpuSeconds[i], report);
+                }
             }
             for (int i = 0; i < Figure.ROUNDS * COMMANDS_PER_ROUND; i++) {
-                get(raftd, Dist.command("raftctl").getFirst(), report);
-                get(etcd, "etcdctl", report);
+                for (Servers servers : clusters.all) {
+                    get(servers, report);
+                }
             }
         }
     }
@@ -42,8 +42,9 @@ final class IdleCost {
         report.cost("the same without mapped files, MiB", servers.program, member.memoryMebibytes("status", "RssAnon"));
     }
 
-    private static void get(Servers servers, String program, Report report) throws IOException, InterruptedException {
-        List<String> command = List.of(program, "--endpoints", servers.members.getFirst().clientUrl, "get", H2load.KEY);
+    private static void get(Servers servers, Report report) throws IOException, InterruptedException {
+        List<String> command = List.of(servers.program.commandLine(), "--endpoints", servers.members.getFirst().clientUrl, "get",
+                H2load.KEY);
         long startNanos = System.nanoTime();
         Dist.Result result = Dist.run("", command);
         report.cost("raftctl get and etcdctl get, ms", servers.program, Wait.secondsSince(startNanos) * 1_000);

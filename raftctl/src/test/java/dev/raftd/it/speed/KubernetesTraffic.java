@@ -37,30 +37,36 @@ final class KubernetesTraffic {
     }
 
     static void compare(Path dir, Report report) throws IOException, InterruptedException {
-        try (Servers raftd = Servers.start(Program.RAFTD, 1, Servers.Limits.DEFAULT, dir);
-                Servers etcd = Servers.start(Program.ETCD, 1, Servers.Limits.DEFAULT, dir)) {
-            List<KubernetesTraffic> both = List.of(new KubernetesTraffic(raftd), new KubernetesTraffic(etcd));
+        try (Clusters clusters = Clusters.start(1, dir)) {
+            for (Servers servers : clusters.all) {
+                servers.startSecondClient();
+            }
+            List<KubernetesTraffic> all = clusters.all.stream().map(KubernetesTraffic::new).toList();
             for (int round = 0; round < Figure.ROUNDS; round++) {
-                for (KubernetesTraffic traffic : both) {
-                    report.gain("Kubernetes: guarded creates per second", traffic.program, traffic.create(round));
+                for (KubernetesTraffic traffic : all) {
+                    traffic.create(round, report);
                 }
             }
-            for (KubernetesTraffic traffic : both) {
+            for (KubernetesTraffic traffic : all) {
                 traffic.watch();
             }
             for (int round = 0; round < Figure.ROUNDS; round++) {
-                for (KubernetesTraffic traffic : both) {
-                    report.gain("Kubernetes: updates with a watch per second", traffic.program, traffic.update());
-                    report.gain("Kubernetes: objects listed per second, pages of " + PAGE, traffic.program, traffic.list());
+                for (KubernetesTraffic traffic : all) {
+                    traffic.update(report);
+                    traffic.list(report);
                 }
             }
         }
     }
 
     /// Creates the round's share of the objects.
-    private double create(int round) {
+    private void create(int round, Report report) throws IOException {
         int first = OBJECTS * round / Figure.ROUNDS;
-        return Calls.times(OBJECTS * (round + 1) / Figure.ROUNDS - first, IN_FLIGHT, number -> write(first + number));
+        int count = OBJECTS * (round + 1) / Figure.ROUNDS - first;
+        Latencies latencies = new Latencies();
+        double perSecond = Calls.times(count, IN_FLIGHT, latencies.timed(number -> write(first + number)));
+        report.gain("Kubernetes: guarded creates per second", program, perSecond);
+        report.p99("guarded creates", program, latencies);
     }
 
     private CompletableFuture<Void> write(int pod) {
@@ -89,27 +95,37 @@ final class KubernetesTraffic {
     }
 
     /// An update counts when the watch has reported it.
-    private double update() throws InterruptedException {
+    private void update(Report report) throws IOException, InterruptedException {
+        Latencies latencies = new Latencies();
         long startNanos = System.nanoTime();
-        Calls.times(UPDATES_PER_ROUND, IN_FLIGHT, this::write);
+        Calls.times(UPDATES_PER_ROUND, IN_FLIGHT, latencies.timed(this::write));
         awaitWatch(UPDATES_PER_ROUND);
-        return UPDATES_PER_ROUND / Wait.secondsSince(startNanos);
+        report.gain("Kubernetes: updates with a watch per second", program, UPDATES_PER_ROUND / Wait.secondsSince(startNanos));
+        report.p99("updates", program, latencies);
     }
 
     /// Reads all pages at the revision of the first one.
-    private double list() {
+    private void list(Report report) throws IOException {
+        Latencies latencies = new Latencies();
         long startNanos = System.nanoTime();
         RangeRequest.Builder request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(Pods.PREFIX))
                 .setRangeEnd(Client.endOf(Pods.PREFIX)).setLimit(PAGE);
-        RangeResponse page = client.call(Client.RANGE, request.build());
+        RangeResponse page = page(request, latencies);
         request.setRevision(page.getHeader().getRevision());
         int listed = page.getKvsCount();
         while (page.getMore()) {
-            page = client.call(Client.RANGE,
-                    request.setKey(page.getKvsList().getLast().getKey().concat(ByteString.copyFromUtf8("\0"))).build());
+            page = page(request.setKey(page.getKvsList().getLast().getKey().concat(ByteString.copyFromUtf8("\0"))), latencies);
             listed += page.getKvsCount();
         }
         assertThat(listed).isEqualTo(OBJECTS);
-        return listed / Wait.secondsSince(startNanos);
+        report.gain("Kubernetes: objects listed per second, pages of " + PAGE, program, listed / Wait.secondsSince(startNanos));
+        report.p99("pages", program, latencies);
+    }
+
+    private RangeResponse page(RangeRequest.Builder request, Latencies latencies) {
+        long startNanos = System.nanoTime();
+        RangeResponse page = client.call(Client.RANGE, request.build());
+        latencies.addSince(startNanos);
+        return page;
     }
 }

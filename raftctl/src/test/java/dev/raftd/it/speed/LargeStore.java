@@ -10,7 +10,6 @@ import dev.raftd.server.etcd.EtcdApi.TxnRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntFunction;
@@ -22,7 +21,6 @@ final class LargeStore {
     private static final int SMALL_MEBIBYTES = Integer.getInteger("store.smallMebibytes", 200);
     private static final int MEMBERS = Integer.getInteger("store.members", 3);
     private static final String HEAP = System.getProperty("store.heap", "512m");
-    private static final boolean WITH_ETCD = Boolean.parseBoolean(System.getProperty("store.etcd", "true"));
     private static final int WARMUP_SECONDS = Integer.getInteger("store.warmupSeconds", 30);
     private static final int ROUND_SECONDS = Integer.getInteger("speed.roundSeconds", 2);
     private static final Duration RECLAIM = Duration.ofSeconds(Integer.getInteger("store.reclaimSeconds", 30));
@@ -52,8 +50,9 @@ final class LargeStore {
     static void compare(Path dir, Report report) throws IOException, InterruptedException {
         // etcd needs 8 KiB for a value of 4 KiB, and the measurements add old versions
         Servers.Limits limits = new Servers.Limits((3L * MEBIBYTES + 4_096) << 20, HEAP);
-        for (Program program : WITH_ETCD ? List.of(Program.values()) : List.of(Program.RAFTD)) {
+        for (Program program : Program.chosen()) {
             try (Servers servers = Servers.start(program, MEMBERS, limits, dir)) {
+                servers.startSecondClient();
                 new LargeStore(servers, report).measure();
             }
         }
@@ -108,7 +107,7 @@ final class LargeStore {
 
     /// Only raftd has a JIT compiler. The compaction removes the old versions, which would make its small store larger than etcd's.
     private void warmUp() throws InterruptedException {
-        if (program == Program.RAFTD) {
+        if (program.isRaftd()) {
             Client client = servers.leader().client;
             Calls.during(WARMUP_SECONDS, IN_FLIGHT, number -> number % 2 == 0 ? Retries.whileBusy(() -> write(client)) : read(client));
             compact(client);
@@ -117,14 +116,17 @@ final class LargeStore {
 
     private Rates rates(int mebibytes) throws IOException, InterruptedException {
         Client client = servers.leader().client;
-        double reads = rate("point reads per second at " + mebibytes + " MiB", _ -> read(client));
-        return new Rates(rate("writes per second at " + mebibytes + " MiB", _ -> Retries.whileBusy(() -> write(client))), reads);
+        double reads = rate("point reads", mebibytes, _ -> read(client));
+        return new Rates(rate("writes", mebibytes, _ -> Retries.whileBusy(() -> write(client))), reads);
     }
 
     /// @return the median of the rounds
-    private double rate(String title, IntFunction<CompletableFuture<?>> call) throws IOException {
+    private double rate(String calls, int mebibytes, IntFunction<CompletableFuture<?>> call) throws IOException {
+        String title = calls + " per second at " + mebibytes + " MiB";
         for (int round = 0; round < Figure.ROUNDS; round++) {
-            report.gain(title, program, Calls.during(ROUND_SECONDS, IN_FLIGHT, call));
+            Latencies latencies = new Latencies();
+            report.gain(title, program, Calls.during(ROUND_SECONDS, IN_FLIGHT, latencies.timed(call)));
+            report.p99(calls + " at " + mebibytes + " MiB", program, latencies);
         }
         return report.median(title, program);
     }
@@ -141,8 +143,8 @@ final class LargeStore {
     private void memory(int mebibytes) throws IOException, InterruptedException {
         Server member = servers.follower();
         report.cost("memory without mapped files at " + mebibytes + " MiB, MiB", program, member.memoryMebibytes("status", "RssAnon"));
-        if (program == Program.RAFTD) {
-            report.cost("heap after a full collection at " + mebibytes + " MiB, MiB", program, member.liveHeapMebibytes());
+        if (program.isRaftd()) {
+            report.cost("heap after a full collection at " + mebibytes + " MiB, MiB", program, member.liveHeapMebibytes(program));
         }
     }
 

@@ -9,6 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Collects figures in `NAME.md` and `NAME.svg`. Rewrites both after each value, so that a run that fails leaves its results so far.
 final class Report {
@@ -32,27 +35,39 @@ final class Report {
         add(title, Figure.Better.LOWER, program, value);
     }
 
+    /// Adds one round of the 99th percentile of the duration of the calls.
+    void p99(String calls, Program program, Latencies latencies) throws IOException {
+        cost("p99 of " + calls + ", ms", program, latencies.p99Millis());
+    }
+
     double median(String title, Program program) {
         return figures.get(title).median(program);
     }
 
     private void add(String title, Figure.Better better, Program program, double value) throws IOException {
         figures.computeIfAbsent(title, _ -> new Figure(title, better)).add(program, value);
-        System.out.printf(Locale.ROOT, "%4.0f s  %-5s  %s: %s%n", Wait.secondsSince(startNanos), program, title, number(value));
+        System.out.printf(Locale.ROOT, "%4.0f s  %-5s  %s: %s%n", Wait.secondsSince(startNanos), program.title, title, number(value));
         Files.createDirectories(DIRECTORY);
         Files.write(DIRECTORY.resolve(name + ".md"), table());
         Files.writeString(DIRECTORY.resolve(name + ".svg"), Chart.svg(figures.values()));
     }
 
     private List<String> table() {
-        List<String> lines = new ArrayList<>(List.of("| | raftd | etcd | ratio | ratios of the rounds |", "|---|--:|--:|--:|--:|"));
+        List<String> lines = new ArrayList<>();
+        lines.add("| | " + columns(program -> program.title) + " | ratio to etcd | ratios of the rounds |");
+        lines.add("|---|" + "--:|".repeat(Program.values().length + 2));
         for (Figure figure : figures.values()) {
             DoubleSummaryStatistics rounds = figure.ratiosOfRounds();
-            lines.add("| " + String.join(" | ", figure.title, number(figure.median(Program.RAFTD)), number(figure.median(Program.ETCD)),
-                    number(figure.ratio()), rounds.getCount() < 2 ? "" : number(rounds.getMin()) + " to " + number(rounds.getMax()))
-                    + " |");
+            boolean hasRange = rounds.getCount() > 1 && Double.isFinite(rounds.getSum());
+            String range = hasRange ? number(rounds.getMin()) + " to " + number(rounds.getMax()) : "";
+            String medians = columns(program -> number(figure.median(program)));
+            lines.add("| " + String.join(" | ", figure.title, medians, number(figure.ratio()), range) + " |");
         }
         return lines;
+    }
+
+    private static String columns(Function<Program, String> cell) {
+        return Stream.of(Program.values()).map(cell).collect(Collectors.joining(" | "));
     }
 
     /// Empty for a value that was not measured.

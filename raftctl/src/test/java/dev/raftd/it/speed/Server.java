@@ -44,8 +44,8 @@ final class Server implements AutoCloseable {
     }
 
     /// For raftd only. Pauses the member for a full garbage collection.
-    double liveHeapMebibytes() throws IOException, InterruptedException {
-        List<String> jcmd = List.of(Dist.HOME.resolve("runtime/bin/jcmd").toString(), "" + process.pid(), "GC.class_histogram");
+    double liveHeapMebibytes(Program program) throws IOException, InterruptedException {
+        List<String> jcmd = List.of(program.home().resolve("runtime/bin/jcmd").toString(), "" + process.pid(), "GC.class_histogram");
         return number("Total +\\d+ +(\\d+)", Dist.run("", jcmd).out()) / (1 << 20);
     }
 

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A cluster of one program on this machine. Apart from the [Limits], its members have their default options.
 final class Servers implements AutoCloseable {
@@ -23,6 +24,7 @@ final class Servers implements AutoCloseable {
     private final Path dir;
     private final Limits limits;
     private final List<String> peerUrls = new ArrayList<>();
+    private @Nullable SecondClient secondClient;
 
     private Servers(Program program, Path dir, Limits limits) {
         this.program = program;
@@ -36,7 +38,7 @@ final class Servers implements AutoCloseable {
         Dist.freePorts(count).forEach(port -> servers.peerUrls.add(url(port)));
         try {
             for (int i = 0; i < count; i++) {
-                servers.startMember(program == Program.RAFTD ? List.of("--peers", servers.peers()) : List.of());
+                servers.startMember(program.isRaftd() ? List.of("--peers", servers.peers()) : List.of());
             }
             Wait.until("the first put", () -> servers.members.getFirst().client.call(Client.PUT, H2load.PUT).hasHeader());
             return servers;
@@ -46,13 +48,19 @@ final class Servers implements AutoCloseable {
         }
     }
 
+    /// Connects the second client to the leader. It runs until the cluster is closed.
+    void startSecondClient() throws InterruptedException {
+        secondClient = new SecondClient(leader());
+    }
+
     /// Adds a learner, and starts it.
     Server join() throws IOException, InterruptedException {
         Server leader = leader();
         String peerUrl = url(Dist.freePorts(1).getFirst());
         peerUrls.add(peerUrl);
-        if (program == Program.RAFTD) {
-            Dist.Result added = Dist.run("raftctl", "-e", leader.clientUrl, "members", "add", "--learner", peerUrls.size() + "=" + peerUrl);
+        if (program.isRaftd()) {
+            Dist.Result added = Dist.run("",
+                    List.of(program.commandLine(), "-e", leader.clientUrl, "members", "add", "--learner", peerUrls.size() + "=" + peerUrl));
             assertThat(added.status()).as(added.err()).isZero();
             return startMember(List.of("--join", peerUrls.get(members.indexOf(leader)), "--listen-peer", peerUrl));
         }
@@ -67,16 +75,16 @@ final class Servers implements AutoCloseable {
         String peerUrl = peerUrls.get(members.size());
         int port = Dist.freePorts(1).getFirst();
         Path data = dir.resolve(name);
-        List<String> command = new ArrayList<>(program == Program.RAFTD
-                ? Dist.command("raftd", "start", "--id", name, "--listen-client", url(port))
-                : List.of("etcd", "--name", name, "--listen-client-urls", url(port), "--advertise-client-urls", url(port),
+        List<String> command = new ArrayList<>(program.isRaftd()
+                ? List.of(program.daemon(), "start", "--id", name, "--listen-client", url(port))
+                : List.of(program.daemon(), "--name", name, "--listen-client-urls", url(port), "--advertise-client-urls", url(port),
                         "--listen-peer-urls", peerUrl, "--initial-advertise-peer-urls", peerUrl, "--initial-cluster", peers(),
                         "--log-level",
                         "error"));
         command.addAll(List.of("--data-dir", data.toString()));
         command.addAll(options);
         if (limits.quotaBytes > 0) {
-            command.add(program == Program.RAFTD ? "--quota=" + limits.quotaBytes + "B" : "--quota-backend-bytes=" + limits.quotaBytes);
+            command.add(program.isRaftd() ? "--quota=" + limits.quotaBytes + "B" : "--quota-backend-bytes=" + limits.quotaBytes);
         }
         ProcessBuilder builder = new ProcessBuilder(command);
         if (!limits.heap.isEmpty()) {
@@ -120,6 +128,9 @@ final class Servers implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        if (secondClient != null) {
+            secondClient.close();
+        }
         for (Server member : members) {
             member.close();
         }

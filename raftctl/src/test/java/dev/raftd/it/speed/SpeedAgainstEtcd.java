@@ -10,19 +10,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Measures raftd beside etcd, and writes tables and charts to `target/bench`. Needs `etcd`, `etcdctl`, `h2load` and a quiet machine.
+/// Measures raftd beside its previous release and etcd, and writes tables and charts to `target/bench`. Needs `etcd`, `etcdctl`,
+/// `h2load` and a quiet machine.
 ///
+///     .ci/build-release --aot 0.3.0
 ///     mvn verify -Dit.test=SpeedAgainstEtcd -Dspeed.parts=speed,store
 final class SpeedAgainstEtcd {
     /// The parts that the name `speed` stands for.
     private static final List<String> SPEED = List.of("rates", "start", "idle", "kubernetes");
-    private static final List<String> PARTS = List.of(System.getProperty("speed.parts", "speed,store,fairness").split(",", -1));
+    private static final List<String> PARTS = List.of(System.getProperty("speed.parts", "speed,store,fairness,failover").split(",", -1));
 
     @Test
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void measure(@TempDir Path dir) throws Exception {
         assertThat(PARTS).as("speed.parts")
-                .allSatisfy(part -> assertThat(part).isIn("speed", "store", "fairness", "rates", "start", "idle", "kubernetes"));
+                .allSatisfy(
+                        part -> assertThat(part).isIn("speed", "store", "fairness", "failover", "rates", "start", "idle", "kubernetes"));
+        Program.checkChosen();
         List<String> parts = PARTS.contains("speed") ? SPEED : PARTS;
         if (!Collections.disjoint(parts, SPEED)) {
             measureSpeed(parts, dir, new Report("speed"));
@@ -32,6 +36,9 @@ final class SpeedAgainstEtcd {
         }
         if (PARTS.contains("fairness")) {
             NoisyNeighbour.compare(dir, new Report("fairness"));
+        }
+        if (PARTS.contains("failover")) {
+            Failover.compare(dir, new Report("failover"));
         }
     }
 

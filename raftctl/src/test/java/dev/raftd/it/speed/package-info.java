@@ -1,4 +1,5 @@
-/// Measures raftd beside etcd. [SpeedAgainstEtcd] is the entry point; `docs/performance.md` describes the method.
+/// Measures raftd beside its previous release and etcd. [SpeedAgainstEtcd] is the entry point; `docs/performance.md`
+/// describes the method.
 @NullMarked
 package dev.raftd.it.speed;
 
