@@ -43,7 +43,7 @@ public final class KeyGate {
     private final RequestLimits limits;
     private final ReadPool pool;
     /// Runs the small reads that may wait for the disk.
-    private final Executor diskReads = diskReadPool();
+    private final Executor diskReads = new DiskReads(diskReadPool(), DISK_READS_MAX, System::nanoTime);
     private final HeldViews views;
     private final Budget sorts;
 
@@ -95,8 +95,13 @@ public final class KeyGate {
         if (!query.keys().isSingle()) {
             return true;
         }
-        KeyVersion version = view.version(query.keys().from(), query.revision() == 0 ? view.revision() : query.revision());
+        KeyVersion version = version(view, query);
         return version != null && version.needsDisk();
+    }
+
+    /// The version that a query for a single key finds.
+    private static @Nullable KeyVersion version(StoreView view, RangeQuery query) {
+        return view.version(query.keys().from(), query.revision() == 0 ? view.revision() : query.revision());
     }
 
     /// A view of a range: linearizable or, if `serializable`, as of this member's applied index.
@@ -115,9 +120,28 @@ public final class KeyGate {
         if (isRefused(limits.check(transaction), reply)) {
             return;
         }
-        guard.read(caller, new Action.Run(transaction), serializable, reply,
-                view -> answer(view, transaction, loop, call, reply,
-                        () -> new CommandResult(view.appliedIndex(), 0, view.readIfSmall(transaction))));
+        guard.read(caller, new Action.Run(transaction), serializable, reply, view -> {
+            if (getsSmallValueFromDisk(view, transaction)) {
+                diskReads.execute(() -> finish(view, reply,
+                        () -> new Answer.Small(new CommandResult(view.appliedIndex(), 0, view.read(transaction)))));
+            } else {
+                answer(view, transaction, loop, call, reply,
+                        () -> new CommandResult(view.appliedIndex(), 0, view.readIfSmall(transaction)));
+            }
+        });
+    }
+
+    /// This is the most frequent read of a large store. It skips the event loop, which would only find out that it needs the disk.
+    private static boolean getsSmallValueFromDisk(StoreView view, Write transaction) {
+        if (!view.hasValuesOnDisk() || !transaction.compares().isEmpty() || transaction.operations().size() != 1
+                || !(transaction.operations().getFirst() instanceof RangeQuery query)) {
+            return false;
+        }
+        if (!query.keys().isSingle() || query.detail() != RangeQuery.Detail.KEYS_AND_VALUES || view.check(query.revision()) != null) {
+            return false;
+        }
+        KeyVersion version = version(view, query);
+        return version != null && version.size() < LargeResponses.LARGE_BYTES && version.needsDisk();
     }
 
     /// Runs a transaction through the log.

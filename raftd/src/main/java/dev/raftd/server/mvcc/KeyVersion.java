@@ -204,9 +204,12 @@ public final class KeyVersion {
         return Bytes.of(key(array));
     }
 
-    /// A copy of the value; empty for a tombstone. May wait for the disk, and keeps the value in the cache.
+    /// A copy of the value; empty for a tombstone. May wait for the disk, and keeps the value in the cache if it is read often.
     public Bytes value() {
-        byte[] withValue = remembered().array;
+        byte[] withValue = loaded().array;
+        if (isOnDisk()) {
+            files.cache().offer(array, hash() + modRevision(), withValue);
+        }
         return Bytes.of(Arrays.copyOfRange(withValue, valueOffset(), withValue.length));
     }
 

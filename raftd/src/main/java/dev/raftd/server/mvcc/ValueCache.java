@@ -13,10 +13,14 @@ public final class ValueCache {
     private static final int OVERHEAD_BYTES = 64;
     /// One value may take this fraction of the cache, so that a large one does not displace all others.
     private static final int VALUE_DIVISOR = 4;
+    /// About as many values as the cache holds.
+    private static final int OFFERS_REMEMBERED = 1024;
 
     private final long bytesMax;
     /// From the array in the index, by identity, to the array with the value. Least recently used first.
     private final Map<Object, byte[]> loaded = new LinkedHashMap<>(16, 0.75f, true);
+    /// The fingerprints of recently offered versions. A new one replaces the one in its slot.
+    private final long[] offered = new long[OFFERS_REMEMBERED];
     private long bytes;
 
     public ValueCache(long bytesMax) {
@@ -35,6 +39,18 @@ public final class ValueCache {
         for (Iterator<byte[]> oldest = loaded.values().iterator(); bytes > bytesMax; oldest.remove()) {
             bytes -= size(oldest.next());
         }
+    }
+
+    /// Keeps a value only if it was offered recently, like TinyLFU's doorkeeper. Otherwise, reads all over a large store would displace
+    /// the frequent values, and move every value that they read into the old generation of the heap.
+    ///
+    /// @param fingerprint differs between most versions
+    synchronized void offer(byte[] indexed, long fingerprint, byte[] withValue) {
+        int slot = Math.floorMod(Long.hashCode(fingerprint), offered.length);
+        if (offered[slot] == fingerprint) {
+            put(indexed, withValue);
+        }
+        offered[slot] = fingerprint;
     }
 
     private static long size(byte[] withValue) {

@@ -20,6 +20,25 @@ class ValueCacheTest {
     }
 
     @Test
+    void anOfferedValueIsKeptFromItsSecondOffer() {
+        byte[] version = new byte[1];
+        cache.offer(version, 7, new byte[900]);
+        assertThat(cache.get(version)).isNull();
+        cache.offer(version, 7, new byte[900]);
+        assertThat(cache.get(version)).hasSize(900);
+    }
+
+    @Test
+    void valuesThatAreReadOnceDoNotDisplaceOthers() {
+        byte[] frequent = new byte[1];
+        cache.put(frequent, new byte[900]);
+        for (long fingerprint = 1; fingerprint <= 5_000; fingerprint++) {
+            cache.offer(new byte[1], fingerprint, new byte[900]);
+        }
+        assertThat(cache.get(frequent)).isNotNull();
+    }
+
+    @Test
     void aLargeValueIsNotKept() {
         byte[] version = new byte[1];
         cache.put(version, new byte[2_000]);

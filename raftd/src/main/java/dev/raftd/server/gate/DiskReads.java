@@ -1,0 +1,122 @@
+package dev.raftd.server.gate;
+
+import dev.raftd.server.replica.WakeUpBatch;
+import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs small reads that may wait for the disk. Thread-safe.
+///
+/// A read from the page cache costs less than waking a thread. So the reads of one [WakeUpBatch] start a single worker, which wakes
+/// the event loops once for all responses. A slow read shows that the page cache misses: its worker then sends the responses that it
+/// has, and starts a worker for each queued read, so that the disk serves them in parallel. All workers share one queue, and every batch
+/// starts another one, so a read that hangs does not block the reads that arrive later.
+final class DiskReads implements Executor {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskReads.class);
+    /// Longer than a read from the page cache takes, and shorter than most reads from a disk.
+    static final long SLOW_NANOS = 100_000;
+    /// Limits how long a response waits for the other reads of its batch.
+    static final int BATCH_READS_MAX = 32;
+
+    private final Executor threads;
+    private final int workersMax;
+    private final LongSupplier nanoTime;
+    /// The requests in progress limit its size.
+    private final ArrayDeque<Runnable> queue = new ArrayDeque<>();
+    private int workers;
+    /// The workers that have not looked at the queue yet.
+    private int starting;
+
+    /// @param threads must be able to run `workersMax` tasks at the same time
+    DiskReads(Executor threads, int workersMax, LongSupplier nanoTime) {
+        this.threads = threads;
+        this.workersMax = workersMax;
+        this.nanoTime = nanoTime;
+    }
+
+    @Override
+    public void execute(Runnable read) {
+        if (add(read)) {
+            WakeUpBatch.atEnd(this::startWorker);
+        }
+    }
+
+    /// Returns whether the caller must start a worker.
+    private synchronized boolean add(Runnable read) {
+        queue.add(read);
+        return reserveWorkers(1) > 0;
+    }
+
+    /// Returns how many workers the caller must start, so that the wanted number is starting.
+    private synchronized int reserveWorkers(int wanted) {
+        int count = Math.clamp((long) Math.min(wanted, queue.size()) - starting, 0, workersMax - workers);
+        workers += count;
+        starting += count;
+        return count;
+    }
+
+    private void startWorker() {
+        threads.execute(this::work);
+    }
+
+    private void work() {
+        synchronized (this) {
+            starting--;
+        }
+        try {
+            runBatch();
+        } finally {
+            end();
+        }
+    }
+
+    /// Reads that arrived while all workers were busy have not started one.
+    private void end() {
+        boolean isNeeded;
+        synchronized (this) {
+            workers--;
+            isNeeded = reserveWorkers(1) > 0;
+        }
+        if (isNeeded) {
+            startWorker();
+        }
+    }
+
+    private void runBatch() {
+        try (WakeUpBatch _ = WakeUpBatch.open()) {
+            for (int i = 0; i < BATCH_READS_MAX; i++) {
+                Runnable read = next();
+                if (read == null) {
+                    return;
+                }
+                if (timeNanos(read) >= SLOW_NANOS) {
+                    startWorkersForAll();
+                    return;
+                }
+            }
+        }
+    }
+
+    private void startWorkersForAll() {
+        for (int count = reserveWorkers(workersMax); count > 0; count--) {
+            startWorker();
+        }
+    }
+
+    private synchronized @Nullable Runnable next() {
+        return queue.poll();
+    }
+
+    private long timeNanos(Runnable read) {
+        long startNanos = nanoTime.getAsLong();
+        try {
+            read.run();
+        } catch (RuntimeException e) {
+            LOG.error("cannot answer a read", e);
+        }
+        return nanoTime.getAsLong() - startNanos;
+    }
+}
