@@ -147,7 +147,7 @@ public final class SettingTable {
             "Deprecated: also take a snapshot after every N entries; use --snapshot-log-size").from("1");
     static final Setting<Long> SNAPSHOT_RATE = add("snapshot-rate", SIZE,
             "Maximum bytes per second when sending a snapshot to a member, 0B for no limit")
-            .byDefault("64MiB").from("64KiB").with(ZERO_DISABLES);
+            .byDefault("256MiB").from("64KiB").with(ZERO_DISABLES);
     static final Setting<Long> RETAIN = add("retain", LONG, "Number of log entries to keep before a snapshot, for members that lag behind")
             .etcd("snapshot-catchup-entries", count -> Optional.of(count).filter(n -> n != 0)).byDefault("5000").from("0");
     static final Setting<Long> SEGMENT_SIZE = add("segment-size", SIZE, "Size of a log segment, 64KiB to 1GiB")
