@@ -1,5 +1,7 @@
 package dev.raftd.server.replica;
 
+import dev.raftd.raft.StateType;
+import dev.raftd.raftpb.ConfState;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.SnapshotMetadata;
 import dev.raftd.server.inspect.Counters;
@@ -16,6 +18,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,8 +34,9 @@ import org.slf4j.LoggerFactory;
 ///                    ── background ──> older files deleted ── loop ──> done
 ///
 /// A routine snapshot is paced, so that it does not delay writes. The pauses end as soon as a backup, a new member or a full disk needs a
-/// snapshot. They also end if the log grows quickly, because a running snapshot keeps compacted versions in memory. If the store
-/// shrinks to half of what a running snapshot covers, that snapshot is cancelled, so that a small one can replace the large files sooner.
+/// snapshot. They are also left out while the log grows quickly, because a running snapshot keeps compacted versions in memory. If the
+/// store shrinks to half of what a running snapshot covers, that snapshot is cancelled, so that a small one can replace the large files
+/// sooner. A routine snapshot is also cancelled if a new member waits for one, and would reject it.
 ///
 /// The two newest snapshots are kept, together with the log since the older one, so that a damaged newest snapshot causes no loss. If there
 /// is no disk space for a snapshot, it is retried after one second, then two, up to once a minute. Confined to the raft loop, except for
@@ -51,6 +55,15 @@ final class Compactor {
     private static final long SHRINK_INTERVAL_MILLIS_MIN = 5_000;
     /// The index file waits this long for a running snapshot, which would outdate it.
     private static final long INDEX_WAIT_MILLIS = 3_000;
+    /// The log grows quickly if it grows by this fraction of the size for a snapshot within this time: 1 MiB per second by default.
+    private static final long GROWTH_DIVISOR = 256;
+    private static final long GROWTH_WINDOW_MILLIS = 250;
+
+    private enum Purpose {
+        ROUTINE,
+        CATCH_UP,
+        DISK_SPACE
+    }
 
     private final ReplicaConfig.Compaction limits;
     private final SnapshotFiles files;
@@ -61,6 +74,11 @@ final class Compactor {
     private final Counters counters;
     private final SpaceReturn space;
     private long self;
+    private LongSupplier firstIndex = () -> 1;
+    /// The configuration after the last applied entries; null before the first ones.
+    private @Nullable ConfState appliedConf;
+    /// Whether a member was added that needs a snapshot, and none has begun since.
+    private boolean isMemberAdded;
     private long lastIndex;
     private long lastSizeBytes;
     /// The last snapshot for which all older files were deleted.
@@ -69,6 +87,9 @@ final class Compactor {
     /// Size of the log applied since the last snapshot, and the part of it that the running snapshot covers.
     private long logBytes;
     private long coveredBytes;
+    /// The time since the growth of the log was last checked, and the growth in that time.
+    private long windowMillis;
+    private long windowBytes;
     private boolean running;
     private long runningMillis;
     /// Size of the store in the current or most recent snapshot.
@@ -77,6 +98,8 @@ final class Compactor {
     private long writtenIndex;
     /// The pacer of the current or most recent snapshot.
     private Pacer lastPacer = Pacer.none();
+    /// The configuration in the running snapshot; null unless it is a routine one for which no backup waits.
+    private @Nullable ConfState routineConf;
     /// Whether the disk became full during the running snapshot.
     private boolean isRoomNeeded;
     /// If a snapshot failed for lack of space: the number of snapshots that the retry keeps. Otherwise 0.
@@ -101,16 +124,36 @@ final class Compactor {
     }
 
     /// @param appliedBytes size of the log between the last snapshot and the store with which the member starts
-    void start(long member, long appliedBytes) {
+    /// @param logFirstIndex the first index that the log still has
+    void start(long member, long appliedBytes, LongSupplier logFirstIndex) {
+        firstIndex = logFirstIndex;
         self = member;
         logBytes = appliedBytes;
     }
 
     /// Called with the applied entries, which usually come from one log write.
     void applied(List<Entry> entries) {
-        logBytes += SegmentedLog.sizeOf(entries);
-        if (logBytes - coveredBytes > limits.logBytes() / 2) {
-            lastPacer.stopPacing();
+        long bytes = SegmentedLog.sizeOf(entries);
+        logBytes += bytes;
+        windowBytes += bytes;
+        if (logBytes - coveredBytes > limits.logBytes() / 2 && isLogGrowingQuickly()) {
+            lastPacer.suspendPacing();
+        }
+    }
+
+    private boolean isLogGrowingQuickly() {
+        return windowBytes >= limits.logBytes() / GROWTH_DIVISOR;
+    }
+
+    /// After a burst of writes, a snapshot at full speed would slow down the reads for no gain.
+    private void resumePacingIfCalm(long tickMillis) {
+        windowMillis += tickMillis;
+        if (windowMillis >= GROWTH_WINDOW_MILLIS) {
+            if (!isLogGrowingQuickly()) {
+                lastPacer.resumePacing();
+            }
+            windowMillis = 0;
+            windowBytes = 0;
         }
     }
 
@@ -133,15 +176,16 @@ final class Compactor {
         millisUntilRetry -= tickMillis;
         millisSinceLast += tickMillis;
         runningMillis = running ? runningMillis + tickMillis : 0;
+        resumePacingIfCalm(tickMillis);
         if (running && SpaceReturn.hasShrunk(begunBytes, view.store().usage().bytes())) {
             lastPacer.cancel();
         }
         if (isRoomNeeded) {
             makeRoom(view, term);
         } else if (keepOnRetry > 0 && millisUntilRetry <= 0) {
-            snapshot(view, term, keepOnRetry, false);
+            snapshot(view, term, keepOnRetry, Purpose.DISK_SPACE);
         } else if (keepOnRetry == 0 && isEarlyDue(view)) {
-            snapshot(view, term, SNAPSHOTS_KEPT, true);
+            snapshot(view, term, SNAPSHOTS_KEPT, Purpose.ROUTINE);
         } else if (keepOnRetry == 0 && !running && isShrinkDue(view.store().usage().bytes())) {
             returnSpace(view, term);
         }
@@ -160,7 +204,7 @@ final class Compactor {
     /// It takes two snapshots to replace both large ones. Without new entries there can be no second one, so only the newest is kept.
     private void returnSpace(MemberView view, long term) {
         if (view.store().appliedIndex() != lastIndex) {
-            snapshot(view, term, SNAPSHOTS_KEPT, true);
+            snapshot(view, term, SNAPSHOTS_KEPT, Purpose.ROUTINE);
             return;
         }
         space.snapshotTaken(view.store().usage().bytes());
@@ -170,6 +214,7 @@ final class Compactor {
     /// Deletes the older snapshot, and the log up to the newest one.
     private void keepOnlyNewest(Pacer pacer) {
         running = true;
+        routineConf = null;
         coveredBytes = 0;
         SnapshotMetadata newest = files.store().list().stream().map(SnapshotStore.Info::metadata).filter(m -> m.index() == lastIndex)
                 .findFirst().orElse(SnapshotMetadata.EMPTY);
@@ -205,24 +250,37 @@ final class Compactor {
 
     /// Takes a snapshot if one is due, unless a failed snapshot is waiting for disk space.
     ///
-    /// @param term   term of the entry at the store's applied index
-    /// @param needed whether a snapshot is needed regardless of the log's size
-    void maybeSnapshot(MemberView view, long term, boolean needed) {
+    /// @param term        term of the entry at the store's applied index
+    /// @param isRequested whether the core has asked for a snapshot that it can send to a member
+    void maybeSnapshot(MemberView view, long term, boolean isRequested) {
+        observeMembers(view);
+        boolean needed = isRequested || isMemberAdded;
         boolean tooManyEntries = limits.entries() > 0 && view.store().appliedIndex() - lastIndex >= limits.entries();
         boolean atEntriesMax = limits.entriesMax() > 0 && view.store().appliedIndex() - lastIndex >= limits.entriesMax();
         space.observe(view.store().usage().bytes());
         long dueBytes = tooManyEntries ? lastSizeBytes : Math.max(lastSizeBytes, limits.logBytes());
         boolean due = needed || atEntriesMax
                 || (logBytes >= dueBytes && logBytes >= dueBytes + stagger(view, dueBytes));
-        if (due && keepOnRetry == 0) {
-            snapshot(view, term, SNAPSHOTS_KEPT, !needed);
+        if (needed && running && routineConf != null && !SnapshotGate.containsMembers(routineConf, view.conf())) {
+            lastPacer.cancel();
         }
+        if (due && keepOnRetry == 0) {
+            snapshot(view, term, SNAPSHOTS_KEPT, needed ? Purpose.CATCH_UP : Purpose.ROUTINE);
+        }
+    }
+
+    /// The core asks for a snapshot only when a new member has started and responded. A large one is written in the meantime.
+    private void observeMembers(MemberView view) {
+        if (appliedConf != null && !appliedConf.equals(view.conf()) && !SnapshotGate.containsMembers(appliedConf, view.conf())) {
+            isMemberAdded = view.state() == StateType.LEADER && firstIndex.getAsLong() > 1 && view.store().usage().bytes() >= LARGE_BYTES;
+        }
+        appliedConf = view.conf();
     }
 
     /// Takes a snapshot because the disk is full, and keeps no additional log entries for lagging members.
     void makeRoom(MemberView view, long term) {
         isRoomNeeded = running;
-        snapshot(view, term, 1, false);
+        snapshot(view, term, 1, Purpose.DISK_SPACE);
     }
 
     /// The disk has free space again.
@@ -235,17 +293,24 @@ final class Compactor {
     /// @param noSpace called on the loop if there is no disk space
     void take(MemberView view, long term, Runnable noSpace) {
         lastPacer.stopPacing();
+        routineConf = null;
         if (!running) {
             begin(view, term, SNAPSHOTS_KEPT, Pacer.none(), noSpace);
         }
     }
 
-    private void snapshot(MemberView view, long term, int kept, boolean isRoutine) {
+    private void snapshot(MemberView view, long term, int kept, Purpose purpose) {
+        boolean isRoutine = purpose == Purpose.ROUTINE;
         if (!isRoutine) {
             lastPacer.stopPacing();
         }
         if (!running && view.store().appliedIndex() != lastIndex) {
-            Pacer pacer = isRoutine ? new Pacer(view.store().usage().bytes(), limits.pause()) : Pacer.none();
+            Pacer pacer = switch (purpose) {
+                case ROUTINE -> new Pacer(view.store().usage().bytes(), limits.pause());
+                case CATCH_UP -> Pacer.forCatchUp();
+                case DISK_SPACE -> Pacer.none();
+            };
+            routineConf = isRoutine ? view.conf() : null;
             begin(view, term, kept, pacer, () -> lackedSpace(kept));
         }
     }
@@ -256,6 +321,7 @@ final class Compactor {
             return;
         }
         running = true;
+        isMemberAdded = false;
         lastPacer = pacer;
         millisSinceLast = 0;
         coveredBytes = logBytes;
@@ -287,7 +353,8 @@ final class Compactor {
                 onLoop.accept(() -> space.snapshotTaken(storeBytes));
             })));
         } catch (CancellationException e) {
-            LOG.info("cancelled the snapshot of index {}, because the store has shrunk", metadata.index());
+            LOG.info("cancelled the snapshot of index {}, because the store has shrunk or a new member needs a newer one",
+                    metadata.index());
             onLoop.accept(() -> {
                 running = false;
                 isRoomNeeded |= kept == 1;

@@ -153,7 +153,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         Compactor compactor = new Compactor(config.limits().compaction(), files, writer, background, this::runOnLoop,
                 values::haltUnlessClosed, counters,
                 start.snapshot().index());
-        compactor.start(self, start.logBytes());
+        compactor.start(self, start.logBytes(), gate::firstIndex);
         IndexWriter index = new IndexWriter(stored.snapshots(), config.history().values(), background, fatal::halt, start);
         maintenance = new DiskMaintenance(stored, background, fatal, config.timing().clock());
         Backups backups = new Backups(files, compactor, background, config.limits().requestTimeoutTicks());

@@ -48,12 +48,16 @@ final class SnapshotGate implements Storage {
             return null;
         }
         Snapshot newest = log.snapshot();
-        if (newest == null || !containsAll(newest.metadata().confState(), conf.voters())
-                || !containsAll(newest.metadata().confState(), conf.learners())) {
+        if (newest == null || !containsMembers(newest.metadata().confState(), conf)) {
             snapshotRequested = true;
             return null;
         }
         return newest;
+    }
+
+    /// Whether every current member accepts a snapshot with this configuration.
+    static boolean containsMembers(ConfState snapshot, ConfState current) {
+        return containsAll(snapshot, current.voters()) && containsAll(snapshot, current.learners());
     }
 
     private static boolean containsAll(ConfState conf, List<Long> ids) {

@@ -20,4 +20,19 @@ public interface DiskFile extends Closeable {
     /// Blocks until data and size are on stable storage. After a failure the contents on disk are unknown, and a second call may wrongly
     /// succeed.
     void sync() throws IOException;
+
+    /// A sync that may still be running.
+    interface PendingSync {
+        PendingSync NONE = () -> {};
+
+        /// Blocks until the sync has ended, and throws its failure.
+        void await() throws IOException;
+    }
+
+    /// Starts a sync, during which the caller may write more. The caller must await it before the next sync, because only one of them
+    /// would report a failure.
+    default PendingSync startSync() throws IOException {
+        sync();
+        return PendingSync.NONE;
+    }
 }

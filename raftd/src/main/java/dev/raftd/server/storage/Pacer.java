@@ -9,11 +9,15 @@ public final class Pacer {
     private static final int STEPS = 256;
     /// Verifying or freeing data takes a fraction of the time of writing it, so these steps are larger.
     private static final int LARGE_STEP_FACTOR = 4;
+    /// Each sync has a fixed cost, so larger steps are faster. They also delay the log's syncs for longer.
+    private static final long CATCH_UP_STEP_BYTES = 8 << 20;
 
     private final long stepBytes;
+    private final boolean isForCatchUp;
     private final Runnable pause;
     private final BooleanSupplier isUrgent;
     private volatile boolean isStopped;
+    private volatile boolean isSuspended;
     private volatile boolean isCancelled;
 
     /// @param expectedBytes approximate size of the file
@@ -24,6 +28,11 @@ public final class Pacer {
 
     /// @param isUrgent there are no pauses while this is true
     Pacer(long expectedBytes, Runnable pause, BooleanSupplier isUrgent) {
+        this(expectedBytes, false, pause, isUrgent);
+    }
+
+    private Pacer(long expectedBytes, boolean isForCatchUp, Runnable pause, BooleanSupplier isUrgent) {
+        this.isForCatchUp = isForCatchUp;
         stepBytes = stepBytesOf(expectedBytes);
         this.pause = pause;
         this.isUrgent = isUrgent;
@@ -38,9 +47,25 @@ public final class Pacer {
         return new Pacer(0, () -> {}, () -> true);
     }
 
+    /// For a snapshot without which a member cannot catch up: never pauses, takes larger steps, and writes one step
+    /// while the previous one is synced.
+    public static Pacer forCatchUp() {
+        return new Pacer(0, true, () -> {}, () -> true);
+    }
+
     /// Lets the remaining work run at full speed.
     public void stopPacing() {
         isStopped = true;
+    }
+
+    /// Lets the work run at full speed until [#resumePacing].
+    public void suspendPacing() {
+        isSuspended = true;
+    }
+
+    /// Does not undo [#stopPacing].
+    public void resumePacing() {
+        isSuspended = false;
     }
 
     /// Makes a snapshot that is still being written or verified delete its file, and throw [java.util.concurrent.CancellationException].
@@ -52,12 +77,19 @@ public final class Pacer {
         return isCancelled;
     }
 
+    boolean overlapsSyncs() {
+        return isForCatchUp;
+    }
+
     boolean isPacing() {
-        return !isStopped && !isUrgent.getAsBoolean();
+        return !isStopped && !isSuspended && !isUrgent.getAsBoolean();
     }
 
     /// How much to write between two syncs.
     long stepBytes() {
+        if (isForCatchUp) {
+            return CATCH_UP_STEP_BYTES;
+        }
         return isPacing() ? stepBytes : DiskIo.SYNC_BYTES;
     }
 

@@ -26,6 +26,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -462,6 +464,28 @@ public final class RealDisk implements Disk {
                 channel.force(false);
             } catch (IOException e) {
                 throw translate(e);
+            }
+        }
+
+        /// Uses a platform thread, because a virtual one would block its carrier.
+        @Override
+        public PendingSync startSync() {
+            FutureTask<Boolean> task = new FutureTask<>(() -> {
+                sync();
+                return true;
+            });
+            Thread.ofPlatform().name("file-sync").daemon().start(task);
+            return () -> await(task);
+        }
+
+        private static void await(FutureTask<?> sync) throws IOException {
+            try {
+                sync.get();
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof IOException failure ? failure : new IOException("cannot sync a file", e);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException("interrupted while waiting for a sync", e);
             }
         }
 

@@ -142,7 +142,7 @@ public final class SnapshotStore {
     ///
     /// @throws StorageException NO_SPACE, IO
     public IncomingSnapshot receive() {
-        return new IncomingSnapshot(createUnfinished(Pacer.none(), false));
+        return new IncomingSnapshot(createUnfinished(Pacer.forCatchUp(), false));
     }
 
     private synchronized UnfinishedSnapshot createUnfinished(Pacer pacer, boolean isIndex) {
@@ -446,6 +446,7 @@ public final class SnapshotStore {
         private final Pacer pacer;
         private final boolean isIndex;
         private long syncedOffset;
+        private DiskFile.PendingSync pendingSync = DiskFile.PendingSync.NONE;
         private boolean done;
 
         UnfinishedSnapshot(String name, DiskFile file, Pacer pacer, boolean isIndex) {
@@ -461,7 +462,7 @@ public final class SnapshotStore {
         long write(ByteBuffer bytes, long offset) throws IOException {
             stopIfCancelled();
             if (offset - syncedOffset >= pacer.stepBytes()) {
-                file.sync();
+                syncStep();
                 syncedOffset = offset;
                 pacer.pause();
             }
@@ -473,6 +474,15 @@ public final class SnapshotStore {
                     throw e;
                 }
                 return DiskIo.write(file, bytes, offset + bytes.position() - start);
+            }
+        }
+
+        private void syncStep() throws IOException {
+            pendingSync.await();
+            if (pacer.overlapsSyncs()) {
+                pendingSync = file.startSync();
+            } else {
+                file.sync();
             }
         }
 
@@ -492,6 +502,7 @@ public final class SnapshotStore {
         /// Syncs the file, verifies it, renames it, and syncs the directory, in this order.
         SnapshotMetadata commit(SnapshotSource source) {
             try {
+                pendingSync.await();
                 file.sync();
                 SnapshotMetadata metadata = verify();
                 Info info = new Info(metadata, source == SnapshotSource.RECEIVED,

@@ -43,6 +43,11 @@ final class FrameWriter {
         return sink.write(frame.flip());
     }
 
+    /// Writes the header of a frame whose payload fills the rest of the array.
+    void completeFrame(byte[] frame) {
+        addHeader(ByteBuffer.wrap(frame), frame.length - FrameReader.HEADER_BYTES);
+    }
+
     /// Writes the header at the buffer's position, and skips the payload that follows it.
     private void addHeader(ByteBuffer frame, int length) {
         int payload = frame.position() + FrameReader.HEADER_BYTES;

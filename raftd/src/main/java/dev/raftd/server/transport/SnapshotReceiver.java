@@ -19,10 +19,10 @@ import org.slf4j.LoggerFactory;
 
 /// Receives one snapshot: the event loop parses and validates it, a virtual thread writes it to a file.
 ///
-/// The event loop stops reading from the connection while [#CHUNKS_MAX] chunks are queued, so a slow disk only slows down this sender.
+/// The event loop stops reading from the connection while [#QUEUE_BYTES] are queued, so a slow disk only slows down this sender.
 final class SnapshotReceiver {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
-    private static final int CHUNKS_MAX = 2;
+    private static final int QUEUE_BYTES = 2 << 20;
     private static final byte[] END = {};
     private static final byte[] ABORT = {};
 
@@ -48,7 +48,7 @@ final class SnapshotReceiver {
         this.name = name;
         this.existing = existing;
         this.onResult = onResult;
-        chunks = new ChunkQueue(CHUNKS_MAX, channel.config()::setAutoRead);
+        chunks = new ChunkQueue(QUEUE_BYTES, channel.config()::setAutoRead);
         arrivedBytes = existing == null ? 0 : existing.receivedBytes();
     }
 

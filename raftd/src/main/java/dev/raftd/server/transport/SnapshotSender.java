@@ -7,6 +7,7 @@ import dev.raftd.server.replica.Transport.Snapshots;
 import dev.raftd.server.transport.TransportConfig.TransportLimits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -176,15 +177,17 @@ final class SnapshotSender {
             Buffer frame = new Buffer();
             writer.message(message, frame);
             to.chunk(frame.readByteArray(), timeoutMillis);
-            ByteBuffer chunk = ByteBuffer.allocate(chunkBytes());
+            byte[] buffer = new byte[FrameReader.HEADER_BYTES + chunkBytes()];
             long startNanos = System.nanoTime();
             boolean more = true;
             while (more) {
-                more = source.read(chunk.clear(), offset + sent);
-                int bytes = chunk.flip().remaining();
+                ByteBuffer chunk = ByteBuffer.wrap(buffer, FrameReader.HEADER_BYTES, chunkBytes()).slice();
+                more = source.read(chunk, offset + sent);
+                int bytes = chunk.position();
                 if (bytes > 0) {
-                    writer.chunk(chunk, frame);
-                    to.chunk(frame.readByteArray(), timeoutMillis);
+                    byte[] filled = chunk.hasRemaining() ? Arrays.copyOf(buffer, FrameReader.HEADER_BYTES + bytes) : buffer;
+                    writer.completeFrame(filled);
+                    to.chunk(filled, timeoutMillis);
                 }
                 sent = sent + bytes;
                 throttle(sent, startNanos);

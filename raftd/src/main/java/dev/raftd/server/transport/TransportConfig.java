@@ -31,7 +31,7 @@ public record TransportConfig(long id, String clusterId, String listenHost, Tran
             SnapshotLimits snapshots) {
         public static final TransportLimits DEFAULT = new TransportLimits(FrameReader.PAYLOAD_BYTES_MAX, new QueueLimits(4_096, 64L << 20),
                 new AdmissionLimits(1_000, 5_000, 16, 256),
-                new LinkLimits(5_000, 3_000, 50, 1_000), new SnapshotLimits(8L << 30, 1 << 20, Long.MAX_VALUE, 60_000, 600_000));
+                new LinkLimits(5_000, 3_000, 50, 1_000), new SnapshotLimits(8L << 30, 120 << 10, Long.MAX_VALUE, 60_000, 600_000));
 
         public TransportLimits {
             requirePositive(frameBytesMax);
@@ -94,7 +94,7 @@ public record TransportConfig(long id, String clusterId, String listenHost, Tran
     /// Limits for snapshot transfers.
     ///
     /// @param bytesMax       maximum size of a received file
-    /// @param chunkBytes     chunk size for sending a file
+    /// @param chunkBytes     chunk size for sending a file; [FrameReader] reuses its buffer only for small frames
     /// @param bytesPerSecond maximum rate for sending a file
     /// @param timeoutMillis  timeout for the next chunk, and for the receiver to make the snapshot durable
     /// @param resumeMillis   how long to keep a partially received snapshot for its sender to resume

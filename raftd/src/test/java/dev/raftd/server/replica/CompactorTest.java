@@ -39,6 +39,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// When snapshots are taken, and how much of the log is compacted afterwards.
 class CompactorTest implements LogWriter.LogWriterListener {
@@ -60,6 +62,8 @@ class CompactorTest implements LogWriter.LogWriterListener {
     private final List<Throwable> failures = new ArrayList<>();
     private final KvStore store = new KvStore();
     private int attempts;
+    private StateType role = StateType.FOLLOWER;
+    private ConfState conf = ConfState.of(List.of(SELF));
 
     private Compactor compactor(int retainEntries) {
         return compactor(new ReplicaConfig.Compaction(SNAPSHOT_ENTRIES * ENTRY_BYTES, retainEntries));
@@ -101,7 +105,7 @@ class CompactorTest implements LogWriter.LogWriterListener {
     }
 
     private MemberView view() {
-        return new MemberView(store.publish(), store::view, ConfState.of(List.of(SELF)), 0, 1, StateType.FOLLOWER, false, Map.of());
+        return new MemberView(store.publish(), store::view, conf, 0, 1, role, false, Map.of());
     }
 
     /// Writes and applies entries one by one, and lets the compactor run after each.
@@ -273,6 +277,12 @@ class CompactorTest implements LogWriter.LogWriterListener {
     /// @param duringPause runs in every pause
     /// @return the number of pauses
     private int pausesOfALargeSnapshot(Consumer<Compactor> duringPause) {
+        int pauses = tryALargeSnapshot(duringPause);
+        assertThat(newest()).isEqualTo(1);
+        return pauses;
+    }
+
+    private int tryALargeSnapshot(Consumer<Compactor> duringPause) {
         AtomicInteger pauses = new AtomicInteger();
         AtomicReference<Compactor> compactor = new AtomicReference<>();
         compactor.set(compactor(new ReplicaConfig.Compaction(LARGE_BYTES, 0, 0, () -> {
@@ -282,7 +292,6 @@ class CompactorTest implements LogWriter.LogWriterListener {
         Write large = new Write(List.of(), List.of(new Operation.Put(Bytes.utf8("k"), Bytes.of(new byte[LARGE_BYTES]), 0L, false)),
                 List.of());
         apply(compactor.get(), CommandCodec.encode(new Proposal(new ProposalOrigin(SELF, 1, 1), null, large)));
-        assertThat(newest()).isEqualTo(1);
         return pauses.get();
     }
 
@@ -305,6 +314,66 @@ class CompactorTest implements LogWriter.LogWriterListener {
     void aQuicklyGrowingLogEndsThePauses() {
         List<Entry> entries = List.of(new Entry(1, 2, EntryType.NORMAL, new byte[LARGE_BYTES / 2]));
         assertThat(pausesOfALargeSnapshot(compactor -> compactor.applied(entries))).isEqualTo(1);
+    }
+
+    /// The log grows quickly during the first pause, and then by a number of bytes per second.
+    private int pausesAfterABurst(int bytesPerSecond) {
+        return pausesOfALargeSnapshot(compactor -> {
+            compactor.applied(List.of(new Entry(1, 2, EntryType.NORMAL, new byte[LARGE_BYTES / 2])));
+            compactor.ticked(1_000, view(), 1);
+            compactor.applied(List.of(new Entry(1, 3, EntryType.NORMAL, new byte[bytesPerSecond])));
+            compactor.ticked(1_000, view(), 1);
+        });
+    }
+
+    @Test
+    void thePausesResumeAfterABurstOfWrites() {
+        assertThat(pausesAfterABurst(1)).isGreaterThan(3);
+    }
+
+    @Test
+    void thePausesDoNotResumeWhileTheLogGrowsQuickly() {
+        assertThat(pausesAfterABurst(LARGE_BYTES / 2)).isEqualTo(1);
+    }
+
+    private void addMemberThatNeedsASnapshot(Compactor compactor) {
+        conf = ConfState.of(List.of(SELF, 2L));
+        compactor.maybeSnapshot(view(), 1, true);
+    }
+
+    @Test
+    void aRoutineSnapshotThatANewMemberWouldRejectIsReplaced() {
+        List<Compactor> paused = new ArrayList<>();
+        tryALargeSnapshot(compactor -> {
+            addMemberThatNeedsASnapshot(compactor);
+            paused.add(compactor);
+        });
+        assertThat(stored.snapshots().list()).isEmpty();
+        paused.getFirst().maybeSnapshot(view(), 1, true);
+        writer.runOnce();
+        assertThat(log.snapshot().metadata().confState().voters()).containsExactly(SELF, 2L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LEADER, 9, 2, 2", "FOLLOWER, 9, 2, 0", "LEADER, 1, 2, 0", "LEADER, 9, 1, 0"})
+    void theLeaderOfALargeStoreWithATruncatedLogTakesASnapshotOnceAMemberIsAdded(StateType state, int mebibytes, long firstIndex,
+            long snapshotIndex) {
+        role = state;
+        Compactor compactor = compactor(new ReplicaConfig.Compaction(100L * LARGE_BYTES, 0));
+        compactor.start(SELF, 0, () -> firstIndex);
+        Write large = Write.of(new Operation.Put(Bytes.utf8("k"), Bytes.of(new byte[mebibytes << 20]), 0L, false));
+        apply(compactor, CommandCodec.encode(new Proposal(new ProposalOrigin(SELF, 1, 1), null, large)));
+        conf = ConfState.of(List.of(SELF, 2L));
+        apply(compactor, 3);
+        assertThat(newest()).isEqualTo(snapshotIndex);
+    }
+
+    @Test
+    void aNewMemberDoesNotCancelTheSnapshotForWhichABackupWaits() {
+        assertThat(pausesOfALargeSnapshot(compactor -> {
+            compactor.take(view(), 1, () -> {});
+            addMemberThatNeedsASnapshot(compactor);
+        })).isEqualTo(1);
     }
 
     @Test

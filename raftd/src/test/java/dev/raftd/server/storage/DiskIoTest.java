@@ -52,4 +52,11 @@ class DiskIoTest {
         DiskIo.preallocate(file, 5 << 20, Pacer.none());
         assertThat(file.syncedSizes).containsExactly(2L << 20, 4L << 20, 5L << 20);
     }
+
+    @Test
+    void aFileForACatchUpIsSyncedInLargerPieces() throws IOException {
+        CountingFile file = new CountingFile();
+        DiskIo.preallocate(file, 17 << 20, Pacer.forCatchUp());
+        assertThat(file.syncedSizes).containsExactly(8L << 20, 16L << 20, 17L << 20);
+    }
 }

@@ -75,6 +75,47 @@ class SnapshotStoreTest {
         }
     }
 
+    /// Writes two steps and a part of the third, so that two syncs overlap with writes.
+    private static byte[] writeForCatchUp(SnapshotStore store) {
+        byte[] content = bytes(17 << 20);
+        try (SnapshotWriter writer = store.begin(metadata(1), Pacer.forCatchUp())) {
+            writer.write(content, 0, content.length);
+            writer.commit();
+        }
+        return content;
+    }
+
+    @Test
+    void aSnapshotWhoseSyncsOverlapWithItsWritesIsReadBack(@TempDir Path dir) throws IOException {
+        SnapshotStore store = SnapshotStore.open(RealDisk.open(dir), CLUSTER);
+        byte[] content = writeForCatchUp(store);
+        assertThat(read(store, 1)).isEqualTo(content);
+    }
+
+    /// The kernel reports a failure to one sync only, so the last sync succeeds.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void theFailureOfAnOverlappingSyncFailsTheSnapshot(int failingSync) throws IOException {
+        Disk failing = (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[]{Disk.class}, (_, method, arguments) -> {
+            Object result = method.invoke(disk, arguments);
+            return result instanceof DiskFile file ? failingLater(file, failingSync) : result;
+        });
+        SnapshotStore store = SnapshotStore.open(failing, CLUSTER);
+        assertThat(catchThrowableOfType(StorageException.class, () -> writeForCatchUp(store)).code()).isEqualTo(StorageFault.IO);
+        assertThat(disk.list()).isEmpty();
+    }
+
+    private static DiskFile failingLater(DiskFile file, int failingSync) {
+        AtomicInteger started = new AtomicInteger();
+        DiskFile.PendingSync failure = () -> {
+            throw new IOException("Input/output error");
+        };
+        return (DiskFile) Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[]{DiskFile.class}, (_, method, arguments) -> {
+            boolean fails = method.getName().equals("startSync") && started.incrementAndGet() == failingSync;
+            return fails ? failure : method.invoke(file, arguments);
+        });
+    }
+
     @Test
     void listDoesNotWaitForTheDisk() throws IOException {
         AtomicReference<SnapshotStore> opened = new AtomicReference<>();

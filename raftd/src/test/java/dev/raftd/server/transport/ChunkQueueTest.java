@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class ChunkQueueTest {
     private static final byte[] CHUNK = {1};
 
-    private final ChunkQueue queue = new ChunkQueue(2, this::setReading);
+    private final ChunkQueue queue = new ChunkQueue(2 * (CHUNK.length + ChunkQueue.OVERHEAD_BYTES), this::setReading);
     private boolean reading = true;
     private Runnable beforeReadingStops = () -> {};
 
@@ -35,6 +35,12 @@ class ChunkQueueTest {
         next();
         next();
         assertThat(reading).isTrue();
+    }
+
+    @Test
+    void oneLargeChunkFillsTheQueue() {
+        queue.add(new byte[1_000]);
+        assertThat(reading).isFalse();
     }
 
     /// The event loop found the queue full, but was preempted before it stopped reading. Without a second check, it would never read again.
