@@ -66,43 +66,35 @@ final class DiskReads implements Executor {
         synchronized (this) {
             starting--;
         }
+        boolean wasSlow = false;
         try {
-            runBatch();
+            wasSlow = runBatch();
         } finally {
-            end();
-        }
-    }
-
-    /// Reads that arrived while all workers were busy have not started one.
-    private void end() {
-        boolean isNeeded;
-        synchronized (this) {
-            workers--;
-            isNeeded = reserveWorkers(1) > 0;
-        }
-        if (isNeeded) {
-            startWorker();
-        }
-    }
-
-    private void runBatch() {
-        try (WakeUpBatch _ = WakeUpBatch.open()) {
-            for (int i = 0; i < BATCH_READS_MAX; i++) {
-                Runnable read = next();
-                if (read == null) {
-                    return;
-                }
-                if (timeNanos(read) >= SLOW_NANOS) {
-                    startWorkersForAll();
-                    return;
-                }
+            for (int count = endWorker(wasSlow ? workersMax : 1); count > 0; count--) {
+                startWorker();
             }
         }
     }
 
-    private void startWorkersForAll() {
-        for (int count = reserveWorkers(workersMax); count > 0; count--) {
-            startWorker();
+    /// Returns how many workers the caller must start for the reads that are left.
+    private synchronized int endWorker(int wanted) {
+        workers--;
+        return reserveWorkers(wanted);
+    }
+
+    /// Returns whether a slow read ended the batch.
+    private boolean runBatch() {
+        try (WakeUpBatch _ = WakeUpBatch.open()) {
+            for (int i = 0; i < BATCH_READS_MAX; i++) {
+                Runnable read = next();
+                if (read == null) {
+                    break;
+                }
+                if (timeNanos(read) >= SLOW_NANOS) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 
