@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A read from the page cache costs less than waking a thread. So the reads of one [WakeUpBatch] start a single worker, which wakes
 /// the event loops once for all responses. A slow read shows that the page cache misses: its worker then sends the responses that it
-/// has, and starts a worker for each queued read, so that the disk serves them in parallel. All workers share one queue, and every batch
+/// has, and two workers replace it, so that the disk soon serves many reads in parallel. All workers share one queue, and every batch
 /// starts another one, so a read that hangs does not block the reads that arrive later.
 final class DiskReads implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(DiskReads.class);
@@ -70,7 +70,7 @@ final class DiskReads implements Executor {
         try {
             wasSlow = runBatch();
         } finally {
-            for (int count = endWorker(wasSlow ? workersMax : 1); count > 0; count--) {
+            for (int count = endWorker(wasSlow ? 2 : 1); count > 0; count--) {
                 startWorker();
             }
         }

@@ -44,14 +44,34 @@ class DiskReadsTest {
     }
 
     @Test
-    void aSlowReadIsAnsweredAtOnceAndSpreadsTheOthersOverAllWorkers() {
+    void aSlowReadIsAnsweredAtOnceAndTwoWorkersReplaceItsOwn() {
         reads.execute(read("slow", DiskReads.SLOW_NANOS));
         Collections.nCopies(10, read("next", DiskReads.SLOW_NANOS)).forEach(reads::execute);
         started.remove().run();
         assertThat(events).containsExactly("read slow", "send slow");
-        assertThat(started).hasSize(WORKERS_MAX);
+        assertThat(started).hasSize(2);
         runAllWorkers();
         assertThat(events).filteredOn("send next"::equals).hasSize(10);
+    }
+
+    /// Each read runs the next worker before it returns, like a read that waits for the disk.
+    @Test
+    void theNumberOfWorkersIsLimited() {
+        int[] running = {0};
+        Runnable[] hanging = {() -> {}};
+        hanging[0] = () -> {
+            if (events.isEmpty()) {
+                running[0]++;
+                try (WakeUpBatch _ = WakeUpBatch.open()) {
+                    reads.execute(hanging[0]);
+                }
+                runAllWorkers();
+                events.add("returned");
+            }
+        };
+        reads.execute(hanging[0]);
+        runAllWorkers();
+        assertThat(running[0]).isEqualTo(WORKERS_MAX);
     }
 
     @Test
