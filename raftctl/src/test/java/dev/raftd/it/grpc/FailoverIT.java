@@ -91,6 +91,8 @@ final class FailoverIT {
             assertThat(survivor.output())
                     .containsOnlyOnce("lost the leader, member 1, because its connection ended and its peer port refuses new ones");
         }
+        assertThat(members.get(1).delete("/v1/members/3").statusCode()).as("a removal that needs the dead member for a quorum")
+                .isEqualTo(409);
     }
 
     @Test

@@ -256,7 +256,7 @@ final class Guard {
     /// Runs a task when this member has applied every change that was complete before the call, or cannot find out. A member that lags
     /// would otherwise refuse a client whose login or permission another member has just confirmed.
     void afterCatchingUp(Runnable task) {
-        if (requests.leader() == 0) {
+        if (!requests.expectsLeader()) {
             task.run();
             return;
         }

@@ -78,9 +78,11 @@ final class GrpcConnection extends Http2ConnectionHandler {
     /// Whether the next headers must confirm a new size of HPACK's table, which only Netty's encoder does.
     private boolean isTableResized;
 
-    /// [#lock] guards `tasks` and `tasksScheduled`.
+    /// [#lock] guards `tasks`, `tasksScheduled` and `waker`.
     private List<Runnable> tasks = new ArrayList<>();
     private boolean tasksScheduled;
+    /// The last thread that will schedule the tasks at the end of its batch. Other threads do not rely on it, because it may wait for the disk.
+    private @Nullable Thread waker;
     private final Object lock = new Object();
 
     private GrpcConnection(GrpcServer grpc, Caller caller, @Nullable String limitError, Runnable onClosed, Consumer<Channel> serveHttp,
@@ -317,15 +319,22 @@ final class GrpcConnection extends Http2ConnectionHandler {
         }
         synchronized (lock) {
             tasks.add(task);
-            if (tasksScheduled) {
+            if (tasksScheduled || Thread.currentThread().equals(waker)) {
                 return;
             }
-            tasksScheduled = true;
+            waker = Thread.currentThread();
         }
         WakeUpBatch.atEnd(this::scheduleTasks);
     }
 
     private void scheduleTasks() {
+        synchronized (lock) {
+            waker = null;
+            if (tasksScheduled || tasks.isEmpty()) {
+                return;
+            }
+            tasksScheduled = true;
+        }
         try {
             context().executor().execute(this::runTasks);
         } catch (RejectedExecutionException e) {

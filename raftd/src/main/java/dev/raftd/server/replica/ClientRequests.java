@@ -329,7 +329,7 @@ final class ClientRequests implements Requests {
         if (me != null && me.clientUrls() != null) {
             hasAnnounced = true;
         }
-        return !hasAnnounced && now.leader() != 0;
+        return !hasAnnounced && expectsLeader();
     }
 
     @Override

@@ -13,6 +13,7 @@ import dev.raftd.server.kv.CommandCodec;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.membership.MemberView;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
@@ -25,6 +26,8 @@ final class Inbox {
     private final PeerAlarms alarms;
     private final JourneyRecorder journeys;
     private final ConcurrentHashMap<Long, Long> lastHeardTicks = new ConcurrentHashMap<>();
+    /// The peers whose process has ended since their last message.
+    private final Set<Long> down = ConcurrentHashMap.newKeySet();
 
     Inbox(long self, int electionTicks, Counters counters, PeerAlarms alarms, JourneyRecorder journeys) {
         this.self = self;
@@ -44,6 +47,7 @@ final class Inbox {
         }
         if (!isRelayed(message.type())) {
             lastHeardTicks.put(message.from(), tick);
+            down.remove(message.from());
         }
         if (message.type() == MessageType.MSG_PROP && !isReadable(message.entries(), view.store().level())) {
             counters.unreadableProposals.increment();
@@ -88,9 +92,14 @@ final class Inbox {
         return lastHeardTicks.getOrDefault(id, 0L);
     }
 
-    /// Whether a member was heard from within the last election timeout; always true for this member.
+    /// Counts a member as inactive until its next message, so that no membership change relies on it.
+    void markDown(long id) {
+        down.add(id);
+    }
+
+    /// Whether a member was heard from within the last election timeout, and is not down; always true for this member.
     boolean isActive(long id, long tick) {
         Long heard = lastHeardTicks.get(id);
-        return id == self || heard != null && tick - heard <= electionTicks;
+        return id == self || heard != null && tick - heard <= electionTicks && !down.contains(id);
     }
 }

@@ -256,6 +256,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         @Override
         public void leaderDown(String reason) {
             processor.events().leaderDown(reason);
+            inbox.markDown(raft.basicStatus().lead());
             leaderTimeout.rankAgain();
             transport.restartSilenceTimers();
         }

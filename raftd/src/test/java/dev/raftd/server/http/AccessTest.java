@@ -241,6 +241,15 @@ final class AccessTest extends UsersServerTest {
     }
 
     @Test
+    void duringAnElectionAMemberCatchesUpBeforeItDeniesTheRoleRoot() throws IOException {
+        requests.leader = 0;
+        requests.isElecting = true;
+        requests.calls.clear();
+        assertThat(as(alice, "GET /v1/log").status()).isEqualTo(403);
+        assertThat(requests.calls).contains("read false");
+    }
+
+    @Test
     void theTokenOfADeletedUserReachesNothing() throws IOException {
         admin("user/delete", "{'name':'alice'}");
         for (Route route : protectedRoutes("/v1/")) {

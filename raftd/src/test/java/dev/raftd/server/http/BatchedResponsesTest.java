@@ -156,6 +156,18 @@ final class BatchedResponsesTest {
     }
 
     @Test
+    void threadThatHangsInItsBatchDoesNotDelayTheResponsesOfOthers() throws IOException {
+        try (RawHttp2Client client = new RawHttp2Client(port)) {
+            open(client, 1, 2, 10);
+            try (WakeUpBatch _ = WakeUpBatch.open()) {
+                answers.remove().run();
+                CompletableFuture.runAsync(answers.remove()).join();
+                assertAnswered(framesSoFar(client), 3, 10);
+            }
+        }
+    }
+
+    @Test
     void cancelledCallGetsNoResponse() throws IOException {
         try (RawHttp2Client client = new RawHttp2Client(port)) {
             open(client, 1, 2, 10);

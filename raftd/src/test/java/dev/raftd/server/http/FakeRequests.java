@@ -136,6 +136,7 @@ public final class FakeRequests implements Requests, Inspection {
     volatile List<String> clientUrls = List.of("http://127.0.0.1:2379");
     volatile String dataDir = "/data";
     public volatile long leader = 1;
+    volatile boolean isElecting;
     public volatile boolean learner;
     volatile boolean joining;
     volatile @Nullable String leaderUrl;
@@ -473,6 +474,11 @@ public final class FakeRequests implements Requests, Inspection {
     @Override
     public long leader() {
         return leader;
+    }
+
+    @Override
+    public boolean expectsLeader() {
+        return leader != 0 || isElecting;
     }
 
     @Override
