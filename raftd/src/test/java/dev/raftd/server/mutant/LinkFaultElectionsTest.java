@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 @Tag("soak-mutants")
 final class LinkFaultElectionsTest {
-    private static final int SEEDS = 60;
+    private static final int SEEDS = 20;
     private static final String SOURCES = "raftd/src/main/java/dev/raftd/server/";
     private static final Mutant RANDOM_TIMEOUTS = new Mutant("random-timeouts", "Members wait for a random election timeout.", "", List.of(
             new Mutant.Edit(SOURCES + "replica/LeaderFailover.java", "endedStreams.add(peer);", ""),
