@@ -119,6 +119,8 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     /// Completed once there are no pending requests.
     private volatile @Nullable CompletableFuture<Void> allAnswered;
     private volatile @Nullable Thread loop;
+    /// The leader after the last turn. Confined to the raft loop.
+    private long notedLeader;
     private final long committedAtStartup;
     private final CompletableFuture<Void> recovered = new CompletableFuture<>();
 
@@ -300,12 +302,22 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
             more |= processor.leases().expire();
             more |= processor.leases().checkpoint();
             more |= endRecovery();
+            noteLeader();
             leaderTimeout.run(processor.view(), processor.tick(), isFitToLead());
             return failover.run(nowNanos) || more;
         } catch (RuntimeException | Error failure) {
             recordCrash(failure);
             throw failure;
         }
+    }
+
+    /// Once this member follows a leader again, the requests for pre-votes that its peers ignored say nothing about the links.
+    private void noteLeader() {
+        long leader = leader();
+        if (leader != notedLeader && leader != 0 && leader != self) {
+            transport.restartSilenceTimers();
+        }
+        notedLeader = leader;
     }
 
     /// Completes [#recovered]. If this member is the only voter, it then campaigns at once.
