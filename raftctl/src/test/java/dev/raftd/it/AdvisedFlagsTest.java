@@ -30,7 +30,7 @@ final class AdvisedFlagsTest {
     private static final Pattern STRING = Pattern.compile("(?s)\"{3}.*?\"{3}|\"(?:\\\\.|[^\"\\\\\n])*+\"");
     private static final Pattern MEMBER_COMMAND = Pattern.compile("raftd (?:start|etcd) (?:\\\\\n|[^\n`'\";|])*+");
     /// Flags of other programs, flags of etcd and etcdctl that the texts describe as having no effect, and a placeholder.
-    private static final Set<String> FOREIGN = Set.of("--gate", "--etcd-servers", "--providers", "--from-file", "--no-hooks",
+    private static final Set<String> FOREIGN = Set.of("--gate", "--aot", "--etcd-servers", "--providers", "--from-file", "--no-hooks",
             "--reuse-values", "--set", "--replicas", "--peer-urls", "--config", "--control-plane", "--etcd-upgrade", "--patches",
             "--no-block",
             "--now", "--read-only", "--nofile", "--pid", "--ulimit", "--client-cert-file", "--client-key-file", "--enable-grpc-gateway",
