@@ -64,8 +64,14 @@ record TimelineRules(long clusterId, Ancestry ancestry) {
             return new Verdict(BranchCause.RESTORE, tenures.getLast().end());
         }
         Verdict verdict = compare(tenures, found);
-        boolean isNewCluster = home.clusterId() != clusterId || (!tenures.isEmpty() && tenures.getLast().isInherited());
+        // After the loss of the file 'owner', no file may name the first timeline's cluster. That does not prove a restore.
+        boolean isClusterKnown = home.clusterId() != 0;
+        boolean isInherited = !tenures.isEmpty() && tenures.getLast().isInherited();
+        boolean isNewCluster = isInherited || (isClusterKnown && home.clusterId() != clusterId);
         BranchCause cause = isNewCluster ? BranchCause.RESTORE : verdict.branch;
+        if (cause == null && !isClusterKnown) {
+            cause = BranchCause.UNPROVEN;
+        }
         return cause == null ? verdict : new Verdict(cause, verdict.shared.min(found.end));
     }
 

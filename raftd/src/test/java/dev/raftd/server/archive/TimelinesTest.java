@@ -107,6 +107,18 @@ final class TimelinesTest extends ArchiverFixture {
     }
 
     @Test
+    void rollbackIsFoundAlthoughNoFileNamesTheClusterOfTheFirstTimeline() throws Exception {
+        FakeLeader again = copy.copy().elect();
+        String second = run(archiverOf(copy.put("lost3"))).timeline();
+        for (String name : List.of(ArchiveOwner.NAME, ArchiveNames.CHANGES, ArchiveNames.SNAPSHOTS)) {
+            Files.move(root.resolve(name), dir.resolve("gone-" + name));
+        }
+        assertThat(TimelineTree.read(target).timelines().getFirst().clusterId()).isZero();
+        assertThat(run(archiverOf(again)).lost()).map(LostRevisions::timeline).containsExactly(first, second);
+        assertThat(reader(null).list().timelines()).map(ListedTimeline::cause).containsExactly("first", "rollback", "rollback");
+    }
+
+    @Test
     void laterCopyDoesNotContinueATimelineThatAnEarlierCopyHasContinued() throws Exception {
         FakeLeader earlier = leader.copy().elect();
         leader.put("b", "b", "b", "b", "b").truncate();
