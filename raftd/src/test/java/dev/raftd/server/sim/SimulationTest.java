@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class SimulationTest {
             "DAMAGE stale follower", "DAMAGE misdirected down", "damaged data detected", "byte corrupted in transit",
             "frame cut in the middle", "connection replayed", "connection rejected: replayed", "connection rejected: unknown_member",
             "connection rejected: member_removed", "message dropped by its sender", "snapshot received", "unknown member confirmed",
-            "member added", "member promoted", "member removed", "removed member stops", "leader asked to remove itself",
+            "member added", "member removed", "removed member stops", "leader asked to remove itself",
             "leadership transfer done",
             "member that lost its data rejected", "trouble SLOW_DISK follower", "trouble SLOW_LINKS follower",
             "trouble DEAF follower", "trouble DEAF leader", "trouble MUTE follower", "trouble MUTE leader",
@@ -57,6 +58,17 @@ class SimulationTest {
             assertThat(REQUIRED_COVERAGE.stream().filter(what -> !coverage.containsKey(what))).as("situations that did not occur")
                     .isEmpty();
         }
+    }
+
+    /// Among all faults, a learner rarely lives long enough for an operator to promote it.
+    @Test
+    @Tag("full")
+    @Tag("gate")
+    void learnersArePromotedAmongKillsAndTransfers() throws InterruptedException {
+        SimOptions options = SimOptions.DEFAULT.withFocus(Set.of("MEMBERS", "KILL", "TRANSFER"));
+        SeedRun.Summary summary = new SeedRun(1, 20, seed -> Simulation.run(seed, options), () -> true, _ -> {}).run(2);
+        assertThat(violations(summary)).isEmpty();
+        assertThat(summary.coverage()).containsKey("member promoted");
     }
 
     @Test
