@@ -7,11 +7,13 @@ import java.util.Queue;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when writes enter the log. While the [WriteWindow] is full, the connections take turns, and one that was quiet does not wait.
+/// Decides when writes enter the log. While the [WriteWindow] is full, the connections take turns, and single writes pass the line.
 /// A connection's writes keep their order. Thread-safe.
 public final class WriteTurns {
     /// A connection is quiet after this time without a pending write.
     static final long QUIET_NANOS = 100_000_000;
+    /// This many connections that were not quiet may pass the line with their only write. More would be a flood, too.
+    static final int PASSING_MAX = 16;
     /// After this time, or above this number, held writes go to the replica, whose own limits and deadlines then apply.
     static final long HELD_NANOS_MAX = 1_000_000_000L;
     public static final int HELD_MAX = 10_000;
@@ -57,8 +59,12 @@ public final class WriteTurns {
             lastEndNanos = nowNanos - QUIET_NANOS;
         }
 
+        boolean isIdle() {
+            return running == 0 && held.isEmpty();
+        }
+
         boolean isQuiet(long nowNanos) {
-            return running == 0 && held.isEmpty() && nowNanos - lastEndNanos >= QUIET_NANOS;
+            return isIdle() && nowNanos - lastEndNanos >= QUIET_NANOS;
         }
     }
 
@@ -72,6 +78,8 @@ public final class WriteTurns {
     private final Queue<Turn> due = new ArrayDeque<>();
     private boolean isStarting;
     private int held;
+    /// The writes in the log that passed the line.
+    private int passing;
 
     public WriteTurns(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -91,7 +99,8 @@ public final class WriteTurns {
             Flow flow = flows.computeIfAbsent(connection, _ -> new Flow(nowNanos));
             boolean hasRoom = held == 0 && flow.unstarted == 0 && window.hasRoom();
             // a write that passes the line takes no place, so that many quiet connections cannot lock out the others
-            boolean passes = !hasRoom && flow.isQuiet(nowNanos);
+            boolean passes = !hasRoom && (passing < PASSING_MAX ? flow.isIdle() : flow.isQuiet(nowNanos));
+            passing += passes ? 1 : 0;
             int places = passes ? 0 : (int) Math.min(1 + sizeBytes / BYTES_PER_PLACE, WriteWindow.WRITE_PLACES_MAX);
             turn = new Turn(flow, places, start, nowNanos);
             startsNow = hasRoom || passes;
@@ -151,6 +160,7 @@ public final class WriteTurns {
         turn.flow.running--;
         turn.flow.lastEndNanos = nowNanos;
         window.left(turn.places);
+        passing -= turn.places == 0 ? 1 : 0;
         if (wasCommitted) {
             window.committed(nowNanos - turn.sinceNanos, held > 0, nowNanos);
         }

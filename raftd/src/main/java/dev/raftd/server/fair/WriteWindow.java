@@ -1,5 +1,7 @@
 package dev.raftd.server.fair;
 
+import java.util.Arrays;
+
 /// How many small writes may be in the log. As in CoDel, the fastest write of an interval shows whether there is a standing queue: a burst
 /// delays only some writes, a backlog delays all. Without a backlog, there is no limit. Not thread-safe.
 final class WriteWindow {
@@ -14,12 +16,15 @@ final class WriteWindow {
     static final long TARGET_NANOS = 5_000_000;
     /// After this many intervals with a backlog, the window closes to measure [#baseNanos] again, as in BBR.
     static final int BACKLOG_INTERVALS_MAX = 100;
+    /// The window closes mostly when the member is slow for a moment, so a single interval would give a base that is too high.
+    private static final int BASE_INTERVALS = 5;
     private static final long UNLIMITED = Long.MAX_VALUE;
 
     private long places = UNLIMITED;
     private long usedPlaces;
-    /// The fastest write of the last interval without a backlog in the log.
-    private long baseNanos;
+    /// The fastest write of each of the last intervals without a backlog in the log.
+    private final long[] baseNanos = new long[BASE_INTERVALS];
+    private int oldestBase;
     private int backlogIntervals;
 
     private long intervalStartNanos;
@@ -56,7 +61,8 @@ final class WriteWindow {
         }
         // the last write that enters a window may exceed it
         if (usedPlacesMax <= PLACES_MIN + (places == PLACES_MIN ? WRITE_PLACES_MAX : 0)) {
-            baseNanos = fastestNanos;
+            baseNanos[oldestBase] = fastestNanos;
+            oldestBase = (oldestBase + 1) % BASE_INTERVALS;
             backlogIntervals = 0;
         } else {
             backlogIntervals++;
@@ -69,8 +75,9 @@ final class WriteWindow {
     }
 
     private long nextPlaces() {
+        long unqueuedNanos = Arrays.stream(baseNanos).min().orElseThrow();
         // however short the queue is, a write may have to wait for the sync that is running
-        long allowedNanos = baseNanos + baseNanos / 2 + TARGET_NANOS;
+        long allowedNanos = unqueuedNanos + Math.max(TARGET_NANOS, unqueuedNanos / 2);
         if (fastestNanos <= allowedNanos && !wasFull) {
             return UNLIMITED;
         }

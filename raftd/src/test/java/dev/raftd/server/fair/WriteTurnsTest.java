@@ -111,6 +111,28 @@ final class WriteTurnsTest {
     }
 
     @Test
+    void singleWritesOfABusyConnectionPassTheLine() {
+        closeWindow();
+        submit(FLOOD, 900);
+        for (int i = 0; i < 2 * WriteTurns.PASSING_MAX; i++) {
+            turns.submit(NEIGHBOUR, 100, turn -> turn.end(true));
+            assertThat(turns.held()).isEqualTo(900 - WriteWindow.PLACES_MIN);
+        }
+    }
+
+    @Test
+    void shortSlowSpellDoesNotOpenTheWindow() {
+        IntStream.range(0, 5).forEach(_ -> runOneSecond());
+        flood(FLOOD, 2_000, 100);
+        runOneSecond();
+        batchNanos = 30 * MILLI;
+        IntStream.range(0, 9).forEach(_ -> commit());
+        batchNanos = MILLI;
+        runOneSecond();
+        assertThat(log.size()).isBetween(WriteWindow.PLACES_MIN, 650);
+    }
+
+    @Test
     void slowNetworkGetsAllTheWritesThatItNeeds() {
         batchNanos = 50 * MILLI;
         writeNanos = 5 * MICRO;
