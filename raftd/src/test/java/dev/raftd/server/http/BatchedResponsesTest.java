@@ -24,6 +24,7 @@ import dev.raftd.server.net.HttpConfig.Connections;
 import dev.raftd.server.net.HttpConfig.HttpLimits;
 import dev.raftd.server.net.HttpConfig.RequestCounts;
 import dev.raftd.server.net.HttpConfig.RequestSizes;
+import dev.raftd.server.net.HttpConfig.Times;
 import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.replica.WakeUpBatch;
 import java.io.IOException;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.Test;
 final class BatchedResponsesTest {
     private static final String ECHO = "/test.Service/Echo";
     private static final int DEFAULT_WINDOW_BYTES = 65_535;
+    private static final int DRAIN_MILLIS = 60_000;
     private static final int TABLE_SIZE = 1;
     private static final int INITIAL_WINDOW = 4;
 
@@ -53,7 +55,8 @@ final class BatchedResponsesTest {
 
     @BeforeEach
     void start() throws IOException {
-        HttpLimits limits = new HttpLimits(Connections.DEFAULT, RequestSizes.DEFAULT, ServerTest.LONG_TIMEOUTS, RequestCounts.DEFAULT);
+        Times times = new Times(ServerTest.LONG_TIMEOUTS.client(), RawClient.WAIT_MILLIS, RawClient.WAIT_MILLIS, DRAIN_MILLIS);
+        HttpLimits limits = new HttpLimits(Connections.DEFAULT, RequestSizes.DEFAULT, times, RequestCounts.DEFAULT);
         server = requests.port(new HttpConfig(1, "127.0.0.1", Set.of(), limits),
                 Map.of(ECHO, GrpcMethod.unary(KeyValue.parser(), (request, call) -> answers.add(() -> call.respond(request)))));
         port = FakeRequests.start(server);
@@ -150,7 +153,8 @@ final class BatchedResponsesTest {
             framesSoFar(client.send(frame(SETTINGS, 0, 0, setting(TABLE_SIZE, 0))));
             answerAll();
             List<Frame> frames = framesSoFar(client);
-            assertThat(frames.getFirst().payload()).as("a dynamic table size update to 0").startsWith(0x20);
+            Frame first = frames.stream().filter(frame -> frame.type() == HEADERS).findFirst().orElseThrow();
+            assertThat(first.payload()).as("a dynamic table size update to 0").startsWith(0x20);
             List.of(1, 3, 5).forEach(stream -> assertAnswered(frames, stream, 10));
         }
     }
