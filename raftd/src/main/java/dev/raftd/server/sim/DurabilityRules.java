@@ -2,7 +2,9 @@ package dev.raftd.server.sim;
 
 import dev.raftd.raftpb.HardState;
 import dev.raftd.raftpb.Message;
+import dev.raftd.raftpb.MessageType;
 import dev.raftd.server.storage.SegmentedLog;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -30,6 +32,7 @@ final class DurabilityRules {
     private final TreeMap<Long, Promises> promisesByMember = new TreeMap<>();
     private final Map<String, Long> votes = new HashMap<>();
     private final Set<String> readIndexIds = new HashSet<>();
+    private final Set<String> returnedReadIndexIds = new HashSet<>();
 
     DurabilityRules(World world, LogRules logs) {
         this.world = world;
@@ -116,12 +119,20 @@ final class DurabilityRules {
         if (m.from() != 0 && m.from() != process.id() || m.entries().isEmpty()) {
             return;
         }
-        byte[] context = m.entries().getFirst().data();
-        StringBuilder text = new StringBuilder();
-        for (byte b : context) {
-            text.append((char) (b & 0xff));
+        String id = readIndexId(m);
+        world.check(readIndexIds.add(id) || returnedReadIndexIds.contains(id), Rule.READ_ID,
+                "member %d reuses the id of a read index request", process.id());
+    }
+
+    /// A former leader may relay a request back to the member that made it, which then relays it like any other.
+    void received(SimProcess process, Message m) {
+        if (m.type() == MessageType.MSG_READ_INDEX && m.from() == process.id() && !m.entries().isEmpty()) {
+            returnedReadIndexIds.add(readIndexId(m));
         }
-        world.check(readIndexIds.add(text.toString()), Rule.READ_ID, "member %d reuses the id of a read index request", process.id());
+    }
+
+    private static String readIndexId(Message m) {
+        return new String(m.entries().getFirst().data(), StandardCharsets.ISO_8859_1);
     }
 
     void afterWriting(SimProcess process) {

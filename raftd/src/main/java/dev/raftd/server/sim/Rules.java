@@ -62,6 +62,7 @@ final class Rules {
     /// A process received a message.
     void received(SimProcess process, Message m) {
         elections.received(process, m.from());
+        durability.received(process, m);
     }
 
     /// A process accepted a connection.
