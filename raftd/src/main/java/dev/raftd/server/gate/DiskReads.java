@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /// A read from the page cache costs less than waking a thread. So the reads of one [WakeUpBatch] start a single worker, which wakes
 /// the event loops once for all responses. A slow read shows that the page cache misses: its worker then sends the responses that it
 /// has, and two workers replace it, so that the disk soon serves many reads in parallel. All workers share one queue, and every batch
-/// starts another one, so a read that hangs does not block the reads that arrive later.
+/// starts another one, so a read that hangs does not block the reads that arrive later. [#tick] rescues those of its own batch.
 final class DiskReads implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(DiskReads.class);
     /// Longer than a read from the page cache takes, and shorter than most reads from a disk.
@@ -41,6 +41,13 @@ final class DiskReads implements Executor {
     public void execute(Runnable read) {
         if (add(read)) {
             WakeUpBatch.atEnd(this::startWorker);
+        }
+    }
+
+    /// Gives each waiting read a worker, as far as the limit allows. Must be called at regular intervals.
+    void tick() {
+        for (int count = reserveWorkers(workersMax); count > 0; count--) {
+            startWorker();
         }
     }
 

@@ -207,6 +207,7 @@ public final class Gate implements AutoCloseable {
     public void tick() {
         forwarder.tick();
         views.tick();
+        keys.tick();
         limiter.tick();
         accounts.tick();
         if (turns != null) {

@@ -43,7 +43,7 @@ public final class KeyGate {
     private final RequestLimits limits;
     private final ReadPool pool;
     /// Runs the small reads that may wait for the disk.
-    private final Executor diskReads = new DiskReads(diskReadPool(), DISK_READS_MAX, System::nanoTime);
+    private final DiskReads diskReads = new DiskReads(diskReadPool(), DISK_READS_MAX, System::nanoTime);
     private final HeldViews views;
     private final Budget sorts;
 
@@ -53,6 +53,10 @@ public final class KeyGate {
         this.pool = pool;
         this.views = views;
         this.sorts = sorts;
+    }
+
+    void tick() {
+        diskReads.tick();
     }
 
     /// Starts a thread only if none is idle, and lets them end when they are not needed.

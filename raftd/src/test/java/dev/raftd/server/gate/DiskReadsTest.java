@@ -89,6 +89,18 @@ class DiskReadsTest {
     }
 
     @Test
+    void aReadThatHangsBlocksTheRestOfItsBatchOnlyUntilTheNextTick() {
+        reads.execute(() -> {
+            reads.tick();
+            runAllWorkers();
+            events.add("the first read returns");
+        });
+        reads.execute(read("b", 0));
+        runAllWorkers();
+        assertThat(events).containsExactly("read b", "send b", "the first read returns");
+    }
+
+    @Test
     void readsBeyondTheSizeOfABatchGetTheNextWorker() {
         Collections.nCopies(DiskReads.BATCH_READS_MAX + 1, read("a", 0)).forEach(reads::execute);
         started.remove().run();
