@@ -37,6 +37,10 @@ public record Electorate(String name, ConfState conf, LongPredicate isHealthy) {
                 : healthyBeyondQuorum(conf.voters());
     }
 
+    public boolean hasQuorum() {
+        return failuresToleratedNow() >= 0;
+    }
+
     private int failuresTolerated() {
         int incoming = conf.voters().size() - quorum(conf.voters());
         return isJoint() ? Math.min(incoming, conf.votersOutgoing().size() - quorum(conf.votersOutgoing())) : incoming;
@@ -45,7 +49,7 @@ public record Electorate(String name, ConfState conf, LongPredicate isHealthy) {
     /// Explains why there would be no quorum, with the voter counts; null if there is a quorum.
     @Nullable
     public String whyNoQuorum() {
-        if (failuresToleratedNow() >= 0) {
+        if (hasQuorum()) {
             return null;
         }
         List<Long> voters = healthyBeyondQuorum(conf.voters()) < 0 ? conf.voters() : conf.votersOutgoing();

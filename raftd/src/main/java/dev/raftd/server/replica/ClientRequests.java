@@ -296,7 +296,7 @@ final class ClientRequests implements Requests {
 
     @Override
     public boolean expectsLeader() {
-        return replica.expectsLeader();
+        return replica.monitor.expectsLeader();
     }
 
     @Override

@@ -5,9 +5,9 @@ import dev.raftd.raft.RawNode;
 import dev.raftd.raft.StepResult;
 import dev.raftd.raftpb.ConfState;
 import dev.raftd.raftpb.Message;
+import dev.raftd.server.membership.Electorate;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -205,19 +205,7 @@ final class LeaderFailover {
     }
 
     private boolean isQuorum(Set<Long> peers, boolean withSelf) {
-        ConfState conf = host.conf();
-        return isMajority(conf.voters(), peers, withSelf)
-                && (conf.votersOutgoing().isEmpty() || isMajority(conf.votersOutgoing(), peers, withSelf));
-    }
-
-    private boolean isMajority(List<Long> voters, Set<Long> peers, boolean withSelf) {
-        int count = 0;
-        for (long voter : voters) {
-            if (voter == self ? withSelf : peers.contains(voter)) {
-                count++;
-            }
-        }
-        return count > voters.size() / 2;
+        return new Electorate("witnesses", host.conf(), voter -> voter == self ? withSelf : peers.contains(voter)).hasQuorum();
     }
 
     /// Events on different connections arrive in any order, so those of the last tick before the end of the stream count, too.

@@ -9,7 +9,6 @@ import dev.raftd.node.Node;
 import dev.raftd.node.NodeConfig;
 import dev.raftd.raft.RawNode;
 import dev.raftd.raft.SnapshotStatus;
-import dev.raftd.raftpb.ConfState;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.raftpb.SnapshotMetadata;
@@ -107,8 +106,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     final ReadyProcessor processor;
     final Node node;
     private final Inbox inbox;
-    private final LeaderFailover failover;
-    private final LeaderTimeout leaderTimeout;
+    final LeaderMonitor monitor;
     private final StateComparison comparison;
     private final RequestLimiter limiter;
     private final ClientRequests requests;
@@ -119,8 +117,6 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     /// Completed once there are no pending requests.
     private volatile @Nullable CompletableFuture<Void> allAnswered;
     private volatile @Nullable Thread loop;
-    /// The leader after the last turn. Confined to the raft loop.
-    private long notedLeader;
     private final long committedAtStartup;
     private final CompletableFuture<Void> recovered = new CompletableFuture<>();
 
@@ -163,16 +159,13 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         IndexWriter index = new IndexWriter(stored.snapshots(), config.history().values(), background, fatal::halt, start);
         maintenance = new DiskMaintenance(stored, background, fatal, config.timing().clock());
         Backups backups = new Backups(files, compactor, background, config.limits().requestTimeoutTicks());
-        processor = new ReadyProcessor(
-                new ReadyProcessor.ReplicaParts(config, raft,
-                        new ReadyProcessor.DiskParts(gate, writer, compactor, index, backups, maintenance),
-                        transport,
-                        inbox, instruments, fatal, environment.removed),
-                store, hashes, start.conf(), bootstrap.peerUrls());
+        ReadyProcessor.ReplicaParts parts = new ReadyProcessor.ReplicaParts(config, raft,
+                new ReadyProcessor.DiskParts(gate, writer, compactor, index, backups, maintenance), transport, inbox, instruments, fatal,
+                environment.removed);
+        processor = new ReadyProcessor(parts, store, hashes, start.conf(), bootstrap.peerUrls());
         requests = new ClientRequests(this, limiter, files, environment);
         repairs = new RepairRequests(config, processor, inbox);
-        failover = new LeaderFailover(self, config.timing(), raft, new FailoverHost());
-        leaderTimeout = new LeaderTimeout(self, config.timing(), raft, inbox::lastHeardTick);
+        monitor = new LeaderMonitor(parts, processor, this::runOnLoop, this::isFitToLead);
         node = new Node(NodeConfig.of(config.timing().tickNanos()), raft, processor,
                 () -> WakeUpBatch.atEnd(() -> LockSupport.unpark(loop)));
         inspector = new Inspector(
@@ -234,36 +227,6 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
         }
     }
 
-    private final class FailoverHost implements LeaderFailover.Host {
-        @Override
-        public ConfState conf() {
-            return view().conf();
-        }
-
-        @Override
-        public boolean mayLead() {
-            return isFitToLead() && view().isVoter(self);
-        }
-
-        @Override
-        public long silentTicks(long peer) {
-            return processor.tick() - inbox.lastHeardTick(peer);
-        }
-
-        @Override
-        public void probe(long peer, Runnable refused) {
-            transport.probe(peer, () -> runOnLoop(refused));
-        }
-
-        @Override
-        public void leaderDown(String reason) {
-            processor.events().leaderDown(reason);
-            inbox.markDown(raft.basicStatus().lead());
-            leaderTimeout.rankAgain();
-            transport.restartSilenceTimers();
-        }
-    }
-
     private boolean isFitToLead() {
         return recovered.isDone() && processor.isOpen() && !diskFull && !processor.handover().hasDiverged();
     }
@@ -293,7 +256,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
 
     /// When the next turn is due if no event arrives.
     long nextTurnNanos() {
-        return failover.dueNanos(node.nextTickNanos());
+        return monitor.failover.dueNanos(node.nextTickNanos());
     }
 
     /// If the turn fails, saves the recording, whose last event shows the cause.
@@ -303,22 +266,11 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
             more |= processor.leases().expire();
             more |= processor.leases().checkpoint();
             more |= endRecovery();
-            noteLeader();
-            leaderTimeout.run(processor.view(), processor.tick(), isFitToLead());
-            return failover.run(nowNanos) || more;
+            return monitor.run(nowNanos) || more;
         } catch (RuntimeException | Error failure) {
             recordCrash(failure);
             throw failure;
         }
-    }
-
-    /// Once this member follows a leader again, the requests for pre-votes that its peers ignored say nothing about the links.
-    private void noteLeader() {
-        long leader = leader();
-        if (leader != notedLeader && leader != 0 && leader != self) {
-            transport.restartSilenceTimers();
-        }
-        notedLeader = leader;
     }
 
     /// Completes [#recovered]. If this member is the only voter, it then campaigns at once.
@@ -431,7 +383,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     public boolean received(Message message) {
         counters.messagesReceived.increment();
         instruments.traffic().received(message);
-        if (message.type() == MessageType.MSG_PRE_VOTE && !failover.admitsPreVote(message, nanoTime.getAsLong())) {
+        if (message.type() == MessageType.MSG_PRE_VOTE && !monitor.failover.admitsPreVote(message, nanoTime.getAsLong())) {
             LockSupport.unpark(loop);
             return true;
         }
@@ -440,19 +392,19 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
 
     @Override
     public void streamOpened(long peer) {
-        runOnLoop(() -> failover.streamOpened(peer));
+        runOnLoop(() -> monitor.failover.streamOpened(peer));
     }
 
     @Override
     public void streamEnded(long peer) {
-        runOnLoop(() -> failover.streamEnded(peer));
+        runOnLoop(() -> monitor.failover.streamEnded(peer));
     }
 
     @Override
     public void exitAnnounced(long peer) {
         long nowNanos = nanoTime.getAsLong();
         // any client of the peer port can send notices, so they must not fill an unbounded queue
-        onLoop(_ -> failover.exitAnnounced(peer, nowNanos));
+        onLoop(_ -> monitor.failover.exitAnnounced(peer, nowNanos));
     }
 
     @Override
@@ -539,12 +491,6 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
 
     public long leader() {
         return processor.view().leader();
-    }
-
-    /// See [Requests#expectsLeader].
-    boolean expectsLeader() {
-        // in this order, because a member that wins the election publishes its view before it ends the expectation
-        return leaderTimeout.isElectionExpected(processor.tick()) || leader() != 0;
     }
 
     public ExpiryCounter expiries() {

@@ -34,15 +34,6 @@ final class FrameWriter {
         addHeader(to, length);
     }
 
-    /// @return the number of bytes written
-    int chunk(ByteBuffer chunk, BufferedSink sink) throws IOException {
-        int length = chunk.remaining();
-        ByteBuffer frame = ByteBuffer.wrap(scratch(FrameReader.HEADER_BYTES + length));
-        chunk.get(frame.array(), FrameReader.HEADER_BYTES, length);
-        addHeader(frame, length);
-        return sink.write(frame.flip());
-    }
-
     /// Writes the header of a frame whose payload fills the rest of the array.
     void completeFrame(byte[] frame) {
         addHeader(ByteBuffer.wrap(frame), frame.length - FrameReader.HEADER_BYTES);

@@ -93,7 +93,12 @@ public final class MemoryPort {
 
     /// Encodes a message as a frame.
     public byte[] frame(Message m) {
-        return frame(() -> writer.message(m, buffer));
+        try {
+            writer.message(m, buffer);
+        } catch (IOException e) {
+            throw new UncheckedIOException("writing to memory cannot fail", e);
+        }
+        return buffer.readByteArray();
     }
 
     /// The first frame of a snapshot, before its chunks.
@@ -103,20 +108,10 @@ public final class MemoryPort {
     }
 
     public byte[] chunkFrame(ByteBuffer chunk) {
-        return frame(() -> writer.chunk(chunk, buffer));
-    }
-
-    private interface FrameSource {
-        void run() throws IOException;
-    }
-
-    private byte[] frame(FrameSource source) {
-        try {
-            source.run();
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory cannot fail", e);
-        }
-        return buffer.readByteArray();
+        byte[] frame = new byte[FrameReader.HEADER_BYTES + chunk.remaining()];
+        chunk.get(frame, FrameReader.HEADER_BYTES, chunk.remaining());
+        writer.completeFrame(frame);
+        return frame;
     }
 
     // receiving
