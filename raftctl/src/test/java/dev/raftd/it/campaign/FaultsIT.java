@@ -57,7 +57,7 @@ final class FaultsIT extends SingleFaults {
         Host victim = cluster.hosts().getFirst();
         List<String> keys = acknowledged(victim, 5);
         Tracer tracer = new Tracer();
-        tracer.begin(victim.member.pid(), new DiskFault(DiskFault.Kind.FAIL_SYNC, 0));
+        tracer.failSyncs(victim.member.pid());
         awaitExit(victim, MemberFaults.EXIT_IO_ERROR);
         tracer.end();
         victim.start();

@@ -6,13 +6,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Injects disk faults into a running process with strace, for machines without a C compiler. It slows down all system calls.
-final class Tracer {
+public final class Tracer {
     private static final long DETACH_SECONDS = 5;
 
     private @Nullable Process strace;
 
     /// Tries to inject a fault. Returns why this machine does not support it; null if it does.
-    static @Nullable String missing() {
+    public static @Nullable String missing() {
         String missing = Machine.missing(false, "strace", "sync");
         return missing != null
                 ? missing
@@ -22,6 +22,10 @@ final class Tracer {
                         throw new IOException("strace is not permitted to trace");
                     }
                 });
+    }
+
+    public void failSyncs(long pid) throws IOException {
+        begin(pid, new DiskFault(DiskFault.Kind.FAIL_SYNC, 0));
     }
 
     /// Returns as soon as the fault is active.
@@ -42,7 +46,7 @@ final class Tracer {
     }
 
     /// Ends the fault.
-    void end() throws IOException {
+    public void end() throws IOException {
         Process tracing = strace;
         strace = null;
         if (tracing == null) {

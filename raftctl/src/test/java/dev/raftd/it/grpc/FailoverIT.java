@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.raftd.it.Dist;
 import dev.raftd.it.Member;
 import dev.raftd.it.RealCluster;
+import dev.raftd.it.campaign.Tracer;
 import dev.raftd.server.etcd.EtcdApi;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Kills the leader while clients that require a leader use the other members. No call may fail.
+/// Ends the leader while clients that require a leader use the other members. No call may fail.
 @Timeout(600)
 final class FailoverIT {
     private static final String RELEASE_030 = "c64250f6";
@@ -86,13 +87,40 @@ final class FailoverIT {
         start(Dist.HOME, EAGER);
         start(Dist.HOME, PATIENT);
         start(Dist.HOME, PATIENT);
-        killLeaderUnderLoad(members.subList(1, 3));
+        endLeaderUnderLoad(members.subList(1, 3), members.getFirst()::kill);
         for (Member survivor : members.subList(1, 3)) {
             assertThat(survivor.output())
                     .containsOnlyOnce("lost the leader, member 1, because its connection ended and its peer port refuses new ones");
         }
         assertThat(members.get(1).delete("/v1/members/3").statusCode()).as("a removal that needs the dead member for a quorum")
                 .isEqualTo(409);
+    }
+
+    /// The proxy continues to accept connections, so only the notice shows that the leader has ended.
+    @Test
+    @Tag("full")
+    @Tag("soak-faults")
+    void theSurvivorsReplaceALeaderThatExitsAfterAFailedSync() throws Exception {
+        String missing = Tracer.missing();
+        assumeTrue(missing == null, "strace: " + missing);
+        firstPeerPort = ports.getLast();
+        // a notice counts for one heartbeat interval, and a traced process is slow to exit
+        List<String> options = List.of("--heartbeat", "5s", "--election", "50s", "--request-timeout", "30s");
+        Tracer tracer = new Tracer();
+        try (TcpProxy _ = new TcpProxy(ports.getFirst(), firstPeerPort)) {
+            start(Dist.HOME, EAGER);
+            start(Dist.HOME, options);
+            start(Dist.HOME, options);
+            endLeaderUnderLoad(members.subList(1, 3), () -> {
+                tracer.failSyncs(members.getFirst().pid());
+                await("the leader to exit", () -> !members.getFirst().isRunning());
+            });
+        } finally {
+            tracer.end();
+        }
+        for (Member survivor : members.subList(1, 3)) {
+            assertThat(survivor.output()).containsOnlyOnce("lost the leader, member 1, because its process announced its exit");
+        }
     }
 
     @Test
@@ -104,7 +132,7 @@ final class FailoverIT {
         start(Dist.HOME, EAGER);
         start(Dist.HOME, EAGER);
         start(release, EAGER);
-        killLeaderUnderLoad(members.subList(1, 2));
+        endLeaderUnderLoad(members.subList(1, 2), members.getFirst()::kill);
     }
 
     @Test
@@ -160,7 +188,7 @@ final class FailoverIT {
                 && members.get(2).output().contains("connected to peer 2"));
     }
 
-    private void killLeaderUnderLoad(List<Member> used) throws Exception {
+    private void endLeaderUnderLoad(List<Member> used, Call end) throws Exception {
         awaitFirstMemberLeads();
         used.forEach(member -> clients.add(EtcdClient.requiringLeader("member " + member.id, member.clientPort())));
         clients.getFirst().call(Method.GRANT, EtcdApi.LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(60).build(),
@@ -169,7 +197,7 @@ final class FailoverIT {
             startLoad(used.get(i), clients.get(i));
         }
         awaitCalls();
-        members.getFirst().kill();
+        end.run();
         awaitCalls();
         isRunning = false;
         for (Future<?> loop : loops) {
