@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 
 /// One measured quantity, with each program's value in each round.
 final class Figure {
-    static final int ROUNDS = Integer.getInteger("speed.rounds", 3);
+    static final int ROUNDS = Integer.getInteger("speed.rounds", 5);
 
     enum Better {
         HIGHER,
