@@ -230,6 +230,8 @@ final class Round {
     private void awaitRecovery(CampaignCluster cluster, ProcessNemesis nemesis) throws InterruptedException, IOException {
         List<MembersResponse> found = new ArrayList<>();
         cluster.await("a list of the members", () -> {
+            // a member can exit after its fault has ended, and the others may have no quorum without it
+            nemesis.update();
             @Nullable
             MembersResponse members = cluster.membersOrNull();
             if (members != null) {
