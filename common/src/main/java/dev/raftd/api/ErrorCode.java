@@ -43,6 +43,9 @@ public enum ErrorCode {
     RECORDING_OFF(409, "start the member without --record-events 0"),
     NO_ARCHIVE(409, "start the members with --backup-to, or read an archive with 'raftd backup list ARCHIVE'"),
     NOT_IN_ARCHIVE(404, "choose a revision or time that 'raftctl backup list' shows"),
+    READ_ONLY_COPY(409, "send the change to the source, which 'raftctl follow status' shows"),
+    NOT_FOLLOWING(409, "see 'raftctl follow status'"),
+    SOURCE_RUNNING(409, "stop all members of the source first, because two clusters that accept writes cannot be merged"),
     UNSUPPORTED_MEDIA_TYPE(415, "set Content-Type to application/json, and send the body uncompressed"),
     HOST_NOT_ALLOWED(421, "use the member's client URL that 'raftctl members' shows, or its IP address"),
 
@@ -68,6 +71,7 @@ public enum ErrorCode {
     CORRUPT_ALARM(503, "compare the members with 'etcdctl endpoint hashkv --cluster', then run 'etcdctl alarm disarm'"),
     TRANSFER_FAILED(503, "choose an up-to-date voter; 'raftctl status' shows the match index of each"),
     ARCHIVE_UNREADABLE(503, "check the archive with 'raftctl status' and 'raftctl backup verify'"),
+    SOURCE_UNAVAILABLE(503, "see 'raftctl follow status'; a serializable read returns the copy's data without the source"),
     UPGRADE_PENDING(503, "start all members, and upgrade those that run an earlier release; 'raftctl status' shows them"),
     NO_SPACE(507, "free disk space on the member"),
     STORE_FULL(507, "delete keys, or on all members raise --quota for the data, or set a larger heap for the index");

@@ -48,6 +48,8 @@ package dev.raftd.api;
 ///     GET    /v1/backup                 application/x-ndjson: ArchiveFrames that end with an ArchiveReport; likewise /v1/backup/verify
 ///     GET    /v1/backup/revision        ArchiveFrames that end with a revision     ?time=MILLIS, since 1970
 ///     GET    /v1/backup/keys            ArchiveFrames with keys                    ?prefix=P&revision=R
+///     POST   /v1/follow/verify                                -> FollowStatus.VerifyRequested
+///     POST   /v1/follow/promote                               -> RevisionResponse  ?dryRun=true, ?bumpRevision=N
 ///     GET    /v1/record                 application/octet-stream: the flight recording, a file for `raftctl replay`
 ///     GET    /health                    {"health":"true","reason":""} if it serves reads and writes, else 503 with "false"
 ///     GET    /livez, /readyz            text/plain: ok, else 503 with the checks that failed; ?verbose lists all checks
@@ -109,6 +111,10 @@ public final class Paths {
     public static final String BACKUP_REVISION = "/v1/backup/revision";
     public static final String BACKUP_KEYS = "/v1/backup/keys";
     public static final String BACKUP_ALARM = "/v1/backup/alarm";
+    public static final String FOLLOW_VERIFY = "/v1/follow/verify";
+    public static final String FOLLOW_PROMOTE = "/v1/follow/promote";
+    /// Query parameter of [#FOLLOW_PROMOTE]: how far to advance the revision.
+    public static final String BUMP_REVISION = "bumpRevision";
     public static final String RECORD = "/v1/record";
     public static final String HEALTH = "/health";
     public static final String VERSION = "/version";

@@ -12,9 +12,18 @@ import org.jspecify.annotations.Nullable;
 /// @param format   null if the member runs a release without format levels
 /// @param capacity null if the member runs a release that keeps its whole store in memory
 /// @param backup   null without `--backup-to`
+/// @param follow   null unless the cluster is or was a copy
 public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped RaftState raft, RaftLogStatus log, ConfigStatus config,
         List<PeerStatus> peers, StoreStatus store, DiskStatus disk, List<Alarm> alarms, long readySeq, long uptimeMillis,
-        ActivityStatus activity, @Nullable FormatStatus format, @Nullable Capacity capacity, @Nullable BackupStatus backup) {
+        ActivityStatus activity, @Nullable FormatStatus format, @Nullable Capacity capacity, @Nullable BackupStatus backup,
+        @Nullable FollowStatus follow) {
+    /// A status of a cluster that is not a copy.
+    public StatusResponse(MemberIdentity self, RaftState raft, RaftLogStatus log, ConfigStatus config, List<PeerStatus> peers,
+            StoreStatus store, DiskStatus disk, List<Alarm> alarms, long readySeq, long uptimeMillis, ActivityStatus activity,
+            @Nullable FormatStatus format, @Nullable Capacity capacity, @Nullable BackupStatus backup) {
+        this(self, raft, log, config, peers, store, disk, alarms, readySeq, uptimeMillis, activity, format, capacity, backup, null);
+    }
+
     /// A status without a backup.
     public StatusResponse(MemberIdentity self, RaftState raft, RaftLogStatus log, ConfigStatus config, List<PeerStatus> peers,
             StoreStatus store, DiskStatus disk, List<Alarm> alarms, long readySeq, long uptimeMillis, ActivityStatus activity,

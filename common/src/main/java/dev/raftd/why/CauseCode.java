@@ -18,6 +18,7 @@ public enum CauseCode {
 
     // one member that does not participate
     REPAIR_WAITING("resolve the problem that the member reports, if there is one; it then continues by itself"),
+    IMPORTING("wait; the member serves requests when the import is complete"),
     PEERS_DIFFER(
             "stop that member and start it with the --peers and --cluster-token of the others (--join if it was added later) "
                     + "and a new data directory; it never took part, so it has nothing to lose"),

@@ -2,6 +2,9 @@ package dev.raftd.server;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.raftd.api.StatusResponse;
+import dev.raftd.server.etcd.HashKv;
+import dev.raftd.server.follow.CopySettings;
+import dev.raftd.server.gate.RequestLimits;
 import dev.raftd.server.memory.MemoryPlan;
 import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.process.BuildVersion;
@@ -73,6 +76,14 @@ record ComponentConfigs(MemberConfig config, MemoryPlan plan, long clusterId) {
                 size.quotaBytes(),
                 size.raisesAlarm() ? ReplicaConfig.FullStore.ALARM : ReplicaConfig.FullStore.COMPACT,
                 ReplicaConfig.ValueSettings.of(size.indexBytesMax(), plan.bytes(MemoryPlan.Share.VALUE_CACHE)));
+    }
+
+    CopySettings copy() {
+        RequestLimits requests = config.limits().requests();
+        return new CopySettings(config.follow().urls(),
+                new CopySettings.MemberLimits(requests.requestBytesMax(), requests.operationsMax(), config.storage().size().indexBytesMax(),
+                        config.listeners().clients().stream().anyMatch(Address::isSecure)),
+                HashKv::of, CopySettings.PART_BYTES);
     }
 
     HttpConfig http() {

@@ -8,6 +8,7 @@ import dev.raftd.server.archive.ArchiveSettings;
 import dev.raftd.server.archive.Archiver;
 import dev.raftd.server.audit.AuditLog;
 import dev.raftd.server.etcd.EtcdServices;
+import dev.raftd.server.follow.CopyDriver;
 import dev.raftd.server.gate.Gate;
 import dev.raftd.server.http.ClientServer;
 import dev.raftd.server.http.Route;
@@ -19,12 +20,14 @@ import dev.raftd.server.process.ProcessMetrics;
 import dev.raftd.server.recording.RecordingWriter;
 import dev.raftd.server.replica.ArchivedReplica;
 import dev.raftd.server.replica.Bootstrap;
-import dev.raftd.server.replica.Replica;
+import dev.raftd.server.replica.FollowingReplica;
 import dev.raftd.server.replica.Replica.FlightRecording;
+import dev.raftd.server.replica.Replica;
 import dev.raftd.server.replica.SnapshotFiles;
 import dev.raftd.server.restore.MemberArchive;
 import dev.raftd.server.restore.RevisionTimes;
 import dev.raftd.server.settings.MemberConfig;
+import dev.raftd.server.source.SourceDialer;
 import dev.raftd.server.startup.MemberFiles;
 import dev.raftd.server.startup.RecoveryAdvisor;
 import dev.raftd.server.storage.Disk;
@@ -33,6 +36,7 @@ import dev.raftd.server.tls.TlsMetrics;
 import dev.raftd.server.transport.HttpTransport;
 import dev.raftd.server.transport.PeerDialer;
 import dev.raftd.server.transport.UrlProbe;
+import dev.raftd.server.upkeep.CopyThreads;
 import dev.raftd.server.watch.Watches;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.security.SecureRandom;
@@ -53,6 +57,7 @@ final class MemberParts {
     final Gate gate;
     final EtcdServices etcd;
     final @Nullable Archiver archiver;
+    final CopyDriver copy;
     private final ComponentConfigs configs;
     private final TransportHolder holder;
     private final ArchivedReplica archived;
@@ -64,7 +69,7 @@ final class MemberParts {
     /// @param onRemoved called on the raft loop when a removed member may stop
     record Outputs(AuditLog audit, @Nullable RecordingWriter recordings, ProcessExit exit, Runnable onRemoved) {}
 
-    MemberParts(ComponentConfigs configs, MemberFiles files, Bootstrap bootstrap, PeerDialer dialer, Outputs outputs) {
+    MemberParts(ComponentConfigs configs, MemberFiles files, Bootstrap bootstrap, PeerDialer dialer, SourceDialer source, Outputs outputs) {
         this.configs = configs;
         MemberConfig config = configs.config();
         MemoryPlan plan = configs.plan();
@@ -93,6 +98,10 @@ final class MemberParts {
                 replica::term, replica::revision, this::connectedMillis), config.limits().services(), gate, background);
         replica.onStateDiffers(gate.watches()::checkPermits);
         replica.beforeCompactions(etcd::compacting);
+
+        copy = new CopyDriver(configs.copy(), new FollowingReplica(replica, CompletableFuture::join), source, CopyThreads.CLOCK);
+        gate.follow().attach(copy);
+        replica.inspection().reportFollow(copy::status);
 
         archived = new ArchivedReplica(configs.clusterId(), replica, files.recovered(), files.knownPeers(), CompletableFuture::join);
         archiver = config.backup() == null

@@ -20,6 +20,7 @@ import dev.raftd.server.replica.ReplicaThreads;
 import dev.raftd.server.settings.ClusterConfig;
 import dev.raftd.server.settings.MemberConfig;
 import dev.raftd.server.startup.ClusterEntry;
+import dev.raftd.server.startup.CopyStart;
 import dev.raftd.server.startup.ListenAddresses;
 import dev.raftd.server.startup.MemberFiles;
 import dev.raftd.server.startup.SelfRepairStart;
@@ -31,9 +32,11 @@ import dev.raftd.server.storage.StorageException;
 import dev.raftd.server.tls.MemberTls;
 import dev.raftd.server.transport.PeerDialer;
 import dev.raftd.server.upkeep.ArchiveThreads;
+import dev.raftd.server.upkeep.CopyThreads;
 import dev.raftd.server.upkeep.MemberChecks;
 import dev.raftd.server.upkeep.Schedule;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -49,6 +52,7 @@ public final class Raftd {
     private final MemberConfig config;
     private final MemberTls tls;
     private final PeerDialer dialer;
+    private final CopyStart copy;
     private final @Nullable SelfRepairStart repair;
     private final ProcessExit exit;
     /// Guarded by this, like the next field.
@@ -56,10 +60,11 @@ public final class Raftd {
     /// Stores why the member stops, while it still owns the data directory. Null until then.
     private @Nullable Consumer<DataDir> stopReason;
 
-    private Raftd(MemberConfig config, MemberTls tls, PeerDialer dialer, @Nullable SelfRepairStart repair) {
+    private Raftd(MemberConfig config, MemberTls tls, PeerDialer dialer, CopyStart copy, @Nullable SelfRepairStart repair) {
         this.config = config;
         this.tls = tls;
         this.dialer = dialer;
+        this.copy = copy;
         this.repair = repair;
         exit = new ProcessExit(config.id(), config.storage().dataDir(), config.process().removedStatus(), config.cluster().otherPeerUrls(),
                 dialer);
@@ -76,11 +81,13 @@ public final class Raftd {
         ReadPool.reserveCarriers();
         MemberTls tls = given.security().openTls();
         PeerDialer dialer = new PeerDialer(tls.peer());
+        CopyStart copy = new CopyStart(given, tls);
+        copy.importIfEmpty();
         ClusterConfig.RepairSettings settings = given.cluster().repair();
-        SelfRepairStart repair = settings == null ? null : new SelfRepairStart(given, settings, tls, dialer);
+        SelfRepairStart repair = settings == null ? null : new SelfRepairStart(given, settings, tls, dialer, copy);
         boolean isRunning = false;
         while (!isRunning) {
-            isRunning = new Raftd(repair == null ? given : repair.await(), tls, dialer, repair).tryStart(onListening);
+            isRunning = new Raftd(repair == null ? given : repair.await(), tls, dialer, copy, repair).tryStart(onListening);
         }
         new CountDownLatch(1).await();
         return ExitStatus.OK;
@@ -126,7 +133,7 @@ public final class Raftd {
         MemberFiles files = MemberFiles.open(config, dir, configs.log(), exit, repair, started);
 
         // 3. The components.
-        MemberParts parts = new MemberParts(configs, files, entry.bootstrap(identity, files.recovered()), dialer,
+        MemberParts parts = new MemberParts(configs, files, entry.bootstrap(identity, files.recovered()), dialer, copy.dialer(),
                 new MemberParts.Outputs(audit, recordings, exit, () -> Thread.ofPlatform().name("removed").start(this::stopAfterRemoval)));
         Replica replica = parts.replica;
         replica.onLevel(level -> parts.background.execute(() -> markFormatLevel(dir, level)));
@@ -136,6 +143,7 @@ public final class Raftd {
 
         // 4. The ports. Clients wait until the last step.
         started.add(parts.transport);
+        copy.requireCopy(replica.view().store(), files.recovered().log().lastIndex());
         entry.requireListedCluster(identity, replica.view().store(), files.recovered().log());
         ClientServer clients = started.add(parts.clientPort(disk, tls));
         atStop(clients::awaitQuiet);
@@ -170,6 +178,7 @@ public final class Raftd {
                 exit.halt(e);
             }
             entry.warnAboutList(replica.view().store());
+            copy.warnIfPromoted(replica.view().store());
             clients.accept();
             LOG.info("serving client traffic");
             checks.reportStatus();
@@ -183,6 +192,8 @@ public final class Raftd {
     private MemberChecks startChecks(MemberParts parts, Identity identity, ClientServer clients, HistoryFiles history) {
         Schedule schedule = started.add(new Schedule());
         schedule.every(EtcdServices.TICK, EtcdServices.TICK, Schedule.Lane.TIMER, "the watch progress report", parts.etcd::tick);
+        CopyThreads copying = started.add(new CopyThreads(parts.copy));
+        schedule.every(EtcdServices.TICK, Duration.ZERO, Schedule.Lane.TIMER, "the start of the copy", copying::startIfNeeded);
         MemberChecks checks = new MemberChecks(config, parts.replica, dialer, schedule);
         checks.warnAboutTheMachine();
         checks.watchPorts(clients, tls);

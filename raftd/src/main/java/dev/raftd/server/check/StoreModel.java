@@ -5,6 +5,7 @@ import dev.raftd.api.KeyValue;
 import dev.raftd.server.kv.AuthCommand;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.Compare;
+import dev.raftd.server.kv.FollowCommand;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.LimitCommand;
 import dev.raftd.server.kv.Operation;
@@ -130,7 +131,7 @@ public final class StoreModel {
             case Command.CheckpointLeases checkpoint -> checkpoint.term() == term ? applied() : refused(StoreRefusal.LEASE_NOT_FOUND);
             case Command.OpenSession open -> applied();
             // the model does not reject puts while an alarm is active, or beyond a quota
-            case Command.SetAlarm _,Command.Announce _,AuthCommand _,LimitCommand _,TimelineCommand _ -> applied();
+            case Command.SetAlarm _,Command.Announce _,AuthCommand _,LimitCommand _,TimelineCommand _,FollowCommand _ -> applied();
         };
     }
 

@@ -4,17 +4,23 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.raftd.api.ApiJson;
 import dev.raftd.api.ArchiveReport;
 import dev.raftd.server.archive.ArchiveTarget;
+import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.recovery.PrintedCommand;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.restore.ArchiveReader;
 import dev.raftd.server.restore.ArchiveVerifier;
+import dev.raftd.server.restore.RestoreTarget;
+import dev.raftd.server.restore.RestoredMoment;
 import dev.raftd.server.restore.ScratchSpace;
 import dev.raftd.server.settings.MemberDefaults;
 import dev.raftd.server.settings.OptionValues;
 import dev.raftd.server.storage.RealDisk;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,16 +31,18 @@ import picocli.CommandLine.Spec;
 
 /// `raftd backup`: inspects an archive without a running cluster.
 @Command(name = "backup", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = {
-        "Lists and verifies an archive that a cluster wrote with --backup-to. Needs no running member, and changes nothing."})
+        "Lists, verifies and exports an archive that a cluster wrote with --backup-to. Needs no running member, and does not change "
+                + "the archive."})
 final class ArchiveCommand {
     private static final String TEMP_DIR = "Directory for a temporary file of about the store's size (default: /tmp).";
+    private static final String EXPORT_TEMP_DIR = "Directory for a temporary file of about the store's size (default: that of --file).";
 
     enum ReportFormat {
         TEXT,
         JSON
     }
 
-    /// The arguments of both subcommands.
+    /// The arguments of all subcommands.
     static final class ArchiveArguments {
         @Parameters(index = "0", arity = "0..1", paramLabel = "ARCHIVE", description = "Directory, or s3://BUCKET/PREFIX.")
         private String location = "";
@@ -71,7 +79,7 @@ final class ArchiveCommand {
                 TerminalProgress progress = new TerminalProgress(spec.commandLine().getErr())) {
             report = ArchiveReader.open(target, scratch(null, systemTemp()), progress).list();
         }
-        print(report, arguments.format);
+        print(report, report.lines(), arguments.format);
         return ExitStatus.OK;
     }
 
@@ -86,8 +94,43 @@ final class ArchiveCommand {
                 TerminalProgress progress = new TerminalProgress(spec.commandLine().getErr())) {
             report = ArchiveVerifier.verify(ArchiveReader.open(target, scratch(tempDir, systemTemp()), progress), null);
         }
-        print(report, arguments.format);
+        print(report, report.lines(), arguments.format);
         return report.faults().isEmpty() ? ExitStatus.OK : ExitStatus.FINDINGS;
+    }
+
+    @Command(name = "export", mixinStandardHelpOptions = true, preprocessor = MemberDefaults.class, description = {
+            "Writes the store of a revision, of a time, or of the archive's end to a snapshot file in etcd's format.",
+            "Prints the command with which etcdutl restores it."})
+    int export(@Mixin ArchiveArguments arguments, @Mixin MomentOptions moment,
+            @Option(names = "--file", required = true, paramLabel = "FILE", description = "Snapshot file to create.") String file,
+            @Option(names = "--temp-dir", paramLabel = "DIR", description = EXPORT_TEMP_DIR) @Nullable String tempDir)
+            throws UsageException, RecoveryException, JsonProcessingException {
+        Path path = OptionValues.path("--file", file);
+        ExportedSnapshot snapshot = ExportedSnapshot.at(path);
+        RestoreTarget to = moment.target();
+        ExportReport report;
+        try (ArchiveTarget target = arguments.open();
+                TerminalProgress progress = new TerminalProgress(spec.commandLine().getErr());
+                RestoredMoment restored = RestoredMoment
+                        .of(ArchiveReader.open(target, moment.timeline(), scratch(tempDir, snapshot.directory()), progress), to);
+                StoreView store = restored.replay().store().view()) {
+            snapshot.write(store, progress);
+            report = new ExportReport(path.toString(), store.revision(), store.usage().keys(),
+                    RestoredMoment.bumpBeyond(restored.lostRevisions()), restored.details());
+        }
+        print(report, report.lines(), arguments.format);
+        return ExitStatus.OK;
+    }
+
+    /// @param bumpRevision how far a restore should advance the revision, so that watchers notice it
+    record ExportReport(String file, long revision, long keys, long bumpRevision, List<String> details) {
+        List<String> lines() {
+            String restore = PrintedCommand.join("etcdutl", "snapshot", "restore", file, "--bump-revision", Long.toString(bumpRevision),
+                    "--mark-compacted");
+            return Stream.concat(details.stream(), Stream.of("wrote " + file + ": revision " + revision + ", " + keys + " keys",
+                    "next: stop etcd; then, on each member and with its --name, --data-dir and --initial-cluster flags: " + restore))
+                    .toList();
+        }
     }
 
     private static Path systemTemp() {
@@ -103,12 +146,12 @@ final class ArchiveCommand {
         return ScratchSpace.unlimited(() -> RealDisk.openUnsynced(directory));
     }
 
-    private void print(ArchiveReport report, ReportFormat format) throws JsonProcessingException {
+    private void print(Object report, List<String> lines, ReportFormat format) throws JsonProcessingException {
         PrintWriter out = spec.commandLine().getOut();
         if (format == ReportFormat.JSON) {
             out.println(ApiJson.lenient().writeValueAsString(report));
         } else {
-            report.lines().forEach(out::println);
+            lines.forEach(out::println);
         }
         out.flush();
     }

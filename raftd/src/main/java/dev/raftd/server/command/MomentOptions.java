@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// The options of `raftd restore` that choose a moment in an archive.
+/// The options that choose a moment in an archive.
 final class MomentOptions {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;

@@ -37,14 +37,15 @@ final class StartChecks {
     /// The checks that change no file and need no port. Throws for the first error, and returns the warnings.
     static List<String> dryRun(MemberConfig config) throws UsageException {
         new ListenAddresses(config, config.security().openTls()).requireCertificates();
+        var _ = config.openSourceTls();
         Path data = config.storage().dataDir();
         if (RealDisk.exists(data) && !RealDisk.isDirectory(data)) {
             throw new UsageException("--data-dir: " + data + " is not a directory; use the path of a directory");
         }
         List<String> warnings = new ArrayList<>();
         if (!RealDisk.exists(data.resolve("identity"))) {
-            config.cluster().requireSelfInPeers();
-            if (config.cluster().peers().isEmpty() && config.cluster().join().isEmpty()) {
+            config.requireSoleFounder();
+            if (config.cluster().peers().isEmpty() && config.cluster().join().isEmpty() && !config.foundsCopy()) {
                 warnings.add("found no member's data in " + data + "; a first start needs --peers or --join");
             }
         }
@@ -52,7 +53,7 @@ final class StartChecks {
         return warnings;
     }
 
-    /// Refuses etcd's data, and completes an interrupted `--force-new-cluster`.
+    /// Refuses etcd's data, completes an interrupted `--force-new-cluster`, and discards an interrupted import.
     static void prepare(MemberConfig config, @Nullable Path walDir) throws RecoveryException {
         Path dir = config.storage().dataDir();
         finishBeside(dir);
@@ -61,6 +62,9 @@ final class StartChecks {
         }
         EtcdDataDir.refuse(dir, walDir, restoreOptions(config));
         EtcdDataDir.refuseIfNewer(dir);
+        if (config.foundsCopy() && RealDisk.isDirectory(dir)) {
+            DataDirRewrite.discardUnfinished(RealDisk.open(dir));
+        }
     }
 
     /// The options with which `raftd restore` creates this member.

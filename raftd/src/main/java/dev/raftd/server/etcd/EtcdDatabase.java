@@ -3,8 +3,8 @@ package dev.raftd.server.etcd;
 import com.google.protobuf.ByteString;
 import dev.raftd.api.Bytes;
 import dev.raftd.server.bolt.BoltWriter;
-import dev.raftd.server.kv.Ancestry;
 import dev.raftd.server.kv.Ancestry.StorePoint;
+import dev.raftd.server.kv.Ancestry;
 import dev.raftd.server.kv.AuthRole;
 import dev.raftd.server.kv.AuthState;
 import dev.raftd.server.kv.AuthUser;
@@ -15,30 +15,39 @@ import dev.raftd.server.kv.LeaseCheckpoints;
 import dev.raftd.server.kv.StoreImport;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.mvcc.KeyVersion;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// The store as etcd's database file, for `etcdctl snapshot save`. etcd can restore it, and so can raftd.
 ///
 ///     key     revision   key-value           every version that is not compacted
-///             revision   empty               the store's revision if a restore advanced it beyond all versions, as etcdutl writes it
+///             revision   empty               the store's revision if a restore advanced it beyond all versions, as etcdutl writes it;
+///                                            also the store's bump record
 ///     lease   id(8)      ID, TTL and the remaining TTL of its checkpoint
 ///     meta    name       the compacted revision and the applied index
 ///
 /// The buckets `auth`, `authRoles` and `authUsers` hold whether authentication is enabled, the auth revision, and one message for each name.
-final class EtcdDatabase {
-    private static final int REVISION_BYTES = 17;
+public final class EtcdDatabase {
+    private static final int CHUNK_BYTES = 64 << 10;
 
     private record BucketItem(byte[] key, byte[] value) {}
 
     private EtcdDatabase() {}
 
     /// The view must stay open until the last page is written.
-    static BoltWriter of(StoreView view) {
+    public static BoltWriter of(StoreView view) {
         BoltWriter file = new BoltWriter();
         // etcd expects all of its buckets
         file.add("alarm", new BucketItems(List.of()));
@@ -47,7 +56,7 @@ final class EtcdDatabase {
         file.add("authRoles", new BucketItems(auth.roles().values().stream().map(EtcdDatabase::item).toList()));
         file.add("authUsers", new BucketItems(auth.users().values().stream().map(EtcdDatabase::item).toList()));
         file.add("cluster", new BucketItems(List.of()));
-        file.add("key", VersionEntries.of(versions(view), view.revision()));
+        file.add("key", VersionEntries.of(versions(view), view.bumpRecord(), view.revision()));
         LeaseCheckpoints checkpoints = view.leaseCheckpoints();
         file.add("lease", new BucketItems(view.leases().stream().map(lease -> item(lease, checkpoints)).toList()));
         file.add("members", new BucketItems(List.of()));
@@ -55,6 +64,31 @@ final class EtcdDatabase {
         file.add("meta", new BucketItems(meta(view)));
         file.finish();
         return file;
+    }
+
+    /// Passes on the pages in chunks, and then the SHA-256 that etcd's tools verify.
+    ///
+    /// @param pace   called before each chunk is copied, because a large value makes a large page
+    /// @param chunks also receives the size of the pages that follow
+    public static void send(BoltWriter file, Runnable pace, ObjLongConsumer<byte[]> chunks) {
+        MessageDigest digest;
+        try {
+            digest = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256 is not available", e);
+        }
+        for (long remaining = file.sizeBytes(); remaining > 0;) {
+            pace.run();
+            ByteArrayOutputStream pages = new ByteArrayOutputStream(2 * CHUNK_BYTES);
+            for (byte[] page = file.next(); page != null; page = pages.size() < CHUNK_BYTES ? file.next() : null) {
+                pages.writeBytes(page);
+            }
+            byte[] chunk = pages.toByteArray();
+            digest.update(chunk);
+            remaining -= chunk.length;
+            chunks.accept(chunk, remaining);
+        }
+        chunks.accept(digest.digest(), 0);
     }
 
     private static List<KeyVersion> versions(StoreView view) {
@@ -99,20 +133,19 @@ final class EtcdDatabase {
         List<BucketItem> meta = new ArrayList<>();
         meta.add(new BucketItem(ascii("consistent_index"), number(view.appliedIndex())));
         if (view.compactedRevision() > 0) {
-            byte[] revision = revision(view.compactedRevision());
+            byte[] revision = HashKv.storedKey(view.compactedRevision());
             meta.add(new BucketItem(ascii("finishedCompactRev"), revision));
             meta.add(new BucketItem(ascii("scheduledCompactRev"), revision));
         }
         Ancestry ancestry = view.ancestry().inheritedAt(new StorePoint(view.appliedIndex(), view.revision()));
         if (!ancestry.equals(Ancestry.NONE)) {
             meta.add(new BucketItem(ascii(StoreImport.ANCESTRY_KEY), ancestry.encode()));
-            meta.sort(Comparator.comparing(BucketItem::key, Arrays::compareUnsigned));
         }
+        if (view.bumpRecord() != 0) {
+            meta.add(new BucketItem(ascii(StoreImport.BUMP_RECORD_KEY), number(view.bumpRecord())));
+        }
+        meta.sort(Comparator.comparing(BucketItem::key, Arrays::compareUnsigned));
         return meta;
-    }
-
-    private static byte[] revision(long main) {
-        return ByteBuffer.allocate(REVISION_BYTES).putLong(main).put((byte) '_').array();
     }
 
     private static byte[] ascii(String text) {
@@ -147,34 +180,48 @@ final class EtcdDatabase {
 
     /// Encodes each version only when it is written, because encoding them all would take as much memory as the store.
     ///
-    /// @param advanced the revision of an empty record after the versions, 0 for none
-    private record VersionEntries(List<KeyVersion> versions, long advanced) implements BoltWriter.BucketEntries {
-        static VersionEntries of(List<KeyVersion> versions, long revision) {
-            return new VersionEntries(versions, revision > (versions.isEmpty() ? 1 : versions.getLast().modRevision()) ? revision : 0);
+    /// @param records      null stands for an empty record
+    /// @param emptyRecords their revisions, by position
+    private record VersionEntries(List<@Nullable KeyVersion> records, Map<Integer, Long> emptyRecords) implements BoltWriter.BucketEntries {
+        static VersionEntries of(List<KeyVersion> versions, long bumpRecord, long revision) {
+            List<@Nullable KeyVersion> records = new ArrayList<>(versions);
+            Map<Integer, Long> emptyRecords = new TreeMap<>();
+            if (bumpRecord != 0) {
+                int position = HashKv.countBefore(versions, bumpRecord);
+                records.add(position, null);
+                emptyRecords.put(position, bumpRecord);
+            }
+            if (revision > Math.max(bumpRecord, versions.isEmpty() ? 1 : versions.getLast().modRevision())) {
+                emptyRecords.put(records.size(), revision);
+                records.add(null);
+            }
+            return new VersionEntries(records, emptyRecords);
         }
 
         @Override
         public int count() {
-            return versions.size() + (advanced == 0 ? 0 : 1);
+            return records.size();
         }
 
         @Override
         public byte[] key(int index) {
-            return index == versions.size() ? revision(advanced) : HashKv.storedKey(versions.get(index));
+            KeyVersion version = records.get(index);
+            return version == null ? HashKv.storedKey(Objects.requireNonNull(emptyRecords.get(index))) : HashKv.storedKey(version);
         }
 
         @Override
         public int valueSize(int index) {
-            if (index == versions.size()) {
+            KeyVersion version = records.get(index);
+            if (version == null) {
                 return 0;
             }
-            KeyVersion version = versions.get(index);
             return (version.isOnDisk() ? Messages.keyValueToMeasure(version, true) : HashKv.storedValue(version)).getSerializedSize();
         }
 
         @Override
         public byte[] value(int index) {
-            return index == versions.size() ? new byte[0] : HashKv.storedValue(versions.get(index)).toByteArray();
+            KeyVersion version = records.get(index);
+            return version == null ? new byte[0] : HashKv.storedValue(version).toByteArray();
         }
     }
 }

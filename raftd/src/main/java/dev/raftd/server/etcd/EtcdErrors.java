@@ -49,6 +49,8 @@ final class EtcdErrors {
     static final GrpcStatus NO_DOWNGRADE = status(GrpcCode.FAILED_PRECONDITION, "no inflight downgrade job");
     static final GrpcStatus DOWNGRADE_UNSUPPORTED = new GrpcStatus(GrpcCode.UNIMPLEMENTED,
             "raftd: downgrades are not supported; save a snapshot and restore it in the other version");
+    static final GrpcStatus READ_ONLY = new GrpcStatus(GrpcCode.FAILED_PRECONDITION,
+            "raftd: this cluster is a read-only copy of another one; send the change to its source");
     static final GrpcStatus NO_LEADER = status(GrpcCode.UNAVAILABLE, "no leader");
     static final GrpcStatus TIMED_OUT = GrpcStatus.TIMED_OUT;
     static final GrpcStatus UNHEALTHY = status(GrpcCode.UNAVAILABLE, "unhealthy cluster");
@@ -101,8 +103,10 @@ final class EtcdErrors {
             case TOO_MANY_COMPARED -> TOO_MANY_COMPARED;
             case TOO_MANY_ALARMS -> TOO_MANY_ALARMS;
             case CORRUPT -> CORRUPT;
+            case READ_ONLY -> READ_ONLY;
             case AUTH -> throw new IllegalStateException("the gate reports this refusal as a failure");
-            case REQUEST_ID_REUSED, SESSION_EXPIRED, SEQUENCE_TOO_OLD, TOO_MANY_IDEMPOTENCY_KEYS, LIMIT_NOT_FOUND, TOO_MANY_LIMITS ->
+            case REQUEST_ID_REUSED, SESSION_EXPIRED, SEQUENCE_TOO_OLD, TOO_MANY_IDEMPOTENCY_KEYS, LIMIT_NOT_FOUND, TOO_MANY_LIMITS,
+                    NOT_FOLLOWING, OTHER_HISTORY ->
                 throw new IllegalStateException("no etcd error for " + refusal);
         };
     }
@@ -135,6 +139,7 @@ final class EtcdErrors {
             case USER_EXISTS -> status(GrpcCode.FAILED_PRECONDITION, "user name already exists");
             case ROLE_NOT_FOUND -> status(GrpcCode.FAILED_PRECONDITION, "role name not found");
             case ROLE_EXISTS -> status(GrpcCode.FAILED_PRECONDITION, "role name already exists");
+            case READ_ONLY_COPY -> READ_ONLY;
             case TRANSFER_FAILED -> BAD_TRANSFEREE;
             default -> new GrpcStatus(GrpcCode.UNKNOWN, failure.detail());
         };

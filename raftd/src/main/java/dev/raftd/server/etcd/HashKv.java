@@ -18,13 +18,15 @@ import org.jspecify.annotations.Nullable;
 /// A tombstone has a `t` after its revision. Versions at or below the compacted revision are included only if they are still current at
 /// the requested revision. If no key exists at that revision, all versions are included. A tombstone at the compacted revision is never
 /// included, because etcd versions differ in whether they store it.
-final class HashKv {
+///
+/// After `etcdutl snapshot restore --bump-revision`, etcd has an empty record at that revision, which it treats as a key that always exists.
+public final class HashKv {
     private static final int REVISION_BYTES = 17;
     static final Comparator<KeyVersion> BY_REVISION = Comparator.comparingLong(KeyVersion::modRevision).thenComparingInt(KeyVersion::sub);
 
     private HashKv() {}
 
-    static int of(StoreView view, long revision) {
+    public static int of(StoreView view, long revision) {
         return of(view, new Selection(view.compactedRevision(), revision, false));
     }
 
@@ -37,12 +39,23 @@ final class HashKv {
 
     private static int of(StoreView view, Selection selection) {
         view.versions(KeyRange.ALL, selection);
-        List<KeyVersion> versions = selection.end();
+        long bumpRecord = view.bumpRecord() <= selection.revision ? view.bumpRecord() : 0;
+        List<KeyVersion> versions = selection.end(bumpRecord != 0);
         versions.sort(BY_REVISION);
         CRC32C crc = new CRC32C();
         crc.update("key".getBytes(StandardCharsets.US_ASCII));
-        versions.forEach(version -> add(crc, version));
+        int before = countBefore(versions, bumpRecord);
+        versions.subList(0, before).forEach(version -> add(crc, version));
+        if (bumpRecord != 0) {
+            crc.update(storedKey(bumpRecord));
+        }
+        versions.subList(before, versions.size()).forEach(version -> add(crc, version));
         return (int) crc.getValue();
+    }
+
+    /// The number of versions below a revision, in a list that is sorted by revision.
+    static int countBefore(List<KeyVersion> versions, long revision) {
+        return (int) versions.stream().takeWhile(version -> version.modRevision() < revision).count();
     }
 
     /// Receives the versions sorted by key, and oldest first within each key.
@@ -82,11 +95,11 @@ final class HashKv {
             (current || version.modRevision() > compacted ? included : outdated).add(version);
         }
 
-        List<KeyVersion> end() {
+        List<KeyVersion> end(boolean hasBumpRecord) {
             if (last != null) {
                 add(last, true);
             }
-            if (!anyKeyExists) {
+            if (!anyKeyExists && !hasBumpRecord) {
                 included.addAll(outdated);
             }
             return included;
@@ -96,6 +109,11 @@ final class HashKv {
     private static void add(CRC32C crc, KeyVersion v) {
         crc.update(storedKey(v));
         crc.update(storedValue(v).toByteArray());
+    }
+
+    /// The key under which etcd stores the first record of a revision.
+    static byte[] storedKey(long revision) {
+        return ByteBuffer.allocate(REVISION_BYTES).putLong(revision).put((byte) '_').array();
     }
 
     /// The key under which etcd stores a version.

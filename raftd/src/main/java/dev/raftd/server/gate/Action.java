@@ -2,6 +2,7 @@ package dev.raftd.server.gate;
 
 import dev.raftd.server.kv.AuthCommand;
 import dev.raftd.server.kv.Command;
+import dev.raftd.server.kv.FollowCommand;
 import dev.raftd.server.kv.KeyPermission;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.Lease;
@@ -50,7 +51,9 @@ sealed interface Action {
                 case AuthCommand.Login _ -> "authenticate";
                 case AuthCommand _ -> "change_users";
                 case LimitCommand _ -> "change_limits";
-                case Command.ExpireLease _,Command.CheckpointLeases _,Command.Announce _,TimelineCommand.BeginTenure _ ->
+                case FollowCommand.RequestVerification _ -> "hash";
+                case FollowCommand.Promote _ -> "promote_copy";
+                case Command.ExpireLease _,Command.CheckpointLeases _,Command.Announce _,TimelineCommand.BeginTenure _,FollowCommand.Update _ ->
                     throw new IllegalArgumentException("only members propose " + command);
             };
         }
@@ -128,6 +131,7 @@ sealed interface Action {
         HASH(Access.ROOT),
         BACK_UP(Access.ROOT),
         READ_ARCHIVE(Access.ROOT),
+        PROMOTE_COPY(Access.ROOT),
         /// The log, Readys, journeys, recordings and the live view, which can show any key.
         INSPECT(Access.ROOT);
 

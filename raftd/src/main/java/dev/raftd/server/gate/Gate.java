@@ -43,6 +43,7 @@ public final class Gate implements AutoCloseable {
     private final LeaseGate leases;
     private final MemberGate members;
     private final LimitGate clientLimits;
+    private final FollowGate follow;
     private final Limiter limiter;
     private final WatchGate watches;
     private final MaintenanceGate maintenance;
@@ -84,6 +85,7 @@ public final class Gate implements AutoCloseable {
         leases = new LeaseGate(guard, pool, views);
         members = new MemberGate(guard);
         clientLimits = new LimitGate(guard);
+        follow = new FollowGate(guard);
         limiter = guard.limiter();
         Budget watchBytes = budgets.share(MemoryPlan.Share.WATCHES);
         watches = new WatchGate(running, guard, new WatchMemory(watchBytes));
@@ -133,6 +135,10 @@ public final class Gate implements AutoCloseable {
 
     public LimitGate clientLimits() {
         return clientLimits;
+    }
+
+    public FollowGate follow() {
+        return follow;
     }
 
     public WatchGate watches() {

@@ -5,6 +5,7 @@ import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Limit;
 import dev.raftd.server.auth.Digests;
 import dev.raftd.server.fair.WriteTurns;
+import dev.raftd.server.follow.CopyDriver;
 import dev.raftd.server.kv.AuthRefusal;
 import dev.raftd.server.kv.AuthState;
 import dev.raftd.server.kv.Command;
@@ -35,6 +36,7 @@ final class Guard {
     private final Limiter limiter;
     private final Meter meter;
     private final @Nullable WriteTurns turns;
+    private volatile @Nullable CopyDriver copy;
 
     /// @param turns null if writes never wait for their turn
     Guard(Requests requests, Auditor auditor, Meter meter, @Nullable WriteTurns turns) {
@@ -43,6 +45,15 @@ final class Guard {
         this.requests = requests;
         this.auditor = auditor;
         limiter = new Limiter(requests::limits, requests::store, System::nanoTime, Thread::startVirtualThread);
+    }
+
+    void attach(CopyDriver driver) {
+        copy = driver;
+    }
+
+    @Nullable
+    CopyDriver copy() {
+        return copy;
     }
 
     Limiter limiter() {
@@ -122,9 +133,20 @@ final class Guard {
             return;
         }
         requests.read(serializable, reply.after(view -> {
-            if (allows(caller, action, view, reply)) {
-                next.accept(view);
+            if (!allows(caller, action, view, reply)) {
+                return;
             }
+            if (serializable || !requests.isCopy() || !(action instanceof Action.ReadKeys || action instanceof Action.Run)) {
+                next.accept(view);
+                return;
+            }
+            // the keys of a copy are current only if its source says so
+            view.close();
+            Objects.requireNonNull(copy).read(reply.after(current -> {
+                if (allows(caller, action, current, reply)) {
+                    next.accept(current);
+                }
+            }));
         }));
     }
 

@@ -24,7 +24,7 @@ public final class TransientStatuses {
             case SHUTTING_DOWN -> GrpcStatus.STOPPED_BEFORE_START;
             case MEMBER_REMOVED -> GrpcStatus.STOPPED;
             case UPGRADE_PENDING -> new GrpcStatus(GrpcCode.UNAVAILABLE, "etcdserver: not capable");
-            case STORE_EMPTY, SNAPSHOT_REPLACED, ARCHIVE_UNREADABLE -> unavailable(failure);
+            case STORE_EMPTY, SNAPSHOT_REPLACED, ARCHIVE_UNREADABLE, SOURCE_UNAVAILABLE -> unavailable(failure);
             default -> failure.rule() == Failure.Rule.TRANSIENT ? unavailable(failure) : null;
         };
     }

@@ -5,6 +5,7 @@ import dev.raftd.MemberIds;
 import dev.raftd.api.BackupStatus;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence;
+import dev.raftd.api.FollowStatus;
 import dev.raftd.api.IncidentsResponse.Incident;
 import dev.raftd.api.IncidentsResponse;
 import dev.raftd.api.JourneyPart;
@@ -268,6 +269,11 @@ public final class Inspector implements Inspection {
     /// Adds the continuous backup to the member's status. The supplier must not block.
     public void reportBackup(Supplier<@Nullable BackupStatus> backup) {
         statusReporter.reportBackup(backup);
+    }
+
+    /// Adds the state of a copy to the member's status. The supplier must not block.
+    public void reportFollow(Supplier<@Nullable FollowStatus> follow) {
+        statusReporter.reportFollow(follow);
     }
 
     /// Adds the member's certificates and failed handshakes to its evidence. The supplier must not block.

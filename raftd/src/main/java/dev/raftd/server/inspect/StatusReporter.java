@@ -1,6 +1,7 @@
 package dev.raftd.server.inspect;
 
 import dev.raftd.api.BackupStatus;
+import dev.raftd.api.FollowStatus;
 import dev.raftd.api.StatusResponse.ActivityStatus;
 import dev.raftd.api.StatusResponse.ConfigStatus;
 import dev.raftd.api.StatusResponse.DiskTotals;
@@ -34,6 +35,7 @@ final class StatusReporter {
     private final LongSupplier nanoTime;
     private final long startNanos;
     private volatile Supplier<@Nullable BackupStatus> backup = () -> null;
+    private volatile Supplier<@Nullable FollowStatus> follow = () -> null;
 
     StatusReporter(StatusResponse.MemberIdentity self, Instruments instruments, LogReader log, LongSupplier nanoTime) {
         this.self = self;
@@ -45,6 +47,10 @@ final class StatusReporter {
 
     void reportBackup(Supplier<@Nullable BackupStatus> status) {
         backup = status;
+    }
+
+    void reportFollow(Supplier<@Nullable FollowStatus> status) {
+        follow = status;
     }
 
     /// Called on the raft loop.
@@ -62,7 +68,7 @@ final class StatusReporter {
                 config, peers, store(seen), seen.disk().status(), instruments.alarms().list(),
                 instruments.readys().seq(), (now - startNanos) / 1_000_000, activity(seen, raft.uncommittedBytes(), now),
                 new StatusResponse.FormatStatus(seen.view().store().level(), seen.peers().announcedLevel()), seen.capacity(),
-                backup.get());
+                backup.get(), follow.get());
     }
 
     private static StoreStatus store(Observation seen) {

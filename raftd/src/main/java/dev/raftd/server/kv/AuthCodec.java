@@ -38,11 +38,11 @@ final class AuthCodec {
     private static final int REVOKE_PERMISSION = 20;
     private static final int LOGIN = 21;
 
-    private interface RowWriter {
+    interface RowWriter {
         void write(CodedOutputStream out) throws IOException;
     }
 
-    private interface RowReader<T> {
+    interface RowReader<T> {
         T read(CodedInputStream in) throws IOException;
     }
 
@@ -188,7 +188,7 @@ final class AuthCodec {
         return items;
     }
 
-    private static Bytes encodeRow(RowWriter writer) {
+    static Bytes encodeRow(RowWriter writer) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         CodedOutputStream out = CodedOutputStream.newInstance(bytes);
         try {
@@ -200,11 +200,11 @@ final class AuthCodec {
         return Bytes.of(bytes.toByteArray());
     }
 
-    private static <T> T decodeRow(Bytes row, RowReader<T> reader) {
+    static <T> T decodeRow(Bytes row, RowReader<T> reader) {
         try {
             return reader.read(CodedInputStream.newInstance(row.array()));
         } catch (IOException e) {
-            throw new IllegalArgumentException("a row of users or roles is incomplete", e);
+            throw new IllegalArgumentException("a row is incomplete", e);
         }
     }
 }

@@ -44,11 +44,23 @@ final class AuthTable {
         return state;
     }
 
-    /// Fills an empty table.
-    void load(Header header, List<AuthUser> users, List<AuthRole> roles) {
-        set(header);
-        users.forEach(user -> setUser(user.name(), user));
-        roles.forEach(role -> setRole(role.name(), role));
+    /// Replaces all users and roles, unless the table's are at least as new. Tokens stay valid for users whose password is the same.
+    void replace(ImportedUsers next) {
+        AuthState before = state;
+        if (!next.isNewerThan(before) && !before.header().equals(Header.INITIAL)) {
+            return;
+        }
+        before.users().keySet().forEach(name -> setUser(name, null));
+        before.roles().keySet().forEach(name -> setRole(name, null));
+        boolean disables = before.isEnabled() && !next.isEnabled();
+        set(new Header(next.isEnabled(), next.revision(), disables ? next.revision() : before.header().disabledRevision()));
+        for (AuthUser user : next.users()) {
+            AuthUser former = before.user(user.name());
+            setUser(user.name(), former != null && former.password().equals(user.password()) && former.noPassword() == user.noPassword()
+                    ? former.withRoles(user.roles())
+                    : user);
+        }
+        next.roles().forEach(role -> setRole(role.name(), role));
     }
 
     /// About how much a command adds to the store. Changing a password counts as nothing, so that it also works in a full store.

@@ -4,7 +4,18 @@ import java.util.List;
 
 /// A command in a log entry.
 public sealed interface Command permits Write, Command.GrantLease, Command.RevokeLease, Command.ExpireLease, Command.Compact,
-        Command.OpenSession, Command.Announce, Command.SetAlarm, Command.CheckpointLeases, AuthCommand, LimitCommand, TimelineCommand {
+        Command.OpenSession, Command.Announce, Command.SetAlarm, Command.CheckpointLeases, AuthCommand, LimitCommand, TimelineCommand,
+        FollowCommand {
+    /// Whether it can change keys, their history, leases, users or roles, which a copy takes only from its source.
+    default boolean changesData() {
+        return switch (this) {
+            case Write write -> !write.isReadOnly();
+            case AuthCommand command -> !(command instanceof AuthCommand.Login);
+            case GrantLease _,RevokeLease _,ExpireLease _,CheckpointLeases _,Compact _ -> true;
+            case OpenSession _,Announce _,SetAlarm _,LimitCommand _,TimelineCommand _,FollowCommand _ -> false;
+        };
+    }
+
     /// Creates a lease. Rejected if the id is already used.
     ///
     /// @param id         chosen by the proposer, never 0

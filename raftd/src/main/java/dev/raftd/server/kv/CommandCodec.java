@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 ///       kind 23 remove limit limit                                                                              since format 4
 ///       kind 24 begin tenure timeline(8 bytes) id(8 bytes) term row     an [Ancestry] without tenures           since format 5
 ///       kind 25 clear losses                                                                                    since format 5
+///       kinds 26 to 34       see [FollowCodec]                                                                  since format 6
 ///
 /// The format is a [FormatLevel]. [LegacyCodec] reads format 1.
 ///
@@ -157,6 +158,7 @@ public final class CommandCodec {
             case LimitCommand.RemoveLimit c -> REMOVE_LIMIT;
             case TimelineCommand.BeginTenure c -> BEGIN_TENURE;
             case TimelineCommand.ClearLosses c -> CLEAR_LOSSES;
+            case FollowCommand c -> FollowCodec.kind(c);
         };
     }
 
@@ -173,6 +175,9 @@ public final class CommandCodec {
         }
         if (kind == BEGIN_TENURE || kind == CLEAR_LOSSES) {
             return FormatLevel.TIMELINES;
+        }
+        if (FollowCodec.isKind(kind)) {
+            return FormatLevel.FOLLOW;
         }
         return kind == CHECKPOINT_LEASES ? FormatLevel.LEASE_CHECKPOINTS : Integer.MAX_VALUE;
     }
@@ -212,6 +217,7 @@ public final class CommandCodec {
             case LimitCommand.RemoveLimit c -> LimitCodec.write(out, c.selector());
             case TimelineCommand.BeginTenure c -> c.write(out);
             case TimelineCommand.ClearLosses c -> {}
+            case FollowCommand c -> FollowCodec.encode(c, out);
             case Command.SetAlarm c -> {
                 out.writeFixed64NoTag(c.alarm().member());
                 out.writeUInt32NoTag(c.alarm().cause().ordinal());
@@ -334,7 +340,7 @@ public final class CommandCodec {
             case REMOVE_LIMIT -> new LimitCommand.RemoveLimit(LimitCodec.read(in));
             case BEGIN_TENURE -> TimelineCommand.BeginTenure.read(in);
             case CLEAR_LOSSES -> new TimelineCommand.ClearLosses();
-            default -> AuthCodec.decode(kind, in);
+            default -> FollowCodec.isKind(kind) ? FollowCodec.decode(kind, in, values) : AuthCodec.decode(kind, in);
         };
     }
 

@@ -65,7 +65,30 @@ public final class CommandText {
             case LimitCommand.RemoveLimit c -> "limit remove " + c.selector().subject();
             case TimelineCommand.BeginTenure c -> "backup to timeline " + HexFormat.of().toHexDigits(c.timeline());
             case TimelineCommand.ClearLosses _ -> "backup clear-alarm";
+            case FollowCommand c -> followText(c, charsMax);
         };
+    }
+
+    private static String followText(FollowCommand command, int charsMax) {
+        return switch (command) {
+            case FollowCommand.CopyEvents c -> "copy " + (c.isLast() && c.offset() == 0 ? "" : "a part of ") + "revision " + c.revision()
+                    + ": " + new WriteText(charsMax).format(asWrite(c));
+            case FollowCommand.CopyLeases c -> "copy leases: " + c.granted().size() + " granted, " + c.ended().size() + " ended";
+            case FollowCommand.CopyUsers c -> "copy users and roles of auth revision " + c.users().revision();
+            case FollowCommand.CopyCompaction c -> "copy compaction " + c.revision();
+            case FollowCommand.NoteContact c -> "source at revision " + c.contact().revision();
+            case FollowCommand.NoteVerification c -> "verified: " + quoted(c.verification().detail());
+            case FollowCommand.StopCopying c -> "stop copying: " + quoted(c.reason());
+            case FollowCommand.RequestVerification _ -> "follow verify";
+            case FollowCommand.Promote _ -> "follow promote";
+        };
+    }
+
+    /// The transaction that has the effect of these events.
+    public static Write asWrite(FollowCommand.CopyEvents part) {
+        return new Write(List.of(), part.events().stream().<Operation>map(event -> event.version() == 0
+                ? new Operation.Delete(KeyRange.of(event.key()), false)
+                : new Operation.Put(event.key(), event.value(), event.lease(), false)).toList(), List.of());
     }
 
     private static String limitText(Limit limit) {
@@ -105,6 +128,7 @@ public final class CommandText {
             case AuthCommand _ -> "auth";
             case LimitCommand _ -> "limit";
             case TimelineCommand _ -> "backup";
+            case FollowCommand _ -> "follow";
         };
     }
 

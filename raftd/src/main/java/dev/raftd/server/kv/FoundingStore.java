@@ -9,6 +9,7 @@ import dev.raftd.server.mvcc.SnapshotLoader;
 import dev.raftd.server.mvcc.SystemTable;
 import dev.raftd.server.mvcc.Versions;
 import dev.raftd.server.mvcc.View;
+import java.util.EnumSet;
 import java.util.List;
 
 /// Derives the first store of a new cluster from a store of a former one. Equal arguments give equal stores, so each member of the new
@@ -51,8 +52,9 @@ public final class FoundingStore {
         former.setAncestry(new Ancestry(List.of(origin), known.losses(), known.archivedMillis()));
     }
 
+    /// The new cluster is not a copy, even if the former one was.
     private static void copy(View view, SnapshotLoader loader) {
-        for (SystemTable table : SystemTable.values()) {
+        for (SystemTable table : EnumSet.complementOf(EnumSet.of(SystemTable.FOLLOW, SystemTable.STAGED_EVENTS))) {
             view.rows(table, Bytes.EMPTY, row -> {
                 loader.set(table, row.id(), row.row());
                 return true;

@@ -42,6 +42,7 @@ public final class KvStore {
     private volatile AuthState publishedAuth;
     private final LimitTable limits;
     private volatile List<Limit> publishedLimits;
+    private final FollowTable follow;
     private Membership membership;
     private Ancestry ancestry;
     private long appliedIndex;
@@ -93,6 +94,7 @@ public final class KvStore {
             readAlarms(view);
             level = FormatLevel.of(view);
         }
+        follow = new FollowTable(this, versions, contents);
         if (level == FormatLevel.LEGACY) {
             legacy = new LegacyReplay(versions, contents);
             hash = legacyHash();
@@ -121,11 +123,25 @@ public final class KvStore {
     }
 
     /// Adds imported users and roles. A store without any stays at its level.
-    void importAuth(AuthState.Header header, List<AuthUser> users, List<AuthRole> roles) {
-        if (!header.equals(AuthState.Header.INITIAL) || !users.isEmpty() || !roles.isEmpty()) {
-            setLevel(FormatLevel.AUTH);
-            auth.load(header, users, roles);
+    void replaceUsers(ImportedUsers users) {
+        if (!users.equals(ImportedUsers.NONE)) {
+            setLevel(Math.max(level, FormatLevel.AUTH));
+            auth.replace(users);
         }
+    }
+
+    /// See [StoreView#bumpRecord].
+    void importBumpRecord(long bumped) {
+        if (bumped != 0) {
+            setLevel(FormatLevel.FOLLOW);
+            contents.set(SystemTable.BUMP_RECORD, Bytes.EMPTY, Contents.id(bumped));
+        }
+    }
+
+    /// Makes the first store of a new cluster a copy of the cluster from which it was imported.
+    public void follow(FollowState.Contact source) {
+        setLevel(FormatLevel.FOLLOW);
+        follow.begin(source);
     }
 
     /// A store without a timeline stays at its level.
@@ -186,7 +202,7 @@ public final class KvStore {
         publishedLimits = limits.settings();
         try (View view = versions.publish(position)) {
             return new StoreState(position, view.usage(), membership, leaseCount, hasSpaceAlarm, hasCorruptAlarm, level, auth.state(),
-                    ancestry);
+                    ancestry, follow.state());
         }
     }
 
@@ -403,7 +419,11 @@ public final class KvStore {
         Command command = legacy == null ? proposed : legacy.effect(e, proposed);
         boolean isMaintenance = command instanceof Command.SetAlarm || command instanceof Command.Compact
                 || command instanceof Command.OpenSession || command instanceof Command.CheckpointLeases || command instanceof AuthCommand
-                || command instanceof LimitCommand || command instanceof TimelineCommand;
+                || command instanceof LimitCommand || command instanceof TimelineCommand
+                || (command instanceof FollowCommand && !(command instanceof FollowCommand.CopyEvents));
+        if (follow.forbids(command)) {
+            return new WriteResult.WriteRefused(revision, StoreRefusal.READ_ONLY);
+        }
         if (hasCorruptAlarm && !isMaintenance) {
             return new WriteResult.WriteRefused(revision, StoreRefusal.CORRUPT);
         }
@@ -413,14 +433,15 @@ public final class KvStore {
             case Command.RevokeLease revoke -> revoke(revoke.id(), false);
             case Command.ExpireLease expire -> expire(expire, e.term());
             case Command.CheckpointLeases checkpoint -> checkpoint(checkpoint, e.term());
-            case Command.Compact compact -> compact(compact.revision());
+            case Command.Compact compact -> result(compactTo(compact.revision()));
             case Command.OpenSession open -> {
                 sessions.open(e.index(), requester);
                 yield new WriteResult.Applied(revision);
             }
             case Command.SetAlarm alarm -> setAlarm(alarm);
             case AuthCommand change -> runAuth(e, change);
-            case LimitCommand change -> changeLimit(change);
+            case LimitCommand change -> result(limits.apply(change));
+            case FollowCommand change -> result(follow.apply(change, e.index(), e.term()));
             case TimelineCommand change -> {
                 setAncestry(ancestry.after(change, e.term()));
                 yield new WriteResult.Applied(revision);
@@ -448,8 +469,7 @@ public final class KvStore {
         return new WriteResult.Applied(revision);
     }
 
-    private WriteResult changeLimit(LimitCommand command) {
-        StoreRefusal refusal = limits.apply(command);
+    private WriteResult result(@Nullable StoreRefusal refusal) {
         return refusal == null ? new WriteResult.Applied(revision) : new WriteResult.WriteRefused(revision, refusal);
     }
 
@@ -539,6 +559,21 @@ public final class KvStore {
         return indexMax > 0 && view.usage().indexBytes() + added - onDisk > indexMax ? StoreRefusal.INDEX_FULL : null;
     }
 
+    /// Creates the next revision from the changes of a copy's source. The quotas of prefixes do not apply, because a copy cannot skip one.
+    @Nullable
+    StoreRefusal commitIfItFits(List<StoreChange> changes) {
+        StoreRefusal noSpace;
+        try (View view = versions.writerView()) {
+            noSpace = checkSpace(view, addedBytes(changes), addedOnDisk(changes));
+        }
+        if (noSpace == null) {
+            commit(changes);
+            int deletes = (int) changes.stream().filter(change -> change.after().isTombstone()).count();
+            observer.written(changes.size() - deletes, deletes);
+        }
+        return noSpace;
+    }
+
     private void commit(List<StoreChange> changes) {
         if (!changes.isEmpty()) {
             revision++;
@@ -561,10 +596,21 @@ public final class KvStore {
                 return new WriteResult.WriteRefused(revision, StoreRefusal.LEASE_EXISTS);
             }
         }
-        LeaseTable.grant(contents, lease);
-        leaseCount++;
+        putLease(lease);
         observer.leaseGranted(lease);
         return new WriteResult.Applied(revision);
+    }
+
+    /// Adds or replaces a lease.
+    void putLease(Lease lease) {
+        leaseCount += LeaseTable.get(contents, lease.id()) == null ? 1 : 0;
+        LeaseTable.grant(contents, lease);
+    }
+
+    /// Removes a lease that exists and has no keys.
+    void removeLease(long lease) {
+        LeaseTable.remove(contents, lease);
+        leaseCount--;
     }
 
     private WriteResult revoke(long lease, boolean hasExpired) {
@@ -582,8 +628,7 @@ public final class KvStore {
             commit(deletes);
             observer.written(0, deletes.size());
         }
-        LeaseTable.remove(contents, lease);
-        leaseCount--;
+        removeLease(lease);
         if (hasExpired) {
             observer.leaseExpired(appliedIndex + 1, deletes.size(), deletes.isEmpty() ? null : deletes.getFirst().after().key());
         }
@@ -613,15 +658,26 @@ public final class KvStore {
         observer = newObserver;
     }
 
-    private WriteResult compact(long to) {
+    @Nullable
+    StoreRefusal compactTo(long to) {
         if (to <= compacted || to > revision) {
-            return new WriteResult.WriteRefused(revision, to > revision ? StoreRefusal.FUTURE_REVISION : StoreRefusal.COMPACTED);
+            return to > revision ? StoreRefusal.FUTURE_REVISION : StoreRefusal.COMPACTED;
         }
+        compact(to);
+        return null;
+    }
+
+    /// Skips to a later revision, and compacts there.
+    void advanceTo(long later) {
+        compact(later);
+        revision = later;
+    }
+
+    private void compact(long to) {
         publish();
         observer.compacting(view(), to);
         compacted = to;
         versions.compact(to, 0);
-        return new WriteResult.Applied(revision);
     }
 
     /// Whether there are compacted versions that were not dropped yet.

@@ -22,6 +22,9 @@ public record Proposal(ProposalOrigin origin, Requester requester, @Nullable Req
 
     /// The lowest level that can hold a client's proposal.
     public int levelNeeded() {
+        if (command instanceof FollowCommand) {
+            return FormatLevel.FOLLOW;
+        }
         if (command instanceof TimelineCommand) {
             return FormatLevel.TIMELINES;
         }

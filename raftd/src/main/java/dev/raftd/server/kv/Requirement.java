@@ -58,10 +58,11 @@ public sealed interface Requirement {
             }
             case Command.GrantLease _,Command.OpenSession _ -> List.of(IDENTITY);
             case Command.RevokeLease revoke -> List.of(IDENTITY, new LeaseKeys(KeyPermission.Type.WRITE, revoke.id()));
-            // only members propose the last four
-            case AuthCommand.Login _,Command.ExpireLease _,Command.CheckpointLeases _,Command.Announce _,TimelineCommand.BeginTenure _ ->
+            // only members propose the last five
+            case AuthCommand.Login _,Command.ExpireLease _,Command.CheckpointLeases _,Command.Announce _,TimelineCommand.BeginTenure _,FollowCommand.Update _ ->
                 List.of();
-            case Command.Compact _,Command.SetAlarm _,AuthCommand _,LimitCommand _,TimelineCommand.ClearLosses _ -> List.of(ROOT);
+            case Command.Compact _,Command.SetAlarm _,AuthCommand _,LimitCommand _,TimelineCommand.ClearLosses _,FollowCommand.RequestVerification _,FollowCommand.Promote _ ->
+                List.of(ROOT);
         };
     }
 

@@ -16,6 +16,8 @@ import java.util.List;
 public final class StoreImport {
     /// The key in the bucket `meta` under which raftd's backups in etcd's format keep their [Ancestry]. etcd ignores it.
     public static final String ANCESTRY_KEY = "raftdAncestry";
+    /// The key in the same bucket for [StoreView#bumpRecord].
+    public static final String BUMP_RECORD_KEY = "raftdBumpRecord";
     /// By key, then oldest first.
     private static final Comparator<KeyVersion> ORDER = Comparator.comparing(KeyVersion::key).thenComparingLong(KeyVersion::modRevision)
             .thenComparingInt(KeyVersion::sub);
@@ -25,9 +27,9 @@ public final class StoreImport {
     private final List<Lease> leases = new ArrayList<>();
     private final List<Command.CheckpointLeases.IdleLease> checkpoints = new ArrayList<>();
     private long reached = 1;
-    private AuthState.Header auth = AuthState.Header.INITIAL;
-    private List<AuthUser> users = List.of();
-    private List<AuthRole> roles = List.of();
+    private long bumpRecord;
+    private long indexBytes;
+    private ImportedUsers users = ImportedUsers.NONE;
     private Ancestry ancestry = Ancestry.NONE;
 
     /// @param files the files from which the store reads its large values
@@ -39,11 +41,16 @@ public final class StoreImport {
     public void put(KeyValue kv, int sub, long file, long offset) {
         KeyVersion version = KeyVersion.put(kv.key(), kv.value(),
                 new VersionMetadata(kv.modRevision(), sub, kv.createRevision(), kv.version(), kv.lease(), StateHash.of(kv)));
-        versions.add(kv.value().size() > files.inlineBytesMax() ? version.withValueAt(files, file, offset) : version);
+        add(kv.value().size() > files.inlineBytesMax() ? version.withValueAt(files, file, offset) : version);
     }
 
     public void delete(Bytes key, long revision, int sub) {
-        versions.add(KeyVersion.tombstone(key, revision, sub));
+        add(KeyVersion.tombstone(key, revision, sub));
+    }
+
+    private void add(KeyVersion version) {
+        versions.add(version);
+        indexBytes += version.size() - version.diskBytes();
     }
 
     /// Records a revision at which no key changed.
@@ -59,10 +66,18 @@ public final class StoreImport {
         }
     }
 
-    public void auth(boolean isEnabled, long revision, List<AuthUser> allUsers, List<AuthRole> allRoles) {
-        auth = new AuthState.Header(isEnabled, revision, 0);
-        users = List.copyOf(allUsers);
-        roles = List.copyOf(allRoles);
+    /// See [StoreView#bumpRecord].
+    public void bumpRecord(long revision) {
+        bumpRecord = revision;
+    }
+
+    public void auth(ImportedUsers all) {
+        users = all;
+    }
+
+    /// The memory that the versions have taken so far.
+    public long indexBytes() {
+        return indexBytes;
     }
 
     public void descendFrom(Ancestry inherited) {
@@ -86,8 +101,9 @@ public final class StoreImport {
         Versions loaded = loader.finish();
         KvStore store = KvStore.imported(loaded, position, loader.keysHash(), leases).attach(files);
         store.importCheckpoints(checkpoints);
-        store.importAuth(auth, users, roles);
+        store.replaceUsers(users);
         store.setAncestry(ancestry);
+        store.importBumpRecord(bumpRecord);
         return store;
     }
 

@@ -36,5 +36,11 @@ public enum StoreRefusal {
     PREFIX_QUOTA,
     LIMIT_NOT_FOUND,
     /// [LimitTable#LIMITS_MAX] limits are set.
-    TOO_MANY_LIMITS
+    TOO_MANY_LIMITS,
+    /// The store is a copy, so only its source can make this change.
+    READ_ONLY,
+    /// A [FollowCommand] does not find the state or the term that it expects.
+    NOT_FOLLOWING,
+    /// An event of the source does not follow from the key's previous version in the copy.
+    OTHER_HISTORY
 }

@@ -3,14 +3,16 @@ package dev.raftd.server.kv;
 import dev.raftd.server.mvcc.Position;
 import dev.raftd.server.mvcc.Usage;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /// The position, size and members of the store: everything that is available without reading keys. Immutable.
 ///
 /// @param spaceAlarm   whether a NOSPACE alarm is active: the store rejects puts and new leases until a client clears the alarm
 /// @param corruptAlarm whether a CORRUPT alarm is active: the store rejects all changes until a client clears the alarm
 /// @param level        see [FormatLevel]
+/// @param follow       null unless the store is or was a copy
 public record StoreState(Position position, Usage usage, Membership membership, long leaseCount, boolean spaceAlarm, boolean corruptAlarm,
-        int level, AuthState auth, Ancestry ancestry) {
+        int level, AuthState auth, Ancestry ancestry, @Nullable FollowState follow) {
     /// Version of the algorithm that computes [#hash]. Hashes with different versions cannot be compared.
     public static final int HASH_FORMAT = StateHash.FORMAT;
 
@@ -22,6 +24,11 @@ public record StoreState(Position position, Usage usage, Membership membership, 
 
     public long revision() {
         return position.revision();
+    }
+
+    /// Whether the data changes only with that of another cluster.
+    public boolean isCopy() {
+        return follow != null && follow.isReadOnly();
     }
 
     /// The index of the last applied entry.

@@ -5,6 +5,7 @@ import dev.raftd.api.KeyValue;
 import dev.raftd.api.Limit;
 import dev.raftd.server.mvcc.KeySizes;
 import dev.raftd.server.mvcc.KeyVersion;
+import dev.raftd.server.mvcc.SystemTable;
 import dev.raftd.server.mvcc.Usage;
 import dev.raftd.server.mvcc.View;
 import dev.raftd.server.mvcc.Visitor;
@@ -227,6 +228,11 @@ public final class StoreView implements AutoCloseable {
         view.events(fromRevision, visitor);
     }
 
+    /// The [KeyVersion#hash] that an event has in a store; version 0 stands for a deletion.
+    public static long hashOf(KeyValue event) {
+        return event.version() == 0 ? 0 : StateHash.of(event);
+    }
+
     /// Visits every version that is not compacted, including tombstones, sorted by key and from old to new.
     public void versions(KeyRange keys, Visitor<KeyVersion> visitor) {
         view.versions(keys.from(), keys.to(), visitor);
@@ -239,6 +245,12 @@ public final class StoreView implements AutoCloseable {
 
     public Ancestry ancestry() {
         return Ancestry.of(view);
+    }
+
+    /// The revision of the empty record that etcd's hash covers after `etcdutl snapshot restore --bump-revision`; 0 for none.
+    public long bumpRecord() {
+        Bytes row = view.row(SystemTable.BUMP_RECORD, Bytes.EMPTY);
+        return row == null ? 0 : Contents.number(row);
     }
 
     /// The limits on clients, and then those on prefixes.

@@ -39,7 +39,13 @@ public enum SystemTable {
     /// The limits that operators set on clients and prefixes.
     LIMITS,
     /// One row: the timelines of archives from which the store descends. Empty if it never had a continuous backup.
-    ANCESTRY;
+    ANCESTRY,
+    /// One row: the cluster that the store copies or has copied. Empty for any other store.
+    FOLLOW,
+    /// The first parts of a large revision of that cluster.
+    STAGED_EVENTS,
+    /// One row: the revision of the empty record that `etcdutl snapshot restore --bump-revision` left in imported data.
+    BUMP_RECORD;
 
     /// Whether the table counts towards the quota, because clients can add any number of rows.
     boolean isCounted() {

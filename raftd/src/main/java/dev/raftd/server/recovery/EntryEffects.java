@@ -12,6 +12,7 @@ import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.CommandCodec.DecodedEntry;
 import dev.raftd.server.kv.CommandCodec;
 import dev.raftd.server.kv.CommandText;
+import dev.raftd.server.kv.FollowCommand;
 import dev.raftd.server.kv.KeyWrite;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.recovery.Findings.EntryEffect;
@@ -59,7 +60,8 @@ final class EntryEffects {
         if (simple != null) {
             return new EntryEffect(e.index(), e.term(), simple.isPut() ? "put" : "delete", simple.key(), null);
         }
-        String change = command instanceof Write write
+        Command shown = command instanceof FollowCommand.CopyEvents part ? CommandText.asWrite(part) : command;
+        String change = shown instanceof Write write
                 ? CommandText.changes(write)
                 : command instanceof Command.Announce a ? MemberIds.member(a.id()) : CommandText.of(command);
         return new EntryEffect(e.index(), e.term(), CommandText.kind(command), null, change);

@@ -31,18 +31,40 @@ record EtcdBackup(KvStore store, long appliedIndex) {
     private static final int REVISION_BYTES = 17;
     private static final int PIECE_BYTES = 1 << 20;
 
+    static final class IndexTooLargeException extends IOException {
+        private static final long serialVersionUID = 1L;
+    }
+
     /// The store reads its large values from the file, which must stay open.
     ///
     /// @throws BoltException if the file is not an etcd database, or is damaged
     static EtcdBackup read(DiskFile file, String path) throws IOException {
+        return read(file, path, false, Long.MAX_VALUE);
+    }
+
+    /// @param isCopy leaves out what is wrong for a copy: the remaining time of leases, which it does not see renewed, and the right to
+    ///               continue the source's archive
+    /// @throws IndexTooLargeException before the versions take more memory than `indexBytesMax`
+    static EtcdBackup read(DiskFile file, String path, boolean isCopy, long indexBytesMax) throws IOException {
         BoltReader database = new BoltReader(file::read, file.size());
         StoreImport store = new StoreImport(new SourceValues(SourceFile.plain(file, path)));
         Map<String, byte[]> meta = entries(database, "meta");
         try {
-            database.visitPlaced("key", (revision, encoded, offset) -> importVersion(revision, encoded, offset, store));
-            database.visit("lease", (id, encoded) -> importLease(encoded, store));
-            EtcdUsers.read(database, store);
-            store.descendFrom(Ancestry.decode(meta.getOrDefault(StoreImport.ANCESTRY_KEY, Ancestry.NONE.encode())));
+            database.visitPlaced("key", (revision, encoded, offset) -> {
+                importVersion(revision, encoded, offset, store);
+                if (store.indexBytes() > indexBytesMax) {
+                    throw new IndexTooLargeException();
+                }
+            });
+            // raftd lists no members, and also writes an empty record that its own hash does not cover
+            if (entries(database, "members").isEmpty()) {
+                store.bumpRecord(number(meta, StoreImport.BUMP_RECORD_KEY));
+            }
+            database.visit("lease", (id, encoded) -> importLease(encoded, !isCopy, store));
+            store.auth(EtcdUsers.read(database));
+            if (!isCopy) {
+                store.descendFrom(Ancestry.decode(meta.getOrDefault(StoreImport.ANCESTRY_KEY, Ancestry.NONE.encode())));
+            }
             // etcd deletes old versions between scheduling a compaction and finishing it
             long compacted = Math.max(number(meta, "finishedCompactRev"), number(meta, "scheduledCompactRev"));
             return new EtcdBackup(store.finish(compacted), number(meta, "consistent_index"));
@@ -115,6 +137,7 @@ record EtcdBackup(KvStore store, long appliedIndex) {
         if (kv.key().size() == 0) {
             // written by 'etcdutl snapshot restore --bump-revision'
             store.reach(main);
+            store.bumpRecord(main);
         } else if (revision.length > REVISION_BYTES) {
             store.delete(kv.key(), main, sub);
         } else if (kv.version() < 1) {
@@ -148,7 +171,7 @@ record EtcdBackup(KvStore store, long appliedIndex) {
         return new DecodedVersion(new KeyValue(key, value, numbers[2], numbers[3], numbers[4], numbers[6]), valueOffset);
     }
 
-    private static void importLease(byte[] encoded, StoreImport store) throws IOException {
+    private static void importLease(byte[] encoded, boolean keepsCheckpoint, StoreImport store) throws IOException {
         CodedInputStream in = CodedInputStream.newInstance(encoded);
         long id = 0;
         long ttlSeconds = 0;
@@ -161,6 +184,6 @@ record EtcdBackup(KvStore store, long appliedIndex) {
                 default -> in.skipField(tag);
             }
         }
-        store.lease(id, ttlSeconds, remainingSeconds);
+        store.lease(id, ttlSeconds, keepsCheckpoint ? remainingSeconds : 0);
     }
 }

@@ -8,9 +8,9 @@ import dev.raftd.server.bolt.BoltException;
 import dev.raftd.server.bolt.BoltReader;
 import dev.raftd.server.kv.AuthRole;
 import dev.raftd.server.kv.AuthUser;
+import dev.raftd.server.kv.ImportedUsers;
 import dev.raftd.server.kv.KeyPermission;
 import dev.raftd.server.kv.SecretHash;
-import dev.raftd.server.kv.StoreImport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ import java.util.Map;
 final class EtcdUsers {
     private EtcdUsers() {}
 
-    static void read(BoltReader database, StoreImport store) throws IOException {
+    static ImportedUsers read(BoltReader database) throws IOException {
         Map<String, byte[]> settings = EtcdBackup.entries(database, "auth");
         byte[] enabled = settings.getOrDefault("authEnabled", new byte[1]);
         if (enabled.length != 1 || (enabled[0] != 0 && enabled[0] != 1)) {
@@ -39,7 +39,7 @@ final class EtcdUsers {
         } catch (InvalidProtocolBufferException e) {
             throw new BoltException("a user or a role cannot be decoded");
         }
-        store.auth(enabled[0] == 1, revision, users, roles);
+        return new ImportedUsers(enabled[0] == 1, revision, users, roles);
     }
 
     /// etcd does not record when a password was set, so all tokens from before the last change count as outdated.

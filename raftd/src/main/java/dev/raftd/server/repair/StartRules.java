@@ -119,7 +119,8 @@ record StartRules(RepairPlan plan, Map<String, PeerState> peers, ArchiveFinding 
     private KeepWaiting notAllEmpty(List<String> missing) {
         List<String> silent = othersExcept(_ -> true);
         return new KeepWaiting(silent.isEmpty()
-                ? "the members at " + String.join(", ", missing) + " have another list of members or another token; use the same on all"
+                ? "the members at " + String.join(", ", missing)
+                        + " have another list of members or another token, or differ in --follow; use the same on all"
                 : "there is no answer from " + String.join(", ", silent)
                         + "; start all listed members, because a new cluster is created only if all of them are empty");
     }
@@ -130,7 +131,7 @@ record StartRules(RepairPlan plan, Map<String, PeerState> peers, ArchiveFinding 
         if (witness != null) {
             return lost(new RepairNote(NoteStage.EMPTIED, witness.clusterId(), 0));
         }
-        RunMember found = new RunMember(plan.founderId(), plan.clusterId(), StartKind.FOUND);
+        StartStep found = found();
         if (running(plan.clusterId()).findAny().isPresent()) {
             return new StartDecision(null, found);
         }
@@ -145,6 +146,15 @@ record StartRules(RepairPlan plan, Map<String, PeerState> peers, ArchiveFinding 
         return new StartDecision(null, answers().anyMatch(peer -> peer.phase() == Phase.LOST)
                 ? withoutLeader()
                 : new KeepWaiting("the members at " + String.join(", ", missing) + " are not ready to create the cluster yet"));
+    }
+
+    private StartStep found() {
+        if (!plan.follows()) {
+            return new RunMember(plan.founderId(), plan.clusterId(), StartKind.FOUND);
+        }
+        return plan.importer().equals(plan.peerUrl())
+                ? new StartStep.ImportSource(plan.founderId())
+                : new KeepWaiting("the member at " + plan.importer() + " imports the source; this one joins it afterwards");
     }
 
     /// Whether this member has run before, so that its note is an old copy.

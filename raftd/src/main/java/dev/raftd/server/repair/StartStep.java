@@ -11,6 +11,9 @@ public sealed interface StartStep {
         JOIN
     }
 
+    /// Creates the data directory of a copy's only member, which the others then join, and inspects it again.
+    record ImportSource(long id) implements StartStep {}
+
     /// Sends a request to the leader.
     record AskLeader(String leaderUrl, long clusterId, RepairRequest request) implements StartStep {}
 

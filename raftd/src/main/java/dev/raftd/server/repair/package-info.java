@@ -12,7 +12,8 @@
 /// 3. The leader offers each id to one request, and only the directory that stored the offer uses the id.
 /// 4. Old data is moved only after the new member is committed, or the old one is removed. Until then, `raftd recover` can use it.
 /// 5. The leader admits a member only with a healthy quorum, while no other new member is catching up, and within the limit per hour.
-/// 6. With or without `--self-repair`, [ListRules] stops a member whose list of members would give two clusters.
+/// 6. With `--follow`, only the founder with the lowest URL starts. It imports the source, and the others join it as new members.
+/// 7. With or without `--self-repair`, [ListRules] stops a member whose list of members would give two clusters.
 ///
 /// This package uses neither clocks, random numbers nor sockets, so the simulation runs it unchanged.
 ///

@@ -44,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 final class ClientRequests implements Requests {
     /// Members at [FormatLevel#BASE] accept messages of up to 4 MiB.
     private static final int BASE_ENTRY_BYTES_MAX = 7 << 19;
+    /// Later members accept 16 MiB. The gate limits clients to less, but the source of a copy has its own limits.
+    private static final int ENTRY_BYTES_MAX = (16 << 20) - (16 << 10);
 
     private final Replica replica;
     private final ReplicaConfig config;
@@ -80,6 +82,27 @@ final class ClientRequests implements Requests {
 
     @Override
     public void write(Requester requester, Command command, @Nullable RequestId requestId, Reply<CommandResult> reply) {
+        if (!isCopy() || !command.changesData()) {
+            propose(requester, command, requestId, reply);
+            return;
+        }
+        // keeps refused commands out of the log; the read covers a promotion that this member has not applied yet
+        read(false, reply.after((StoreView view) -> {
+            view.close();
+            if (isCopy()) {
+                reply.failed(KeyWriteReply.READ_ONLY);
+            } else {
+                propose(requester, command, requestId, reply);
+            }
+        }));
+    }
+
+    @Override
+    public boolean isCopy() {
+        return processor.view().store().isCopy();
+    }
+
+    private void propose(Requester requester, Command command, @Nullable RequestId requestId, Reply<CommandResult> reply) {
         if (refused(reply)) {
             return;
         }
@@ -103,6 +126,11 @@ final class ClientRequests implements Requests {
         if (data.length > BASE_ENTRY_BYTES_MAX && processor.view().store().level() <= FormatLevel.BASE) {
             reply.failed(Failure.notApplied(ErrorCode.BODY_TOO_LARGE,
                     "the request has " + data.length + " bytes; the limit is " + BASE_ENTRY_BYTES_MAX + " until all members are upgraded"));
+            return;
+        }
+        if (data.length > ENTRY_BYTES_MAX) {
+            reply.failed(Failure.notApplied(ErrorCode.BODY_TOO_LARGE,
+                    "the entry has " + data.length + " bytes; the limit is " + ENTRY_BYTES_MAX));
             return;
         }
         Reply<CommandResult> admitted = limiter.admitWrite(data.length, timed(withAlarm));

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<CommandResult> {
     static final String INDEX_FULL_NEXT = "delete keys and compact, or restart each member with a larger heap (RAFTD_JAVA_OPTS=-Xmx...), "
             + "and a larger --index-limit if it is set";
+    public static final Failure READ_ONLY = Failure.notApplied(ErrorCode.READ_ONLY_COPY,
+            "this cluster is a read-only copy of another one");
+
     @Override
     public void answer(Result<CommandResult> answer) {
         reply.answer(switch (answer) {
@@ -92,6 +95,9 @@ public record KeyWriteReply(Reply<WriteResponse> reply) implements Reply<Command
                     "too many recent Idempotency-Keys collide with this one; retry with a new key, or use a session");
             case AUTH -> AuthFailures.of(Objects.requireNonNull(refused.auth()));
             case CORRUPT -> Failure.notApplied(ErrorCode.CORRUPT_ALARM, "a client has raised the CORRUPT alarm");
+            case READ_ONLY -> READ_ONLY;
+            case NOT_FOLLOWING -> Failure.notApplied(ErrorCode.NOT_FOLLOWING, "the state of the copy or its leader has changed");
+            case OTHER_HISTORY -> Failure.notApplied(ErrorCode.NOT_FOLLOWING, "the events do not follow from the copy's keys");
             case SEQUENCE_TOO_OLD ->
                 Failure.unknown(ErrorCode.SESSION_EXPIRED, "the session no longer knows whether this sequence number was applied");
         };

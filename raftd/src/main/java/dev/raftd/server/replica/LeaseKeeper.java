@@ -82,8 +82,14 @@ final class LeaseKeeper {
         processor.read(confirmed -> {
             switch (confirmed) {
                 case Result.Ok<StoreView>(StoreView store) -> {
+                    Lease copied = processor.view().store().isCopy() ? store.lease(id) : null;
                     store.close();
-                    if (!processor.view().leads() || processor.view().term() != term) {
+                    if (processor.view().store().isCopy()) {
+                        // only the source knows the remaining time, and a promotion grants all of it
+                        reply.answer(renew
+                                ? new Result.Failed<>(KeyWriteReply.READ_ONLY)
+                                : new Result.Ok<>(copied == null ? null : new LeaseTime(id, copied.ttlSeconds(), copied.ttlSeconds())));
+                    } else if (!processor.view().leads() || processor.view().term() != term) {
                         reply.failed(Failure.notApplied(ErrorCode.LEADER_CHANGED, "the leader changed during the lease lookup"));
                     } else if (renew && !leases.renew(id, since)) {
                         reply.ok(null);

@@ -638,8 +638,8 @@ final class ReadyProcessor implements ReadyHandler {
     private void publish(boolean membersMayDiffer) {
         view = view.withStore(applier.publish(), applier.conf());
         events.applied(view);
-        // an unapplied entry of an earlier term could be the renewal that removes a lease's checkpoint
-        if (view.leads() && applier.term() == view.term() && leases.checkpoints() == null) {
+        // an unapplied entry of an earlier term could be the renewal that removes a lease's checkpoint; a copy's leases have no clock
+        if (view.leads() && applier.term() == view.term() && leases.checkpoints() == null && !view.store().isCopy()) {
             try (StoreView store = applier.view()) {
                 leases.lead(view.term(), store.leases(), store.leaseCheckpoints());
             }

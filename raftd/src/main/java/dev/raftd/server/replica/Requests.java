@@ -121,6 +121,11 @@ public interface Requests {
     @Nullable
     Failure notServingReason();
 
+    /// Whether the last published store is a copy of another cluster.
+    default boolean isCopy() {
+        return false;
+    }
+
     /// Whether this member has no vote.
     boolean isLearner();
 

@@ -88,7 +88,8 @@ final class StoreUpkeep {
     }
 
     void compactIfDue() {
-        if (!processor.view().leads() || applier.term() != processor.view().term() || !processor.isOpen() || compacting) {
+        if (!processor.view().leads() || applier.term() != processor.view().term() || !processor.isOpen() || compacting
+                || processor.view().store().isCopy()) {
             return;
         }
         compaction.leads(applier.term(), processor.view().store());

@@ -24,6 +24,7 @@ public final class RestRoutes {
         LeaseEndpoint leases = new LeaseEndpoint(gate);
         MembersEndpoint members = new MembersEndpoint(gate);
         LimitsEndpoint clientLimits = new LimitsEndpoint(gate);
+        FollowEndpoint follow = new FollowEndpoint(gate);
         return List.of(
                 Route.get(KEY, "kv_get", Access.KEYS, kv::get),
                 Route.put(KEY, "kv_put", Access.KEYS, kv::put),
@@ -43,6 +44,8 @@ public final class RestRoutes {
                 Route.get(Paths.LIMITS, "limits", Access.ROOT, clientLimits::list),
                 forwarded(new Route(HttpMethod.PUT, Paths.LIMITS, "limit_set", Access.ROOT, Route.BodyKind.JSON, clientLimits::set)),
                 Route.delete(Paths.LIMITS, "limit_remove", Access.ROOT, clientLimits::remove),
+                Route.post(Paths.FOLLOW_VERIFY, "follow_verify", Access.ROOT, false, follow::verify),
+                Route.post(Paths.FOLLOW_PROMOTE, "follow_promote", Access.ROOT, false, follow::promote),
                 Route.get(Paths.MEMBERS, "members", Access.CREDENTIAL, members::list),
                 forwarded(Route.post(Paths.MEMBERS, "member_add", Access.ROOT, true, members::add)),
                 forwarded(Route.delete(MEMBER, "member_remove", Access.ROOT, members::remove)),

@@ -6,16 +6,14 @@ import dev.raftd.server.mvcc.ValuePlace;
 import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
 import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.storage.Disk;
-import dev.raftd.server.storage.DiskFile;
 import dev.raftd.server.storage.SourceFile;
 import dev.raftd.server.storage.StorageException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the large values of a replayed store in a temporary file: first the content of the snapshot, then the entries that have such
-/// values. The file has no name once it is open, so even a killed process leaves no data behind.
+/// values.
 final class ScratchValues implements ValueFiles, AutoCloseable {
     static final long FILE = 0;
     private static final long SPACE_CHECK_BYTES = 16 << 20;
@@ -33,14 +31,7 @@ final class ScratchValues implements ValueFiles, AutoCloseable {
         String name = ".replay-" + UUID.randomUUID();
         try {
             directory = space.directory().get();
-            DiskFile created = directory.open(name, Disk.OpenMode.CREATE);
-            file = SourceFile.plain(created, directory.path(name));
-            try {
-                directory.delete(name);
-            } catch (IOException e) {
-                created.close();
-                throw e;
-            }
+            file = SourceFile.temporary(directory, name);
         } catch (IOException | StorageException e) {
             throw new RecoveryException(RecoveryFault.NO_ROOM, "cannot create a temporary file: " + e.getMessage() + "; " + space.advice());
         }
@@ -48,13 +39,7 @@ final class ScratchValues implements ValueFiles, AutoCloseable {
 
     /// @throws StorageException NO_SPACE, IO
     void append(byte[] bytes) {
-        try {
-            for (ByteBuffer rest = ByteBuffer.wrap(bytes); rest.hasRemaining();) {
-                sizeBytes += file.file().write(rest, sizeBytes);
-            }
-        } catch (IOException e) {
-            throw StorageException.of(e, "cannot write the temporary file " + file.path());
-        }
+        sizeBytes += file.write(bytes, sizeBytes);
     }
 
     /// Ends the replay before it fills a disk or a heap that a member needs.
@@ -102,10 +87,6 @@ final class ScratchValues implements ValueFiles, AutoCloseable {
     @Override
     public void close() {
         space.heap().endReplay();
-        try {
-            file.file().close();
-        } catch (IOException e) {
-            throw StorageException.of(e, "cannot close the temporary file " + file.path());
-        }
+        file.closeTemporary();
     }
 }

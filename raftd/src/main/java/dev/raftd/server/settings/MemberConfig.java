@@ -13,10 +13,13 @@ import dev.raftd.server.memory.MemoryPlan;
 import dev.raftd.server.net.HttpConfig;
 import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.UsageException;
+import dev.raftd.server.source.SourceAccess;
 import dev.raftd.server.storage.RealDisk;
 import dev.raftd.server.tls.MemberTls;
+import dev.raftd.server.tls.PortTls;
 import dev.raftd.server.tls.TlsSettings;
 import dev.raftd.server.tls.TlsSetupException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param backup null without a continuous backup
 public record MemberConfig(ClusterConfig cluster, ListenerConfig listeners, Timing timing, StorageConfig storage, ClientLimits limits,
-        SecurityOptions security, @Nullable ArchiveSettings backup, RecordingConfig recording, ProcessOptions process) {
+        SecurityOptions security, @Nullable ArchiveSettings backup, SourceAccess follow, RecordingConfig recording,
+        ProcessOptions process) {
 
     /// @param heartbeat heartbeat interval, which is also the duration of a tick
     /// @param election  election timeout; randomized up to twice this value
@@ -125,7 +129,7 @@ public record MemberConfig(ClusterConfig cluster, ListenerConfig listeners, Timi
                 sources.dialect() == Dialect.ETCD ? ExitStatus.OK : ExitStatus.REMOVED);
         return new MemberConfig(cluster, listeners, Timing.of(sources), storage, ClientLimits.of(sources),
                 new SecurityOptions(TlsOptions.read(sources), AuthOptions.auth(sources), AuthOptions.audit(sources)),
-                BackupOptions.read(sources, storage.dataDir()), recording, process);
+                BackupOptions.read(sources, storage.dataDir()), FollowOptions.read(sources), recording, process);
     }
 
     public long id() {
@@ -136,10 +140,35 @@ public record MemberConfig(ClusterConfig cluster, ListenerConfig listeners, Timi
         return cluster.name();
     }
 
+    /// Whether an empty data directory starts a new copy, instead of joining one.
+    public boolean foundsCopy() {
+        return !follow.urls().isEmpty() && cluster.join().isEmpty();
+    }
+
+    /// Without `--self-repair`, nothing would keep each listed member from importing its own copy. Only the first start needs this.
+    public void requireSoleFounder() throws UsageException {
+        cluster.requireSelfInPeers();
+        check(!foundsCopy() || cluster.repair() != null || cluster.peers().size() <= 1, "--follow: one member imports the source, but "
+                + cluster.peers().size() + " are listed; add --self-repair on all of them, or list only this member, and add the others "
+                + "with 'raftctl members add'");
+    }
+
+    /// Reads the keys and certificates for the source, and checks its password file.
+    public PortTls openSourceTls() throws UsageException {
+        try {
+            if (follow.login() != null) {
+                var _ = follow.login().password();
+            }
+            return new PortTls(follow.tls());
+        } catch (TlsSetupException | IOException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
+        }
+    }
+
     /// A copy with another id and other members.
     public MemberConfig withMember(long id, SortedMap<Long, Address> peers, List<Address> join) {
         return new MemberConfig(new ClusterConfig(id, name(), peers, join, cluster.named(), cluster.repair(), cluster.launch()), listeners,
-                timing, storage, limits, security, backup, recording, process);
+                timing, storage, limits, security, backup, follow, recording, process);
     }
 
     /// How this member divides the heap of the current process.

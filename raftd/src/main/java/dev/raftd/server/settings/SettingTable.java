@@ -254,6 +254,18 @@ public final class SettingTable {
     static final Setting<String> BACKUP_S3_CA_FILE = add("backup-s3-ca-file", text("FILE"),
             "Certificates of the authorities that sign the S3 server's certificate (default: those of the Java runtime)");
 
+    // The source of a copy.
+    static final Setting<List<String>> FOLLOW = add("follow", list("URL"),
+            "Client URLs of an etcd or raftd cluster, of which this cluster is a read-only, live copy. The first member imports "
+                    + "its snapshot into an empty data directory");
+    static final Setting<Path> FOLLOW_TRUSTED_CA_FILE = add("follow-trusted-ca-file", FILE,
+            "CAs that sign the certificates of the source (default: those of the system)");
+    static final Setting<Path> FOLLOW_CERT_FILE = add("follow-cert-file", FILE, "Client certificate for the source");
+    static final Setting<Path> FOLLOW_KEY_FILE = add("follow-key-file", FILE, "Key of --follow-cert-file");
+    static final Setting<String> FOLLOW_USER = add("follow-user", text("NAME"), "User of the source, with the role root");
+    static final Setting<Path> FOLLOW_PASSWORD_FILE = add("follow-password-file", FILE,
+            "File with the password of --follow-user; it is read at each login");
+
     // Logs and inspection.
     public static final Setting<String> LOG_LEVEL = add("log-level", text("LEVEL"), "Minimum log level: debug, info, warn or error")
             .byDefault("info");

@@ -58,7 +58,7 @@ final class TlsOptions {
         }
     }
 
-    private static TlsSettings.@Nullable KeyFiles pair(String prefix, @Nullable Path certificate, @Nullable Path key)
+    static TlsSettings.@Nullable KeyFiles pair(String prefix, @Nullable Path certificate, @Nullable Path key)
             throws UsageException {
         if (certificate != null && key != null) {
             return new TlsSettings.KeyFiles(certificate, key);

@@ -160,6 +160,7 @@ final class RepairMachine {
             }
             case AskLeader ask -> askLeader(current, ask);
             case RunMember run -> open(current, run);
+            case StartStep.ImportSource _ -> throw new IllegalStateException("no source");
             case StayRemoved _ -> restart();
         }
     }

@@ -6,8 +6,9 @@ import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
 import dev.raftd.server.kv.AuthCommand;
 import dev.raftd.server.kv.Command;
-import dev.raftd.server.kv.CommandCodec;
 import dev.raftd.server.kv.CommandCodec.DecodedEntry;
+import dev.raftd.server.kv.CommandCodec;
+import dev.raftd.server.kv.FollowCommand;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.LimitCommand;
 import dev.raftd.server.kv.Operation;
@@ -186,7 +187,7 @@ final class SimLeases {
                 ended(expire.id(), world.node(world.rules.logs.leader(e.term())).clockRate());
             }
             case Command.CheckpointLeases checkpoint -> checkpointed(checkpoint);
-            case AuthCommand _,LimitCommand _,TimelineCommand _ -> {}
+            case AuthCommand _,LimitCommand _,TimelineCommand _,FollowCommand _ -> {}
             case Command.Compact c -> {}
             case Command.OpenSession s -> {}
             case Command.SetAlarm a -> {}

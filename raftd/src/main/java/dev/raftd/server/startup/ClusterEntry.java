@@ -60,6 +60,10 @@ public record ClusterEntry(MemberConfig config, PeerDialer dialer) {
         return identity;
     }
 
+    static boolean hasData(Path dir) {
+        return RealDisk.exists(dir) && DataDirRewrite.hasData(RealDisk.openReadOnly(dir));
+    }
+
     private @Nullable Identity identityIn(Disk disk) throws RemovedException {
         Identity identity = DataDir.identityOf(disk);
         if (identity == null) {

@@ -12,18 +12,19 @@ import dev.raftd.server.process.ServiceManager;
 import dev.raftd.server.process.UnavailableException;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.recovery.PrintedCommand;
+import dev.raftd.server.recovery.RecoveryException;
 import dev.raftd.server.repair.MemberSite;
 import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairIds;
 import dev.raftd.server.repair.RepairPlan;
 import dev.raftd.server.repair.SelfRepair;
-import dev.raftd.server.repair.StartStep;
 import dev.raftd.server.repair.StartStep.AskLeader;
 import dev.raftd.server.repair.StartStep.KeepWaiting;
 import dev.raftd.server.repair.StartStep.RunMember;
 import dev.raftd.server.repair.StartStep.StartKind;
 import dev.raftd.server.repair.StartStep.StayRemoved;
+import dev.raftd.server.repair.StartStep;
 import dev.raftd.server.settings.Address;
 import dev.raftd.server.settings.ClusterConfig;
 import dev.raftd.server.settings.DerivedIds;
@@ -43,6 +44,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,6 +64,7 @@ public final class SelfRepairStart {
     private final MemberConfig config;
     private final ClusterConfig.RepairSettings settings;
     private final PeerDialer dialer;
+    private final CopyStart copy;
     private final ListenAddresses addresses;
     private final RepairPlan plan;
     private final SelfRepair repair;
@@ -76,21 +79,23 @@ public final class SelfRepairStart {
     private @Nullable String summary;
     private boolean isJoining;
 
-    public SelfRepairStart(MemberConfig config, ClusterConfig.RepairSettings settings, MemberTls tls, PeerDialer dialer)
+    public SelfRepairStart(MemberConfig config, ClusterConfig.RepairSettings settings, MemberTls tls, PeerDialer dialer, CopyStart copy)
             throws UnavailableException, UsageException {
         this.config = config;
         this.settings = settings;
         this.dialer = dialer;
+        this.copy = copy;
         addresses = new ListenAddresses(config, tls);
         addresses.requireUsable();
         ClusterConfig cluster = config.cluster();
         long founderId = cluster.peers().entrySet().stream().filter(e -> e.getValue().equals(settings.peerUrl())).map(Map.Entry::getKey)
                 .findFirst().orElse(config.id());
-        plan = new RepairPlan(config.name(), settings.peerUrl().url(),
+        RepairPlan listed = new RepairPlan(config.name(), settings.peerUrl().url(),
                 Stream.concat(cluster.peers().values().stream(), cluster.join().stream()).filter(url -> !url.equals(settings.peerUrl()))
                         .map(Address::url).toList(),
                 cluster.token(), founderId, cluster.peers().isEmpty() ? 0 : DerivedIds.cluster(cluster.peers(), cluster.token()),
                 settings.rejoins());
+        plan = config.foundsCopy() ? listed.following() : listed;
         Disk disk = RealDisk.open(config.storage().dataDir());
         addresses.selfSign(disk);
         repair = new SelfRepair(plan, disk);
@@ -99,13 +104,14 @@ public final class SelfRepairStart {
     }
 
     /// Waits until the member may run, and returns its configuration. Meanwhile, it serves the member's ports.
-    public MemberConfig await() throws UsageException, UnavailableException, RemovedException, InterruptedException {
+    public MemberConfig await() throws UsageException, UnavailableException, RemovedException, RecoveryException, InterruptedException {
         try {
             while (true) {
                 switch (round()) {
                     case RunMember run -> {
                         return configFor(run);
                     }
+                    case StartStep.ImportSource(long id) -> copy.importAs(id, plan.peerUrl(), this::publishImport);
                     case StayRemoved(long id) -> throw new RemovedException(id);
                     case KeepWaiting waiting -> report(waiting);
                     case AskLeader _ -> throw new IllegalStateException("the round has not sent its request");
@@ -118,6 +124,11 @@ public final class SelfRepairStart {
                 ports = null;
             }
         }
+    }
+
+    /// The ports are open, because a founder first listens for other members.
+    private void publishImport(Problem progress) {
+        Objects.requireNonNull(ports).publish(repair.state().withSite(advisor.site(repair.condition())), progress, null);
     }
 
     private StartStep round() throws InterruptedException, UsageException {

@@ -88,6 +88,24 @@ public final class DataDirRewrite implements AutoCloseable {
         }
     }
 
+    /// Deletes what an interrupted creation left behind, if anything.
+    ///
+    /// @throws StorageException LOCKED, NOT_WRITABLE, IO
+    public static void discardUnfinished(Disk root) {
+        if (!"".equals(DataDir.readNote(root, UNFINISHED))) {
+            return;
+        }
+        try (DataDirRewrite rewrite = lock(root)) {
+            if (!hasData(root)) {
+                rewrite.clear();
+                root.sync();
+                rewrite.commit();
+            }
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot empty " + root.path(""));
+        }
+    }
+
     /// @throws StorageException UNFINISHED
     static void requireFinished(Disk root) throws IOException {
         if (has(root, UNFINISHED)) {

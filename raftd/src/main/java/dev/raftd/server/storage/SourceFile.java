@@ -14,6 +14,39 @@ public record SourceFile(DiskFile file, String path, long headerBytes) {
         return new SourceFile(file, path, 0);
     }
 
+    /// An empty file that has no name once it is open, so that even a killed process leaves no data behind.
+    public static SourceFile temporary(Disk directory, String name) throws IOException {
+        DiskFile created = directory.open(name, Disk.OpenMode.CREATE);
+        try {
+            directory.delete(name);
+        } catch (IOException e) {
+            created.close();
+            throw e;
+        }
+        return plain(created, directory.path(name));
+    }
+
+    /// Writes to a temporary file, and returns the number of bytes.
+    ///
+    /// @throws StorageException NO_SPACE, IO
+    public int write(byte[] bytes, long offset) {
+        try {
+            DiskIo.write(file, ByteBuffer.wrap(bytes), offset);
+            return bytes.length;
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot write the temporary file " + path);
+        }
+    }
+
+    /// @throws StorageException IO
+    public void closeTemporary() {
+        try {
+            file.close();
+        } catch (IOException e) {
+            throw StorageException.of(e, "cannot close the temporary file " + path);
+        }
+    }
+
     /// A snapshot, whose offsets are positions in its content.
     ///
     /// @throws StorageException CORRUPT

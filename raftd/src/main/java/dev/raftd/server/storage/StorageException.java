@@ -57,7 +57,7 @@ public final class StorageException extends RuntimeException {
     private final String nextStep;
     private final transient @Nullable Damage damage;
 
-    StorageException(StorageFault code, String message, String nextStep) {
+    public StorageException(StorageFault code, String message, String nextStep) {
         this(code, message, nextStep, null, null);
     }
 

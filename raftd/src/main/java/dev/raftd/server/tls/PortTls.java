@@ -1,12 +1,15 @@
 package dev.raftd.server.tls;
 
 import dev.raftd.tls.Certificates;
+import dev.raftd.tls.ChainCheck;
+import dev.raftd.tls.JdkTls;
 import dev.raftd.tls.TlsFault;
 import dev.raftd.tls.Trust;
 import java.net.InetAddress;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +96,20 @@ public final class PortTls {
         session.engine().setUseClientMode(true);
         settings.protocols().applyTo(session.engine());
         return session;
+    }
+
+    /// For a library that opens its own sockets.
+    public record DiallingContext(SSLContext context, ChainCheck check) {}
+
+    /// Blocks to read the files.
+    public DiallingContext diallingContext() {
+        JdkTls.readCertificatesLeniently();
+        material.reload();
+        ChainCheck check = new ChainCheck((chain, usage, host) -> {
+            verify(chain, usage);
+            Trust.requireHost(chain.getFirst(), host);
+        });
+        return new DiallingContext(check.context(material.dialling()), check);
     }
 
     private void verify(List<X509Certificate> chain, Trust.Usage usage) throws TlsFault.Refusal {

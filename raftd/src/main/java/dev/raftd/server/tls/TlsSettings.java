@@ -11,10 +11,12 @@ import org.jspecify.annotations.Nullable;
 /// @param selfSignedYears validity of a certificate that the member creates itself; 0 if it creates none
 public record TlsSettings(TlsPort port, @Nullable KeyFiles serving, @Nullable KeyFiles dialling, Verification verification,
         TlsProtocols protocols, int selfSignedYears) {
-    /// The two sets of options.
+    /// The sets of options.
     public enum TlsPort {
         CLIENT("--", "--client-crl-file"),
-        PEER("--peer-", "--peer-crl-file");
+        PEER("--peer-", "--peer-crl-file"),
+        /// Only dials: the connections of a copy to its source.
+        SOURCE("--follow-", "");
 
         private final String prefix;
         private final String revocationFlag;

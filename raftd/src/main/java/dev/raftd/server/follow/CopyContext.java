@@ -1,0 +1,95 @@
+package dev.raftd.server.follow;
+
+import dev.raftd.server.kv.FollowCommand;
+import dev.raftd.server.kv.FollowState;
+import dev.raftd.server.kv.StoreRefusal;
+import dev.raftd.server.reply.Failure;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What the tasks of a [CopyDriver] share. They run only on a store that is or was a copy. Thread-safe.
+record CopyContext(CopySettings settings, CopyHost host, SourceMember.Dialer dialer, CopyClock clock) {
+    static final String AFTER_STOP = "the data stays readable with serializable reads; start a new copy in empty data directories, "
+            + "with a new --backup-to, or run 'raftctl follow promote' if the source is lost";
+    private static final Logger LOG = LoggerFactory.getLogger(CopyDriver.class);
+
+    /// A command of the driver was not applied.
+    static final class NotApplied extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private final @Nullable StoreRefusal refusal;
+
+        private NotApplied(Failure failure, @Nullable StoreRefusal refusal) {
+            super("the copy cannot store a change: " + failure.detail() + "; " + next(failure, refusal));
+            this.refusal = refusal;
+        }
+
+        /// The usual advice is to delete keys, which only the source can do.
+        private static String next(Failure failure, @Nullable StoreRefusal refusal) {
+            if (refusal == StoreRefusal.STORE_FULL || refusal == StoreRefusal.SPACE_ALARM) {
+                return "restart each member of the copy with a larger --quota, before the source compacts the missing revisions";
+            }
+            return refusal == StoreRefusal.INDEX_FULL
+                    ? "do so on the copy before the source compacts the missing revisions"
+                    : "the leader retries; 'raftctl why' shows what delays the copy's log";
+        }
+
+        @Nullable
+        StoreRefusal refusal() {
+            return refusal;
+        }
+    }
+
+    FollowState follow() {
+        return Objects.requireNonNull(host.state().follow());
+    }
+
+    List<String> urls() {
+        return settings.urls().isEmpty() ? follow().contact().urls() : settings.urls();
+    }
+
+    SourceMember connect(String url) throws SourceException {
+        return dialer.connect(url, follow().contact().clusterId());
+    }
+
+    /// The term in which this member copies; 0 if it does not.
+    long term() {
+        return follow().phase() == FollowState.Phase.STANDBY ? host.leadingTerm() : 0;
+    }
+
+    void commit(FollowCommand command) throws NotApplied {
+        require(host.await(host.propose(command)));
+    }
+
+    static void require(CopyHost.Outcome outcome) throws NotApplied {
+        Failure failure = outcome.failure();
+        if (failure != null) {
+            throw new NotApplied(failure, outcome.refusal());
+        }
+    }
+
+    /// @param revision the copy's revision on which the finding rests
+    void stop(long term, long revision, String finding) throws NotApplied {
+        commit(new FollowCommand.StopCopying(term, revision, finding));
+        logStop(finding);
+    }
+
+    static void logStop(String finding) {
+        LOG.error("the copy has stopped: {}; {}", finding, AFTER_STOP);
+    }
+
+    /// Waits until the copy has a revision, no longer follows, or the time is up.
+    ///
+    /// @return whether it has the revision
+    boolean awaitRevision(long revision, long timeoutMillis) {
+        long start = clock.now();
+        while (host.state().revision() < revision && follow().phase() == FollowState.Phase.STANDBY && clock.now() - start < timeoutMillis) {
+            // the usual wait is a commit or two
+            clock.sleep(1 + Math.min((clock.now() - start) / 10, 50));
+        }
+        return host.state().revision() >= revision;
+    }
+}

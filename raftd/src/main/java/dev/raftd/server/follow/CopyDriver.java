@@ -1,0 +1,115 @@
+package dev.raftd.server.follow;
+
+import dev.raftd.api.FollowStatus;
+import dev.raftd.server.kv.FollowState;
+import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.reply.Reply;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A member's part in following a source. It does nothing on a store that is not a copy.
+public final class CopyDriver {
+    /// Work for one thread.
+    ///
+    /// @param run          blocks, and returns the pause in milliseconds before the next call
+    /// @param wakesForRead whether a new read should end that pause
+    public record CopyTask(String name, LongSupplier run, boolean wakesForRead) {}
+
+    private final CopyContext context;
+    private final EventCopier copier;
+    private final SourceMonitor monitor;
+    private final SourcePolls polls;
+    private final SourceReads reads;
+    private volatile Runnable onRead = () -> {};
+
+    public CopyDriver(CopySettings settings, CopyHost host, SourceMember.Dialer dialer, CopyClock clock) {
+        context = new CopyContext(settings, host, dialer, clock);
+        copier = new EventCopier(context);
+        monitor = new SourceMonitor(context, copier);
+        polls = new SourcePolls(context);
+        reads = new SourceReads(context);
+    }
+
+    /// Whether the tasks may run. A joining member finds out with its first snapshot.
+    public boolean hasSource() {
+        return context.host().state().follow() != null;
+    }
+
+    public List<CopyTask> tasks() {
+        return List.of(new CopyTask("follow-events", copier::run, false), new CopyTask("follow-monitor", monitor::run, false),
+                new CopyTask("follow-polls", polls::run, false), new CopyTask("follow-reads", reads::run, true));
+    }
+
+    /// Sets the listener for new reads, which must not block.
+    public void onRead(Runnable listener) {
+        onRead = listener;
+    }
+
+    /// Answers with a view that has every write that the source has completed. Call it after the copy's own ReadIndex.
+    public void read(Reply<StoreView> reply) {
+        reads.add(reply);
+        onRead.run();
+    }
+
+    public List<String> urls() {
+        return context.urls();
+    }
+
+    /// Why this URL shows that the source still runs; null if it does not. Blocks.
+    public @Nullable String objectionToPromotion(String url) {
+        try (SourceMember _ = context.connect(url)) {
+            return "the source still answers at " + url;
+        } catch (SourceException e) {
+            return e.fault() == SourceException.SourceFault.REFUSED ? "the source may still run, because " + e.detail() : null;
+        }
+    }
+
+    /// Null unless the store is or was a copy. Does not block.
+    public @Nullable FollowStatus status() {
+        StoreState store = context.host().state();
+        FollowState follow = store.follow();
+        if (follow == null) {
+            return null;
+        }
+        boolean leads = context.host().leadingTerm() != 0;
+        long now = context.clock().now();
+        CopyLag.Reading lag = monitor.lag().read(now, store.revision());
+        boolean measures = leads && follow.isReadOnly();
+        FollowStatus.SourceStatus source = new FollowStatus.SourceStatus(follow.isReadOnly() ? urls() : follow.contact().urls(),
+                HexFormat.of().toHexDigits(follow.contact().clusterId()), monitor.version(), lag.sourceRevision(), monitor.contactMillis());
+        return new FollowStatus(lowerCase(follow.phase()), source, leads, store.revision(),
+                measures ? Math.max(0, lag.sourceRevision() - store.revision()) : 0, measures ? lag.lagMillis() : 0, problem(follow),
+                follow.isVerifying(), result(follow.verification()), measures ? warnings(store, follow) : List.of());
+    }
+
+    private @Nullable String problem(FollowState follow) {
+        return switch (follow.phase()) {
+            case STANDBY -> Stream.concat(Stream.of(monitor.trouble(), copier.trouble()), polls.troubles()).map(TaskTrouble::reported)
+                    .filter(Objects::nonNull).findFirst().orElse(null);
+            case STOPPED -> follow.stopReason() + "; " + CopyContext.AFTER_STOP;
+            case PROMOTED -> null;
+        };
+    }
+
+    private List<String> warnings(StoreState store, FollowState follow) {
+        return Stream.concat(SwitchWarnings.ofStore(store, follow.peaks(), context.settings().limits()).stream(), polls.warnings().stream())
+                .toList();
+    }
+
+    private static FollowStatus.@Nullable VerifyResult result(FollowState.@Nullable Verification last) {
+        return last == null
+                ? null
+                : new FollowStatus.VerifyResult(last.request(), last.timeMillis(), lowerCase(last.verdict()), last.revision(),
+                        last.detail());
+    }
+
+    private static String lowerCase(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,37 @@
+package dev.raftd.server.follow;
+
+import dev.raftd.server.kv.FollowCommand;
+import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.reply.Failure;
+import dev.raftd.server.kv.StoreRefusal;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// The member on which a [CopyDriver] runs. Thread-safe.
+public interface CopyHost {
+    /// The end of a proposal.
+    ///
+    /// @param failure null if the store has applied the command
+    /// @param refusal null unless the store has refused it
+    record Outcome(@Nullable Failure failure, @Nullable StoreRefusal refusal) {
+        public static final Outcome APPLIED = new Outcome(null, null);
+    }
+
+    /// 0 unless this member leads and serves requests.
+    long leadingTerm();
+
+    /// The last published state. A new leader's may lack committed entries.
+    StoreState state();
+
+    /// The caller must close the view.
+    StoreView store();
+
+    int voters();
+
+    /// The commands of one thread enter the log in the order of the calls.
+    CompletableFuture<Outcome> propose(FollowCommand command);
+
+    /// Blocks until a proposal has ended.
+    Outcome await(CompletableFuture<Outcome> proposed);
+}

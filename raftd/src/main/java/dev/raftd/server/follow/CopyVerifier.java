@@ -1,0 +1,118 @@
+package dev.raftd.server.follow;
+
+import dev.raftd.server.follow.CopyContext.NotApplied;
+import dev.raftd.server.follow.SourceException.SourceFault;
+import dev.raftd.server.kv.FollowCommand;
+import dev.raftd.server.kv.FollowState.Verdict;
+import dev.raftd.server.kv.FollowState.Verification;
+import dev.raftd.server.kv.StoreView;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Answers one request for a verification. It runs on the thread that copies compactions, so the copy's compacted revision stands still.
+record CopyVerifier(CopyContext context, long term, long request) {
+    private static final long CATCH_UP_MILLIS = 60_000;
+
+    private record Candidate(String url, SourceMember member) {}
+
+    /// The hashes of both sides.
+    private record HashPair(SourceMember.KeysHash source, int copy) {
+        String text(String url) {
+            return "at revision " + source.revision() + ", " + url + " has the hash " + Integer.toUnsignedString(source.hash())
+                    + ", but the copy has " + Integer.toUnsignedString(copy);
+        }
+    }
+
+    void run() throws NotApplied {
+        List<Candidate> reached = new ArrayList<>();
+        Verification result;
+        try {
+            connect(reached);
+            // a hash blocks the writes through its member, and all writes pass the leader
+            List<Candidate> followers = reached.stream().filter(candidate -> !candidate.member.facts().isLeader()).toList();
+            result = compare(followers.isEmpty() ? reached : followers);
+        } catch (SourceException | NotApplied e) {
+            result = result(Verdict.UNKNOWN, 0, String.valueOf(e.getMessage()));
+        } finally {
+            reached.forEach(candidate -> candidate.member.close());
+        }
+        context.commit(new FollowCommand.NoteVerification(term, result));
+        if (result.verdict() == Verdict.DIFFERENT) {
+            CopyContext.logStop(result.detail());
+        }
+    }
+
+    private void connect(List<Candidate> reached) throws SourceException {
+        SourceException failure = null;
+        for (String url : context.urls()) {
+            try {
+                reached.add(new Candidate(url, context.connect(url)));
+            } catch (SourceException e) {
+                failure = e;
+            }
+        }
+        if (failure != null && reached.isEmpty()) {
+            throw failure;
+        }
+    }
+
+    /// Asks the next member after a difference, because one damaged member of the source must not end the copy.
+    private Verification compare(List<Candidate> candidates) throws SourceException, NotApplied {
+        Verification difference = null;
+        SourceException failure = null;
+        for (Candidate candidate : candidates) {
+            HashPair hashes;
+            try {
+                hashes = hashes(candidate.member);
+            } catch (SourceException e) {
+                failure = e;
+                continue;
+            }
+            if (hashes.copy == hashes.source.hash()) {
+                return equal(candidate, hashes.source, difference);
+            }
+            difference = result(Verdict.DIFFERENT, hashes.source.revision(), hashes.text(candidate.url));
+        }
+        if (difference != null) {
+            return difference;
+        }
+        throw failure != null ? failure : new SourceException(SourceFault.UNREACHABLE, "the source has no URL");
+    }
+
+    private HashPair hashes(SourceMember member) throws SourceException, NotApplied {
+        // a member that lags may lack a compaction that the copy has
+        var _ = member.revision();
+        SourceMember.KeysHash source = member.hash();
+        if (!context.awaitRevision(source.revision(), CATCH_UP_MILLIS)) {
+            throw new SourceException(SourceFault.UNREACHABLE,
+                    "the copy has not reached revision " + source.revision() + " of the source; repeat this when it has caught up");
+        }
+        if (source.compacted() > context.host().state().position().compacted()) {
+            context.commit(new FollowCommand.CopyCompaction(term, source.compacted()));
+        }
+        try (StoreView view = context.host().store()) {
+            if (view.compactedRevision() != source.compacted()) {
+                throw new SourceException(SourceFault.REFUSED, "the source is compacted at revision " + source.compacted()
+                        + ", but the copy at " + view.compactedRevision() + "; if the source was restored, start a new copy");
+            }
+            return new HashPair(source, context.settings().hasher().hash(view, source.revision()));
+        }
+    }
+
+    private Verification equal(Candidate candidate, SourceMember.KeysHash hash, @Nullable Verification other)
+            throws SourceException, NotApplied {
+        UnwatchedState rest = new UnwatchedState(context, term, candidate.member);
+        int leases = rest.copyLeases(true);
+        rest.copyUsers(true);
+        return result(Verdict.EQUAL, hash.revision(),
+                "the copy and " + candidate.url + " have the hash " + Integer.toUnsignedString(hash.hash()) + " at revision "
+                        + hash.revision() + ", the same " + (leases == 1 ? "lease" : leases + " leases") + ", and auth revision "
+                        + context.host().state().auth().revision()
+                        + (other == null ? "" : "; check the source's members, because " + other.detail()));
+    }
+
+    private Verification result(Verdict verdict, long revision, String detail) {
+        return new Verification(request, context.clock().wall(), verdict, revision, detail);
+    }
+}

@@ -1,0 +1,206 @@
+package dev.raftd.server.follow;
+
+import dev.raftd.api.KeyValue;
+import dev.raftd.server.follow.CopyContext.NotApplied;
+import dev.raftd.server.kv.StoreRefusal;
+import dev.raftd.server.kv.StoreView;
+import org.jspecify.annotations.Nullable;
+
+/// Copies the source's revisions from one watch on all keys. Confined to one thread, except for [#supervise] and [#trouble].
+final class EventCopier {
+    private static final long IDLE_MILLIS = 50;
+    private static final long PAUSE_MILLIS_MAX = 1_000;
+    /// Each attempt makes the source read all missing revisions.
+    private static final long FULL_PAUSE_MILLIS = 3_000;
+    private static final long SILENCE_MILLIS_MIN = 5_000;
+    private static final long SILENCE_MILLIS_MAX = 300_000;
+
+    /// A call of [SourceMember.EventStream#next] that has not returned.
+    ///
+    /// @param received the last revision that the watch has delivered
+    private record Wait(SourceMember.EventStream stream, long term, long received, long sinceMillis) {}
+
+    private final CopyContext context;
+    private final SourceLink link;
+    private final TaskTrouble trouble;
+    private long pauseMillis = IDLE_MILLIS;
+    /// The revision at which the store has last refused an entry. A new watch alone does not end that trouble.
+    private long blockedRevision = -1;
+    private volatile @Nullable Wait wait;
+    /// Doubles after each silent watch, because etcd reads a long backlog before it sends the first event.
+    private volatile long silenceMillisMax = SILENCE_MILLIS_MIN;
+
+    EventCopier(CopyContext context) {
+        this.context = context;
+        link = new SourceLink(context);
+        trouble = new TaskTrouble("copying the keys", context.clock());
+    }
+
+    TaskTrouble trouble() {
+        return trouble;
+    }
+
+    /// Blocks while a watch lasts. Returns the pause before the next call.
+    long run() {
+        long term = context.term();
+        if (term == 0) {
+            link.close();
+            trouble.forget();
+            return IDLE_MILLIS;
+        }
+        try {
+            copy(term);
+        } catch (SourceException e) {
+            link.close();
+            trouble.failed(e);
+        } catch (NotApplied e) {
+            trouble.failed(e);
+            blockedRevision = context.host().state().revision();
+            if (e.refusal() != null && e.refusal() != StoreRefusal.NOT_FOLLOWING && e.refusal() != StoreRefusal.FUTURE_REVISION) {
+                return FULL_PAUSE_MILLIS;
+            }
+        }
+        pauseMillis = Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX);
+        return pauseMillis;
+    }
+
+    /// Ends a watch that belongs to an earlier term, or that stays silent although the source has more. Any thread.
+    ///
+    /// @param sourceRevision a revision that the source is known to have
+    /// @param knownMillis    since when that is known
+    void supervise(long sourceRevision, long knownMillis) {
+        Wait current = wait;
+        if (current == null) {
+            return;
+        }
+        boolean isSilent = sourceRevision > current.received
+                && context.clock().now() - Math.max(current.sinceMillis, knownMillis) > silenceMillisMax;
+        if (isSilent) {
+            silenceMillisMax = Math.min(2 * silenceMillisMax, SILENCE_MILLIS_MAX);
+        }
+        if (isSilent || current.term != context.term()) {
+            current.stream.cancel();
+        }
+    }
+
+    private void copy(long term) throws SourceException, NotApplied {
+        SourceMember member = link.upToDate();
+        long first;
+        RevisionOverlap overlap;
+        try (StoreView view = context.host().store()) {
+            first = view.revision();
+            overlap = new RevisionOverlap(view);
+        }
+        try (SourceMember.EventStream stream = member.watch(first)) {
+            EventPipeline pipeline = new EventPipeline(context, term, stream::cancel);
+            try {
+                new OneWatch(term, first, overlap, pipeline).read(stream);
+            } catch (NotApplied e) {
+                if (e.refusal() != StoreRefusal.OTHER_HISTORY) {
+                    throw e;
+                }
+                context.stop(term, pipeline.failedRevision() - 1, "revision " + pipeline.failedRevision()
+                        + " of the source does not follow from the copy's keys, so the source was restored or is damaged");
+            }
+        }
+    }
+
+    /// The progress of one watch.
+    private final class OneWatch {
+        private final long term;
+        private final long first;
+        private final EventPipeline pipeline;
+        /// Null once it is compared.
+        private @Nullable RevisionOverlap overlap;
+        private long received;
+
+        OneWatch(long term, long first, RevisionOverlap overlap, EventPipeline pipeline) {
+            this.term = term;
+            this.first = first;
+            this.overlap = overlap;
+            this.pipeline = pipeline;
+            received = first;
+        }
+
+        /// Returns if the copy has stopped, or if a new watch must decide.
+        void read(SourceMember.EventStream stream) throws SourceException, NotApplied {
+            long complete = first;
+            while (true) {
+                SourceMember.Response response = next(stream, complete);
+                if (response.compacted() != 0) {
+                    pipeline.drain();
+                    if (complete < response.compacted()) {
+                        context.stop(term, complete,
+                                "the source has compacted its history up to revision " + response.compacted() + ", but the copy is at "
+                                        + complete);
+                    }
+                    return;
+                }
+                String finding = add(response);
+                if (finding != null) {
+                    pipeline.drain();
+                    context.stop(term, received, finding);
+                    return;
+                }
+                complete = response.isFragment() ? Math.max(first, received - 1) : received;
+                noteProgress();
+            }
+        }
+
+        private SourceMember.Response next(SourceMember.EventStream stream, long complete) throws SourceException, NotApplied {
+            wait = new Wait(stream, term, complete, context.clock().now());
+            try {
+                return stream.next();
+            } catch (SourceException e) {
+                // an entry that has failed is the better explanation, because it cancels the watch
+                pipeline.drain();
+                throw e;
+            } finally {
+                wait = null;
+            }
+        }
+
+        /// Returns the proof that the source has another history; null if the response has none.
+        private @Nullable String add(SourceMember.Response response) throws NotApplied {
+            for (KeyValue event : response.events()) {
+                if (event.modRevision() != received) {
+                    if (!endRevision()) {
+                        return otherEvents();
+                    }
+                    if (event.modRevision() != received + 1) {
+                        return "the source has sent revision " + event.modRevision() + " after " + received + ", so it was restored";
+                    }
+                    received++;
+                }
+                if (overlap != null) {
+                    overlap.add(event);
+                } else {
+                    pipeline.add(event);
+                }
+            }
+            return response.isFragment() || response.events().isEmpty() || endRevision() ? null : otherEvents();
+        }
+
+        /// Returns false if the source's events differ from those that the copy has.
+        private boolean endRevision() throws NotApplied {
+            RevisionOverlap compared = overlap;
+            overlap = null;
+            pipeline.endRevision();
+            return compared == null || compared.agrees();
+        }
+
+        private String otherEvents() {
+            return "the source has other events at revision " + first + " than the copy, so it was restored";
+        }
+
+        private void noteProgress() {
+            if (received > first) {
+                silenceMillisMax = SILENCE_MILLIS_MIN;
+            }
+            if (context.host().state().revision() > blockedRevision) {
+                pauseMillis = IDLE_MILLIS;
+                trouble.succeeded();
+            }
+        }
+    }
+}

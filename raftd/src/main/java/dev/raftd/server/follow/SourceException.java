@@ -1,0 +1,32 @@
+package dev.raftd.server.follow;
+
+/// A call of the source has failed. The message names the URL and the next step, and no keys.
+public final class SourceException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    /// In the order of how much they tell an operator.
+    public enum SourceFault {
+        /// No connection, no answer in time, or a member without a leader.
+        UNREACHABLE,
+        /// Something accepts the connection, but the call breaks.
+        BROKEN,
+        /// A running server refuses this client, or is not supported.
+        REFUSED,
+        OTHER_CLUSTER
+    }
+
+    private final SourceFault fault;
+
+    public SourceException(SourceFault fault, String message) {
+        super(message);
+        this.fault = fault;
+    }
+
+    public SourceFault fault() {
+        return fault;
+    }
+
+    public String detail() {
+        return String.valueOf(getMessage());
+    }
+}

@@ -1,0 +1,61 @@
+package dev.raftd.server.follow;
+
+import dev.raftd.server.follow.SourceException.SourceFault;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One task's connection to the source, which moves to the next URL after a failure. Confined to one thread.
+final class SourceLink {
+    @FunctionalInterface
+    interface SourceCall<T> {
+        T run(SourceMember member) throws SourceException;
+    }
+
+    private final CopyContext context;
+    private @Nullable SourceMember current;
+    private int next;
+
+    SourceLink(CopyContext context) {
+        this.context = context;
+    }
+
+    /// Tries the open connection, and then each URL once.
+    ///
+    /// @throws SourceException the most telling failure; OTHER_CLUSTER only if all URLs belong to other clusters
+    <T> T call(SourceCall<T> call) throws SourceException {
+        List<String> urls = context.urls();
+        List<SourceException> failures = new ArrayList<>();
+        for (int left = urls.size() + (current == null ? 0 : 1); left > 0; left--) {
+            try {
+                SourceMember member = current != null ? current : context.connect(urls.get(Math.floorMod(next++, urls.size())));
+                current = member;
+                return call.run(member);
+            } catch (SourceException e) {
+                close();
+                failures.add(e);
+            }
+        }
+        List<SourceException> ofUrls = failures.subList(failures.size() - urls.size(), failures.size());
+        SourceException best = ofUrls.stream().max(Comparator.comparing(SourceException::fault)).orElseThrow();
+        boolean isMixed = best.fault() == SourceFault.OTHER_CLUSTER && ofUrls.stream().anyMatch(e -> e.fault() != best.fault());
+        throw new SourceException(isMixed ? SourceFault.REFUSED : best.fault(),
+                best.detail() + (urls.size() == 1 ? "" : "; no other URL of the source works either"));
+    }
+
+    /// A connection to a member that has a leader and has applied everything that was complete before this call.
+    SourceMember upToDate() throws SourceException {
+        return call(member -> {
+            var _ = member.revision();
+            return member;
+        });
+    }
+
+    void close() {
+        if (current != null) {
+            current.close();
+            current = null;
+        }
+    }
+}

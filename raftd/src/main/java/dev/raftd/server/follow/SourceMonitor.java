@@ -1,0 +1,141 @@
+package dev.raftd.server.follow;
+
+import dev.raftd.server.follow.CopyContext.NotApplied;
+import dev.raftd.server.kv.FollowCommand;
+import dev.raftd.server.kv.FollowState;
+import dev.raftd.server.kv.FollowState.Contact;
+import org.jspecify.annotations.Nullable;
+
+/// Polls the source's revision. The leader derives the lag from it, and notices a source that has gone back. Other members only find out
+/// whether they could take over. Confined to one thread, except for the methods that only report.
+final class SourceMonitor {
+    private static final long POLL_MILLIS = 500;
+    private static final long STORE_MILLIS = 10_000;
+    private static final long FOLLOWER_POLL_MILLIS = 10_000;
+
+    private record TermLag(long term, CopyLag lag) {}
+
+    private final CopyContext context;
+    private final EventCopier copier;
+    private final SourceLink link;
+    private final TaskTrouble trouble;
+    private volatile @Nullable TermLag measured;
+    private volatile @Nullable String version;
+    private long polledMillis;
+    private long storedMillis;
+    /// Whether the store lacks a contact that this member has had.
+    private boolean hasNews;
+
+    SourceMonitor(CopyContext context, EventCopier copier) {
+        this.context = context;
+        this.copier = copier;
+        link = new SourceLink(context);
+        trouble = new TaskTrouble("the connection to the source", context.clock());
+        polledMillis = context.clock().now() - FOLLOWER_POLL_MILLIS;
+    }
+
+    TaskTrouble trouble() {
+        return trouble;
+    }
+
+    @Nullable
+    String version() {
+        return version;
+    }
+
+    /// The measurements of this member's term, or else what the store says.
+    CopyLag lag() {
+        TermLag own = measured;
+        return own != null && own.term == context.host().leadingTerm() ? own.lag : stored();
+    }
+
+    /// The time of the last contact, since 1970.
+    long contactMillis() {
+        TermLag own = measured;
+        long stored = context.follow().contact().timeMillis();
+        long now = context.clock().now();
+        return own == null ? stored : Math.max(stored, context.clock().wall() - now + own.lag.read(now, 0).contactMillis());
+    }
+
+    private CopyLag stored() {
+        Contact contact = context.follow().contact();
+        long offset = context.clock().now() - context.clock().wall();
+        // a clock that is behind that of an earlier leader must not hide a lag
+        long latest = context.clock().now() - CopyLag.SILENCE_MILLIS - 1;
+        return new CopyLag(contact.revision(), Math.min(contact.timeMillis() + offset, latest), contact.currentMillis() + offset);
+    }
+
+    /// Returns the pause before the next call.
+    long run() {
+        long term = context.term();
+        CopyLag.Missing missing = lag().oldest(context.host().state().revision());
+        copier.supervise(missing.revision(), missing.sinceMillis());
+        if (context.follow().phase() != FollowState.Phase.STANDBY) {
+            link.close();
+            trouble.forget();
+        } else if (term != 0 || trouble.isFailing() || context.clock().now() - polledMillis >= FOLLOWER_POLL_MILLIS) {
+            try {
+                poll(term);
+                trouble.succeeded();
+            } catch (SourceException | NotApplied e) {
+                trouble.failed(e);
+            }
+        }
+        return POLL_MILLIS;
+    }
+
+    private void poll(long term) throws SourceException, NotApplied {
+        long copied = context.host().state().revision();
+        polledMillis = context.clock().now();
+        long revision;
+        try {
+            revision = link.call(member -> {
+                version = member.facts().version();
+                return member.revision();
+            });
+        } catch (SourceException e) {
+            if (term != 0) {
+                lostContact(term, copied, e);
+            }
+            throw e;
+        }
+        if (term == 0) {
+            return;
+        }
+        if (revision < copied) {
+            context.stop(term, copied,
+                    "the source is at revision " + revision + ", but the copy has " + copied + ", so the source was restored");
+            return;
+        }
+        TermLag own = measured;
+        if (own == null || own.term != term) {
+            own = new TermLag(term, stored());
+            storedMillis = polledMillis - STORE_MILLIS;
+        }
+        own.lag.sampled(revision, polledMillis, copied);
+        measured = own;
+        hasNews = true;
+        if (polledMillis - storedMillis >= STORE_MILLIS) {
+            store(term);
+        }
+    }
+
+    private void lostContact(long term, long copied, SourceException failure) throws NotApplied {
+        if (hasNews) {
+            store(term);
+        }
+        boolean areUrlsProven = context.urls().equals(context.follow().contact().urls());
+        if (failure.fault() == SourceException.SourceFault.OTHER_CLUSTER && areUrlsProven) {
+            context.stop(term, copied, "the source's URLs belong to another cluster, so it was restored or created again");
+        }
+    }
+
+    private void store(long term) throws NotApplied {
+        CopyLag.Reading reading = lag().read(context.clock().now(), context.host().state().revision());
+        long offset = context.clock().wall() - context.clock().now();
+        context.commit(new FollowCommand.NoteContact(term, new Contact(context.follow().contact().clusterId(), context.urls(),
+                reading.contactMillis() + offset, reading.sourceRevision(), reading.currentMillis() + offset)));
+        storedMillis = polledMillis;
+        hasNews = false;
+    }
+}

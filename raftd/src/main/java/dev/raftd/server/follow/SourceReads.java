@@ -1,0 +1,86 @@
+package dev.raftd.server.follow;
+
+import dev.raftd.api.ErrorCode;
+import dev.raftd.server.kv.FollowState;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.reply.Failure;
+import dev.raftd.server.reply.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.jspecify.annotations.Nullable;
+
+/// Makes linearizable reads wait for the source's revision, with one call for each batch. Confined to one thread, except for [#add].
+final class SourceReads {
+    private static final int WAITING_MAX = 10_000;
+    private static final long CATCH_UP_MILLIS = 3_000;
+    private static final long IDLE_MILLIS = 100;
+
+    private final CopyContext context;
+    private final SourceLink link;
+    private final BlockingQueue<Reply<StoreView>> waiting = new LinkedBlockingQueue<>(WAITING_MAX);
+
+    SourceReads(CopyContext context) {
+        this.context = context;
+        link = new SourceLink(context);
+    }
+
+    void add(Reply<StoreView> reply) {
+        if (!waiting.offer(reply)) {
+            reply.failed(Failure.overloaded());
+        }
+    }
+
+    /// Returns the longest pause before the next call.
+    long run() {
+        List<Reply<StoreView>> batch = new ArrayList<>();
+        waiting.drainTo(batch);
+        if (!context.follow().isReadOnly()) {
+            link.close();
+        }
+        if (batch.isEmpty()) {
+            return IDLE_MILLIS;
+        }
+        String obstacle = "an internal error occurred; see the member's log";
+        try {
+            obstacle = context.follow().phase() == FollowState.Phase.STANDBY ? catchUp() : null;
+        } finally {
+            answer(batch, obstacle);
+        }
+        return 0;
+    }
+
+    /// Returns why the copy may lack a write that the source has completed; null if it has all.
+    private @Nullable String catchUp() {
+        long copied = context.host().state().revision();
+        long revision;
+        try {
+            revision = link.call(SourceMember::revision);
+        } catch (SourceException e) {
+            return e.detail();
+        }
+        if (revision < copied) {
+            return "the source is at revision " + revision + ", but the copy has " + copied;
+        }
+        return context.awaitRevision(revision, CATCH_UP_MILLIS)
+                ? null
+                : "the source is at revision " + revision + ", but the copy has only " + context.host().state().revision();
+    }
+
+    private void answer(List<Reply<StoreView>> batch, @Nullable String obstacle) {
+        FollowState follow = context.follow();
+        String reason = switch (follow.phase()) {
+            case STANDBY -> obstacle;
+            case STOPPED -> "it has stopped: " + follow.stopReason();
+            case PROMOTED -> null;
+        };
+        for (Reply<StoreView> reply : batch) {
+            if (reason == null) {
+                reply.ok(context.host().store());
+            } else {
+                reply.failed(Failure.notApplied(ErrorCode.SOURCE_UNAVAILABLE, "this copy cannot confirm a linearizable read: " + reason));
+            }
+        }
+    }
+}

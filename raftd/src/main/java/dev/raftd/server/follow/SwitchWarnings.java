@@ -1,0 +1,62 @@
+package dev.raftd.server.follow;
+
+import dev.raftd.ByteSizes;
+import dev.raftd.server.kv.FollowState;
+import dev.raftd.server.kv.StoreState;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What would break if the source's clients used the copy. Each warning ends with the next step.
+final class SwitchWarnings {
+    /// As in the diagnosis of a store that fills up.
+    private static final double FILL_MAX = 0.9;
+
+    private SwitchWarnings() {}
+
+    static List<String> ofStore(StoreState store, FollowState.Peaks peaks, CopySettings.MemberLimits limits) {
+        List<String> warnings = new ArrayList<>();
+        if (isNear(store.usage().bytes(), store.quotaBytes())) {
+            warnings.add("the store has " + ByteSizes.rounded(store.usage().bytes()) + ", and the quota is "
+                    + ByteSizes.rounded(store.quotaBytes()) + "; raise --quota on all members");
+        }
+        long indexBytesMax = store.indexBytesMax(limits.indexBytes());
+        if (isNear(store.usage().indexBytes(), indexBytesMax)) {
+            warnings.add("the index has " + ByteSizes.rounded(store.usage().indexBytes()) + ", and its limit is "
+                    + ByteSizes.rounded(indexBytesMax) + "; give all members a larger heap, and a larger --index-limit if it is set");
+        }
+        if (peaks.bytes() > limits.requestBytes()) {
+            warnings.add("a write to the source had " + peaks.bytes() + " bytes, but this cluster accepts " + limits.requestBytes()
+                    + "; raise --max-request-bytes");
+        }
+        if (peaks.puts() > limits.operations()) {
+            warnings.add("a transaction on the source had " + peaks.puts() + " puts, but this cluster accepts " + limits.operations()
+                    + "; raise --max-txn-ops");
+        }
+        return warnings;
+    }
+
+    private static boolean isNear(long bytes, long limit) {
+        return limit > 0 && bytes >= FILL_MAX * StoreState.fullBytes(limit);
+    }
+
+    static List<String> ofSource(SourceMember.Facts facts, int voters, CopyContext copy) {
+        List<String> warnings = new ArrayList<>();
+        if (copy.host().voters() < voters) {
+            warnings.add("the source has " + voters + " voters, but this cluster has " + copy.host().voters()
+                    + "; add members with 'raftctl members add'");
+        }
+        long quota = copy.host().state().quotaBytes();
+        if (quota > 0 && quota < facts.quotaBytes()) {
+            warnings.add("the source may grow to " + ByteSizes.exact(facts.quotaBytes()) + ", but this cluster only to "
+                    + ByteSizes.exact(quota) + "; raise --quota on all members");
+        }
+        if (!copy.settings().limits().hasTls() && copy.urls().stream().anyMatch(url -> url.startsWith("https:"))) {
+            warnings.add("the source uses TLS, but this member serves its clients without; add --cert-file and --key-file, and use https");
+        }
+        facts.alarms().forEach(alarm -> warnings.add("the source has the alarm " + alarm + ", which is not copied; resolve it there"));
+        if (facts.version().startsWith("3.4.")) {
+            warnings.add("etcd 3.4 does not report changes of users and roles; run 'raftctl follow verify' to copy them");
+        }
+        return warnings;
+    }
+}

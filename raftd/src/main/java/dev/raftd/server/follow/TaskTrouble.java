@@ -1,0 +1,57 @@
+package dev.raftd.server.follow;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The lasting failure of one task. Written by the task's thread, and read by any.
+final class TaskTrouble {
+    private static final Logger LOG = LoggerFactory.getLogger(CopyDriver.class);
+    /// An election on either side ends sooner, and is no news.
+    private static final long LASTING_MILLIS = 2_000;
+
+    private final String task;
+    private final CopyClock clock;
+    private boolean isFailing;
+    private long sinceMillis;
+    private volatile @Nullable String reported;
+
+    /// @param task such as `copying the leases`
+    TaskTrouble(String task, CopyClock clock) {
+        this.task = task;
+        this.clock = clock;
+    }
+
+    void failed(Exception cause) {
+        if (!isFailing) {
+            isFailing = true;
+            sinceMillis = clock.now();
+        } else if (clock.now() - sinceMillis >= LASTING_MILLIS) {
+            if (reported == null) {
+                LOG.warn("{} fails: {}", task, cause.getMessage());
+            }
+            reported = cause.getMessage();
+        }
+    }
+
+    void succeeded() {
+        if (reported != null) {
+            LOG.info("{} works again", task);
+        }
+        forget();
+    }
+
+    void forget() {
+        isFailing = false;
+        reported = null;
+    }
+
+    boolean isFailing() {
+        return isFailing;
+    }
+
+    @Nullable
+    String reported() {
+        return reported;
+    }
+}

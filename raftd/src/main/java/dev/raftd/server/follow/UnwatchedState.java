@@ -1,0 +1,93 @@
+package dev.raftd.server.follow;
+
+import dev.raftd.server.follow.CopyContext.NotApplied;
+import dev.raftd.server.kv.AuthState;
+import dev.raftd.server.kv.Command.GrantLease;
+import dev.raftd.server.kv.FollowCommand;
+import dev.raftd.server.kv.ImportedUsers;
+import dev.raftd.server.kv.Lease;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.mvcc.Position;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Copies what a watch does not report, from a member that is [up to date][SourceLink#upToDate].
+record UnwatchedState(CopyContext context, long term, SourceMember member) {
+    private static final int LEASES_PER_ENTRY = 1_000;
+
+    /// Repeats the source's compaction once the copy has passed that revision.
+    void copyCompaction() throws SourceException, NotApplied {
+        Position position = context.host().state().position();
+        long compacted = member.compactedAbove(Math.max(1, position.compacted()));
+        if (compacted != 0 && compacted <= context.host().state().revision()) {
+            context.commit(new FollowCommand.CopyCompaction(term, compacted));
+        }
+    }
+
+    /// @param rereads whether to read the time to live of known leases, too: a client may have granted an id again between two polls
+    /// @return the number of the source's leases
+    int copyLeases(boolean rereads) throws SourceException, NotApplied {
+        // the view comes first, so that it has no lease that is too new for the list
+        try (StoreView before = context.host().store()) {
+            var _ = member.revision();
+            Set<Long> listed = new TreeSet<>(member.leases());
+            List<GrantLease> granted = new ArrayList<>();
+            List<Long> ended = new ArrayList<>();
+            for (long id : listed) {
+                Lease known = before.lease(id);
+                boolean isUnknown = known == null || known.isPlaceholder();
+                long seconds = isUnknown || rereads ? member.leaseSeconds(id) : 0;
+                if (seconds > 0 && (known == null || known.isPlaceholder() || known.ttlSeconds() != seconds)) {
+                    granted.add(new GrantLease(id, seconds));
+                }
+                commitIf(granted.size() == LEASES_PER_ENTRY, granted, ended);
+            }
+            for (Lease lease : before.leases()) {
+                if (!listed.contains(lease.id()) && before.leaseKeys(lease.id()).isEmpty()) {
+                    ended.add(lease.id());
+                }
+                commitIf(ended.size() == LEASES_PER_ENTRY, granted, ended);
+            }
+            commitIf(!granted.isEmpty() || !ended.isEmpty(), granted, ended);
+            return listed.size();
+        }
+    }
+
+    private void commitIf(boolean isDue, List<GrantLease> granted, List<Long> ended) throws NotApplied {
+        if (isDue) {
+            context.commit(new FollowCommand.CopyLeases(term, granted, ended));
+            granted.clear();
+            ended.clear();
+        }
+    }
+
+    /// @param insists whether to download the users of a source that does not report their changes
+    void copyUsers(boolean insists) throws SourceException, NotApplied {
+        AuthState known = context.host().state().auth();
+        SourceMember.AuthVersion reported = member.authVersion();
+        if (reported == null ? !insists : reported.equals(new SourceMember.AuthVersion(known.isEnabled(), known.revision()))) {
+            return;
+        }
+        if (reported != null) {
+            requireNotOlder(reported.revision(), known);
+        }
+        ImportedUsers users = member.users();
+        // a snapshot has no cluster id
+        var _ = member.revision();
+        requireNotOlder(users.revision(), known);
+        if (users.isNewerThan(known)) {
+            context.commit(new FollowCommand.CopyUsers(term, users));
+        }
+    }
+
+    /// Does not stop the copy, because the members of one etcd cluster can differ in this revision.
+    private static void requireNotOlder(long revision, AuthState known) throws SourceException {
+        if (revision < known.revision()) {
+            throw new SourceException(SourceException.SourceFault.REFUSED, "the source's auth revision is " + revision
+                    + ", but the copy has " + known.revision() + "; compare 'etcdctl auth status' on the source's members; if the source "
+                    + "was restored, start a new copy");
+        }
+    }
+}

@@ -1,0 +1,210 @@
+package dev.raftd.server.kv;
+
+import dev.raftd.api.Bytes;
+import dev.raftd.api.KeyValue;
+import dev.raftd.server.kv.Evaluation.StoreChange;
+import dev.raftd.server.kv.FollowState.Peaks;
+import dev.raftd.server.kv.FollowState.Phase;
+import dev.raftd.server.mvcc.KeyVersion;
+import dev.raftd.server.mvcc.SystemTable;
+import dev.raftd.server.mvcc.VersionMetadata;
+import dev.raftd.server.mvcc.Versions;
+import dev.raftd.server.mvcc.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Applies [FollowCommand]s to a store, and keeps the rows that [FollowCodec] describes. Confined to the raft loop.
+final class FollowTable {
+    private final KvStore store;
+    private final Versions versions;
+    private final Contents contents;
+    private @Nullable FollowState state;
+
+    FollowTable(KvStore store, Versions versions, Contents contents) {
+        this.store = store;
+        this.versions = versions;
+        this.contents = contents;
+        Bytes row = contents.row(SystemTable.FOLLOW, Bytes.EMPTY);
+        state = row == null ? null : FollowCodec.state(row);
+    }
+
+    /// Null unless the store is or was a copy.
+    @Nullable
+    FollowState state() {
+        return state;
+    }
+
+    /// Makes an imported store a copy.
+    void begin(FollowState.Contact contact) {
+        long[] bytesMax = {0};
+        try (View view = versions.writerView()) {
+            view.versions(Bytes.EMPTY, Bytes.EMPTY, version -> {
+                bytesMax[0] = Math.max(bytesMax[0], (long) version.keySize() + version.valueSize());
+                return true;
+            });
+        }
+        set(new FollowState(Phase.STANDBY, "", contact, new Peaks(bytesMax[0], 0), 0, null));
+    }
+
+    /// Whether the store is a copy, and the command would make it differ from its source.
+    boolean forbids(Command command) {
+        return state != null && state.isReadOnly() && command.changesData();
+    }
+
+    /// Returns null if the command succeeded.
+    @Nullable
+    StoreRefusal apply(FollowCommand command, long index, long term) {
+        FollowState now = state;
+        if (now == null || !isExpected(now, command, term)) {
+            return StoreRefusal.NOT_FOLLOWING;
+        }
+        switch (command) {
+            case FollowCommand.CopyEvents part -> {
+                return add(now, part);
+            }
+            case FollowCommand.CopyLeases leases -> copy(leases, index);
+            case FollowCommand.CopyUsers users -> store.replaceUsers(users.users());
+            case FollowCommand.CopyCompaction compaction -> {
+                return store.compactTo(compaction.revision());
+            }
+            case FollowCommand.NoteContact note -> set(now.with(note.contact()));
+            case FollowCommand.NoteVerification(long _, FollowState.Verification result) ->
+                set((result.verdict() == FollowState.Verdict.DIFFERENT ? now.in(Phase.STOPPED, result.detail()) : now).with(result));
+            case FollowCommand.StopCopying stop -> set(now.in(Phase.STOPPED, stop.reason()));
+            case FollowCommand.RequestVerification _ -> set(now.withRequest(index));
+            case FollowCommand.Promote promote -> {
+                dropStagedAfter(0);
+                store.advanceTo(Math.max(store.revision(), now.contact().revision()) + promote.revisions());
+                set(now.in(Phase.PROMOTED, ""));
+            }
+        }
+        return null;
+    }
+
+    private boolean isExpected(FollowState now, FollowCommand command, long term) {
+        return switch (command) {
+            case FollowCommand.StopCopying stop when stop.revision() != store.revision() -> false;
+            case FollowCommand.Update update -> now.phase() == Phase.STANDBY && update.term() == term;
+            case FollowCommand.RequestVerification _ -> now.phase() == Phase.STANDBY;
+            case FollowCommand.Promote _ -> now.isReadOnly();
+        };
+    }
+
+    private void set(FollowState next) {
+        if (!next.equals(state)) {
+            state = next;
+            contents.set(SystemTable.FOLLOW, Bytes.EMPTY, FollowCodec.row(next));
+        }
+    }
+
+    private @Nullable StoreRefusal add(FollowState now, FollowCommand.CopyEvents part) {
+        if (part.revision() <= store.revision()) {
+            return null;
+        }
+        // the id of a row is the number of events up to its end
+        boolean continuesParts = part.offset() == 0 || contents.row(SystemTable.STAGED_EVENTS, Contents.id(part.offset())) != null;
+        if (part.revision() != store.revision() + 1 || !continuesParts) {
+            return StoreRefusal.FUTURE_REVISION;
+        }
+        dropStagedAfter(part.offset());
+        if (!part.isLast()) {
+            contents.set(SystemTable.STAGED_EVENTS, Contents.id(part.offset() + (long) part.events().size()), FollowCodec.row(part));
+            return null;
+        }
+        List<KeyValue> events = new ArrayList<>();
+        staged(0).forEach(row -> events.addAll(FollowCodec.part(row.row()).events()));
+        events.addAll(part.events());
+        dropStagedAfter(0);
+        List<StoreChange> changes = changes(events);
+        StoreRefusal refusal = changes == null ? StoreRefusal.OTHER_HISTORY : store.commitIfItFits(changes);
+        if (refusal == null) {
+            events.forEach(this::addLeaseOf);
+            set(now.with(now.peaks().max(peaks(events))));
+        }
+        return refusal;
+    }
+
+    /// The parts that end after an offset.
+    private List<View.TableRow> staged(long offset) {
+        List<View.TableRow> rows = new ArrayList<>();
+        try (View view = versions.writerView()) {
+            view.rows(SystemTable.STAGED_EVENTS, Bytes.EMPTY, Contents.id(offset + 1), rows::add);
+        }
+        return rows;
+    }
+
+    private void dropStagedAfter(long offset) {
+        staged(offset).forEach(row -> contents.set(SystemTable.STAGED_EVENTS, row.id(), null));
+    }
+
+    /// Null if an event does not follow from the key's previous version.
+    private @Nullable List<StoreChange> changes(List<KeyValue> events) {
+        long revision = store.revision() + 1;
+        List<StoreChange> changes = new ArrayList<>(events.size());
+        // one revision can change a key several times
+        Map<Bytes, KeyVersion> changed = new TreeMap<>();
+        try (View view = versions.writerView()) {
+            for (KeyValue event : events) {
+                KeyVersion previous = changed.containsKey(event.key()) ? changed.get(event.key()) : view.get(event.key(), View.NEWEST);
+                KeyVersion before = previous == null || previous.isTombstone() ? null : previous;
+                if (!follows(event, before, revision)) {
+                    return null;
+                }
+                KeyVersion after = version(event, revision, changes.size());
+                changes.add(new StoreChange(before, after, event.value()));
+                changed.put(event.key(), after);
+            }
+        }
+        return changes;
+    }
+
+    private static boolean follows(KeyValue event, @Nullable KeyVersion before, long revision) {
+        if (before == null) {
+            return event.version() == 1 && event.createRevision() == revision;
+        }
+        return event.version() == 0 || (event.version() == before.version() + 1 && event.createRevision() == before.createRevision());
+    }
+
+    private static KeyVersion version(KeyValue event, long revision, int sub) {
+        return event.version() == 0
+                ? KeyVersion.tombstone(event.key(), revision, sub)
+                : KeyVersion.put(event.key(), event.value(),
+                        new VersionMetadata(revision, sub, event.createRevision(), event.version(), event.lease(), StateHash.of(event)));
+    }
+
+    private static Peaks peaks(List<KeyValue> events) {
+        long bytes = 0;
+        long puts = 0;
+        for (KeyValue event : events) {
+            if (event.version() != 0) {
+                bytes += event.key().size() + event.value().size();
+                puts++;
+            }
+        }
+        return new Peaks(bytes, puts);
+    }
+
+    /// A grant makes no event, and the lease may have ended on the source by now, so an event never waits for a lookup.
+    private void addLeaseOf(KeyValue event) {
+        if (event.lease() != 0 && LeaseTable.get(contents, event.lease()) == null) {
+            store.putLease(Lease.placeholder(event.lease()));
+        }
+    }
+
+    /// Ignores the quota, because the keys of these leases have passed it or will be checked.
+    private void copy(FollowCommand.CopyLeases leases, long index) {
+        leases.granted().forEach(lease -> store.putLease(new Lease(lease.id(), lease.ttlSeconds(), index)));
+        for (long lease : leases.ended()) {
+            boolean isEmpty;
+            try (View view = versions.writerView()) {
+                isEmpty = LeaseTable.exists(view, lease) && !LeaseTable.hasKeys(view, lease);
+            }
+            if (isEmpty) {
+                store.removeLease(lease);
+            }
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package dev.raftd.server.recovery;
+
+import dev.raftd.ByteSizes;
+import dev.raftd.api.ArchiveProgress;
+import dev.raftd.server.bolt.BoltException;
+import dev.raftd.server.bolt.BoltReader;
+import dev.raftd.server.kv.FollowState;
+import dev.raftd.server.kv.ImportedUsers;
+import dev.raftd.server.kv.KvStore;
+import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
+import dev.raftd.server.storage.Identity;
+import dev.raftd.server.storage.SourceFile;
+import dev.raftd.server.storage.StorageException;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Reads a snapshot that was downloaded from the source of a copy.
+public final class CopyImport {
+    private CopyImport() {}
+
+    /// The snapshot's store, which reads its large values from the file.
+    ///
+    /// @param url where it came from
+    public static KvStore store(SourceFile file, String url, long indexBytesMax) throws RecoveryException {
+        try {
+            EtcdBackup.verifyHash(file.file());
+            return EtcdBackup.read(file.file(), file.path(), true, indexBytesMax).store();
+        } catch (EtcdBackup.IndexTooLargeException e) {
+            throw new RecoveryException(RecoveryFault.NO_ROOM, "the keys and the history of " + url + " need more than the index limit of "
+                    + ByteSizes.rounded(indexBytesMax) + "; set a larger heap (RAFTD_JAVA_OPTS=-Xmx...), and a larger --index-limit if "
+                    + "it is set, or compact the source");
+        } catch (IOException e) {
+            throw unreadable(url, e);
+        }
+    }
+
+    public static ImportedUsers users(SourceFile file, String url) throws RecoveryException {
+        try {
+            EtcdBackup.verifyHash(file.file());
+            return EtcdUsers.read(new BoltReader(file.file()::read, file.file().size()));
+        } catch (IOException e) {
+            throw unreadable(url, e);
+        }
+    }
+
+    private static RecoveryException unreadable(String url, IOException e) {
+        if (!(e instanceof BoltException)) {
+            throw StorageException.of(e, "cannot read the downloaded snapshot");
+        }
+        return new RecoveryException(RecoveryFault.CORRUPT,
+                "the snapshot of " + url + " cannot be read: " + e.getMessage() + "; check that member, or remove it from --follow");
+    }
+
+    /// Creates the data directory of a copy's first member.
+    ///
+    /// @param target must keep the revisions
+    public static void found(KvStore imported, FollowState.Contact source, TargetDirectory target, Consumer<ArchiveProgress> progress)
+            throws RecoveryException {
+        ClusterSeed seed = ClusterSeed.of(imported, 1, target);
+        seed.store().follow(source);
+        List<String> report = List.of("raftd import report, " + target.time(),
+                "a copy of cluster " + Identity.hex(source.clusterId()) + " at " + String.join(",", source.urls()),
+                "store: revision " + seed.state().revision() + ", " + seed.state().usage().keys() + " keys");
+        NewCluster.make(target, seed, FoundersOrigin.SURVIVOR, report,
+                bytes -> progress.accept(new ArchiveProgress("writing the data directory", bytes, 0)));
+    }
+}

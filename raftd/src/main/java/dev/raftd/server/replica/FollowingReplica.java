@@ -1,0 +1,59 @@
+package dev.raftd.server.replica;
+
+import dev.raftd.server.follow.CopyHost;
+import dev.raftd.server.kv.FollowCommand;
+import dev.raftd.server.kv.Requester;
+import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.kv.WriteResult;
+import dev.raftd.server.membership.MemberView;
+import dev.raftd.server.reply.Failure;
+import dev.raftd.server.reply.Result;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/// Connects the driver of a copy to a replica.
+///
+/// @param waiter blocks until the replica has answered
+public record FollowingReplica(Replica replica, Consumer<CompletableFuture<?>> waiter) implements CopyHost {
+    @Override
+    public long leadingTerm() {
+        MemberView view = replica.view();
+        return view.leads() && replica.recovered().isDone() && replica.requests().notServingReason() == null ? view.term() : 0;
+    }
+
+    @Override
+    public StoreState state() {
+        return replica.view().store();
+    }
+
+    @Override
+    public StoreView store() {
+        return replica.store();
+    }
+
+    @Override
+    public int voters() {
+        return replica.view().conf().voters().size();
+    }
+
+    @Override
+    public CompletableFuture<Outcome> propose(FollowCommand command) {
+        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        replica.requests().write(Requester.MEMBER, command, null, result -> outcome.complete(switch (result) {
+            case Result.Failed<CommandResult>(Failure failure) -> new Outcome(failure, null);
+            case Result.Ok<CommandResult>(CommandResult done) -> done.result() instanceof WriteResult.WriteRefused refused
+                    ? new Outcome(KeyWriteReply.failure(refused), refused.refusal())
+                    : Outcome.APPLIED;
+        }));
+        return outcome;
+    }
+
+    @Override
+    public Outcome await(CompletableFuture<Outcome> proposed) {
+        if (!proposed.isDone()) {
+            waiter.accept(proposed);
+        }
+        return proposed.join();
+    }
+}

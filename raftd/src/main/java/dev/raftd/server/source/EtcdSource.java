@@ -1,0 +1,281 @@
+package dev.raftd.server.source;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import dev.raftd.api.ArchiveProgress;
+import dev.raftd.api.Bytes;
+import dev.raftd.api.KeyValue;
+import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.follow.SourceException;
+import dev.raftd.server.follow.SourceException.SourceFault;
+import dev.raftd.server.follow.SourceMember;
+import dev.raftd.server.grpc.GrpcStatus.GrpcCode;
+import dev.raftd.server.kv.ImportedUsers;
+import dev.raftd.server.recovery.CopyImport;
+import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.source.SourceChannel.Responses;
+import dev.raftd.server.source.SourceChannel.StatusException;
+import dev.raftd.server.storage.Disk;
+import dev.raftd.server.storage.Identity;
+import dev.raftd.server.storage.StorageException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A member of the source, through etcd's gRPC API.
+public final class EtcdSource implements SourceMember {
+    private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
+    /// A hash and the start of a snapshot take time in proportion to the store.
+    private static final Duration SCAN_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration SNAPSHOT_SILENCE = Duration.ofMinutes(1);
+
+    private final SourceChannel channel;
+    private final SourceSession session;
+    private final Supplier<Disk> scratch;
+    private long clusterId;
+    private Facts facts;
+
+    EtcdSource(SourceChannel channel, SourceAccess.@Nullable SourceLogin login, long clusterId, Supplier<Disk> scratch)
+            throws SourceException {
+        this.channel = channel;
+        this.clusterId = clusterId;
+        this.scratch = scratch;
+        session = new SourceSession(channel, login);
+        facts = readFacts();
+    }
+
+    private <T> T call(String method, MessageLite request, Parser<T> parser) throws SourceException {
+        try {
+            return session.call(method, request, parser, SourceSession.CALL_TIMEOUT);
+        } catch (IOException e) {
+            throw channel.errors().explain(e);
+        }
+    }
+
+    /// The channel reconnects silently, so any response may come from another server.
+    private void requireCluster(EtcdApi.ResponseHeader header) throws SourceException {
+        if (clusterId == 0) {
+            clusterId = header.getClusterId();
+        } else if (header.getClusterId() != clusterId) {
+            throw channel.errors().failure(SourceFault.OTHER_CLUSTER,
+                    "belongs to cluster " + Identity.hex(header.getClusterId()) + ", but the source is " + Identity.hex(clusterId),
+                    "list only members of the source in --follow");
+        }
+    }
+
+    public String url() {
+        return channel.url();
+    }
+
+    @Override
+    public Facts facts() {
+        return facts;
+    }
+
+    @Override
+    public Facts refresh() throws SourceException {
+        facts = readFacts();
+        return facts;
+    }
+
+    private Facts readFacts() throws SourceException {
+        EtcdApi.StatusResponse status = call("Maintenance/Status", EtcdApi.StatusRequest.getDefaultInstance(),
+                EtcdApi.StatusResponse.parser());
+        requireCluster(status.getHeader());
+        channel.errors().requireSupported(status.getVersion());
+        if (status.getIsLearner()) {
+            throw channel.errors().refused("is a learner", "list only voters in --follow");
+        }
+        List<String> alarms = Stream.of("NOSPACE", "CORRUPT")
+                .filter(alarm -> status.getErrorsList().stream().anyMatch(error -> error.contains("alarm:" + alarm))).toList();
+        return new Facts(clusterId, SourceErrors.printable(status.getVersion()), status.getLeader() == status.getHeader().getMemberId(),
+                status.getDbSizeQuota(), alarms);
+    }
+
+    @Override
+    public int voters() throws SourceException {
+        EtcdApi.MemberListResponse list = call("Cluster/MemberList", EtcdApi.MemberListRequest.getDefaultInstance(),
+                EtcdApi.MemberListResponse.parser());
+        requireCluster(list.getHeader());
+        return (int) list.getMembersList().stream().filter(member -> !member.getIsLearner()).count();
+    }
+
+    private static EtcdApi.RangeRequest.Builder count() {
+        return EtcdApi.RangeRequest.newBuilder().setKey(FIRST_KEY).setCountOnly(true);
+    }
+
+    @Override
+    public long revision() throws SourceException {
+        EtcdApi.ResponseHeader header = call("KV/Range", count().build(), EtcdApi.RangeResponse.parser()).getHeader();
+        requireCluster(header);
+        return header.getRevision();
+    }
+
+    /// Only a watch reports the compacted revision, but a range is cheaper.
+    @Override
+    public long compactedAbove(long revision) throws SourceException {
+        try {
+            if (isReadable(revision)) {
+                return 0;
+            }
+            try (Responses<EtcdApi.WatchResponse> responses = openWatch(EtcdApi.WatchCreateRequest.newBuilder().setStartRevision(revision),
+                    SourceSession.CALL_TIMEOUT)) {
+                long compacted = 0;
+                while (compacted == 0) {
+                    compacted = next(responses).compacted();
+                }
+                return compacted;
+            }
+        } catch (IOException e) {
+            throw channel.errors().explain(e);
+        }
+    }
+
+    private boolean isReadable(long revision) throws IOException, SourceException {
+        try {
+            requireCluster(session.call("KV/Range", count().setRevision(revision).setSerializable(true).build(),
+                    EtcdApi.RangeResponse.parser(), SourceSession.CALL_TIMEOUT).getHeader());
+            return true;
+        } catch (StatusException e) {
+            if (e.says("required revision has been compacted")) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public List<Long> leases() throws SourceException {
+        EtcdApi.LeaseLeasesResponse list = call("Lease/LeaseLeases", EtcdApi.LeaseLeasesRequest.getDefaultInstance(),
+                EtcdApi.LeaseLeasesResponse.parser());
+        requireCluster(list.getHeader());
+        return list.getLeasesList().stream().map(EtcdApi.LeaseStatus::getID).toList();
+    }
+
+    @Override
+    public long leaseSeconds(long id) throws SourceException {
+        EtcdApi.LeaseTimeToLiveResponse lease = call("Lease/LeaseTimeToLive", EtcdApi.LeaseTimeToLiveRequest.newBuilder().setID(id).build(),
+                EtcdApi.LeaseTimeToLiveResponse.parser());
+        requireCluster(lease.getHeader());
+        return lease.getGrantedTTL();
+    }
+
+    @Override
+    public @Nullable AuthVersion authVersion() throws SourceException {
+        try {
+            EtcdApi.AuthStatusResponse status = session.call("Auth/AuthStatus", EtcdApi.AuthStatusRequest.getDefaultInstance(),
+                    EtcdApi.AuthStatusResponse.parser(), SourceSession.CALL_TIMEOUT);
+            requireCluster(status.getHeader());
+            return new AuthVersion(status.getEnabled(), Math.max(1, status.getAuthRevision()));
+        } catch (IOException e) {
+            if (e instanceof StatusException status && status.code() == GrpcCode.UNIMPLEMENTED.ordinal()) {
+                return null;
+            }
+            throw channel.errors().explain(e);
+        }
+    }
+
+    /// Creates a file only after the source has begun to send.
+    ///
+    /// @param spaceFactor the disk must have room for the snapshot this many times
+    /// @throws StorageException NO_SPACE, NOT_WRITABLE, IO
+    public DownloadedSnapshot snapshot(int spaceFactor, Consumer<ArchiveProgress> progress) throws SourceException {
+        try (Responses<EtcdApi.SnapshotResponse> responses = session.open("Maintenance/Snapshot",
+                EtcdApi.SnapshotRequest.getDefaultInstance(), EtcdApi.SnapshotResponse.parser(), SNAPSHOT_SILENCE)) {
+            return DownloadedSnapshot.of(responses, scratch, spaceFactor, progress);
+        } catch (IOException e) {
+            throw channel.errors().explain(e);
+        }
+    }
+
+    @Override
+    public ImportedUsers users() throws SourceException {
+        try (DownloadedSnapshot snapshot = snapshot(1, _ -> {})) {
+            return CopyImport.users(snapshot.file(), channel.url());
+        } catch (RecoveryException e) {
+            throw new SourceException(SourceFault.BROKEN, String.valueOf(e.getMessage()));
+        } catch (StorageException e) {
+            throw new SourceException(SourceFault.BROKEN, "the users cannot be copied: " + e.getMessage() + ". " + e.nextStep());
+        }
+    }
+
+    /// Asks for the current revision, because etcd answers for a compacted one with the hash from before the compaction.
+    @Override
+    public KeysHash hash() throws SourceException {
+        try {
+            EtcdApi.HashKVResponse hash = session.call("Maintenance/HashKV", EtcdApi.HashKVRequest.getDefaultInstance(),
+                    EtcdApi.HashKVResponse.parser(), SCAN_TIMEOUT);
+            requireCluster(hash.getHeader());
+            long revision = hash.getHashRevision() != 0 ? hash.getHashRevision() : hash.getHeader().getRevision();
+            return new KeysHash(hash.getHash(), revision, Math.max(0, hash.getCompactRevision()));
+        } catch (IOException e) {
+            throw channel.errors().explain(e);
+        }
+    }
+
+    private Responses<EtcdApi.WatchResponse> openWatch(EtcdApi.WatchCreateRequest.Builder request, Duration silence) {
+        return session.open("Watch/Watch", EtcdApi.WatchRequest.newBuilder().setCreateRequest(request.setKey(FIRST_KEY)).build(),
+                EtcdApi.WatchResponse.parser(), silence);
+    }
+
+    @Override
+    public EventStream watch(long firstRevision) {
+        Responses<EtcdApi.WatchResponse> responses = openWatch(
+                EtcdApi.WatchCreateRequest.newBuilder().setRangeEnd(FIRST_KEY).setStartRevision(firstRevision).setFragment(true),
+                Duration.ZERO);
+        return new EventStream() {
+            private volatile boolean isCancelled;
+
+            @Override
+            public Response next() throws SourceException {
+                try {
+                    return EtcdSource.this.next(responses);
+                } catch (IOException e) {
+                    throw isCancelled
+                            ? channel.errors().failure(SourceFault.UNREACHABLE, "sends no events", "check the source and the network")
+                            : channel.errors().explain(e);
+                }
+            }
+
+            @Override
+            public void cancel() {
+                isCancelled = true;
+                responses.cancel();
+            }
+
+            @Override
+            public void close() {
+                responses.close();
+            }
+        };
+    }
+
+    private Response next(Responses<EtcdApi.WatchResponse> responses) throws IOException, SourceException {
+        EtcdApi.WatchResponse response = responses.require();
+        requireCluster(response.getHeader());
+        if (response.getCanceled() && response.getCompactRevision() == 0) {
+            throw new StatusException(GrpcCode.CANCELLED.ordinal(), response.getCancelReason());
+        }
+        return new Response(response.getEventsList().stream().map(EtcdSource::event).toList(), response.getFragment(),
+                response.getCompactRevision());
+    }
+
+    private static KeyValue event(EtcdApi.Event event) {
+        EtcdApi.KeyValue kv = event.getKv();
+        Bytes key = Bytes.of(kv.getKey().toByteArray());
+        return event.getType() == EtcdApi.Event.EventType.DELETE
+                ? new KeyValue(key, Bytes.EMPTY, 0, kv.getModRevision(), 0, 0)
+                : new KeyValue(key, Bytes.of(kv.getValue().toByteArray()), kv.getCreateRevision(), kv.getModRevision(), kv.getVersion(),
+                        kv.getLease());
+    }
+
+    @Override
+    public void close() {
+        channel.close();
+    }
+}

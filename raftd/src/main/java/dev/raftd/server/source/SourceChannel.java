@@ -1,0 +1,168 @@
+package dev.raftd.server.source;
+
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import dev.raftd.server.follow.SourceException;
+import dev.raftd.server.tls.PortTls;
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.net.Proxy;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import okhttp3.Call;
+import okhttp3.Headers;
+import okhttp3.HttpUrl;
+import okhttp3.MediaType;
+import okhttp3.OkHttpClient;
+import okhttp3.Protocol;
+import okhttp3.Request;
+import okhttp3.RequestBody;
+import okhttp3.Response;
+import okio.BufferedSource;
+import org.jspecify.annotations.Nullable;
+
+/// gRPC calls with one request on one HTTP/2 connection. Confined to one thread, except for [Responses#cancel].
+final class SourceChannel implements AutoCloseable {
+    private static final MediaType GRPC = MediaType.get("application/grpc");
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+    private static final int PREFIX_BYTES = 5;
+    /// Enough for the ids of five million leases.
+    private static final int MESSAGE_BYTES_MAX = 64 << 20;
+
+    /// The server has ended a call with an error.
+    static final class StatusException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private final int code;
+
+        StatusException(int code, String message) {
+            super(message);
+            this.code = code;
+        }
+
+        int code() {
+            return code;
+        }
+
+        boolean says(String text) {
+            return String.valueOf(getMessage()).contains(text);
+        }
+    }
+
+    /// The responses of one call, which begins with the first [#next].
+    static final class Responses<T> implements AutoCloseable {
+        private final Call call;
+        private final Parser<T> parser;
+        private @Nullable Response response;
+
+        private Responses(Call call, Parser<T> parser) {
+            this.call = call;
+            this.parser = parser;
+        }
+
+        /// Null after the last one.
+        @Nullable
+        T next() throws IOException {
+            if (response == null) {
+                response = call.execute();
+                if (!String.valueOf(response.header("content-type")).startsWith(GRPC.toString())) {
+                    throw new ProtocolException("it answers with the HTTP status " + response.code());
+                }
+            }
+            BufferedSource body = response.body().source();
+            if (body.exhausted()) {
+                requireSuccess(response.header("grpc-status") != null ? response.headers() : response.trailers());
+                return null;
+            }
+            boolean isCompressed = body.readByte() != 0;
+            int size = body.readInt();
+            if (isCompressed || size < 0 || size > MESSAGE_BYTES_MAX) {
+                throw new ProtocolException("it sends a message that is compressed, or has " + Integer.toUnsignedString(size) + " bytes");
+            }
+            return parser.parseFrom(body.readByteArray(size));
+        }
+
+        /// The next response of a call that must not end here.
+        T require() throws IOException {
+            T message = next();
+            if (message == null) {
+                throw new IOException("the call has ended early");
+            }
+            return message;
+        }
+
+        private static void requireSuccess(Headers trailers) throws IOException {
+            String status = String.valueOf(trailers.get("grpc-status"));
+            if (!status.matches("\\d{1,2}")) {
+                throw new ProtocolException("it ends a call without a status");
+            }
+            if (!status.equals("0")) {
+                throw new StatusException(Integer.parseInt(status), String.valueOf(trailers.get("grpc-message")));
+            }
+        }
+
+        void cancel() {
+            call.cancel();
+        }
+
+        @Override
+        public void close() {
+            call.cancel();
+            if (response != null) {
+                response.close();
+            }
+        }
+    }
+
+    private final String url;
+    private final SourceErrors errors;
+    private final OkHttpClient http;
+
+    SourceChannel(String url, PortTls tls, boolean hasLogin) throws SourceException {
+        this.url = url;
+        errors = new SourceErrors(url, tls.settings().serving() != null, hasLogin);
+        OkHttpClient.Builder builder = new OkHttpClient.Builder().proxy(Proxy.NO_PROXY).followRedirects(false)
+                .connectTimeout(CONNECT_TIMEOUT).protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE));
+        if (url.startsWith("https:")) {
+            PortTls.DiallingContext context = tls.diallingContext();
+            // the check covers the host name
+            builder.protocols(List.of(Protocol.HTTP_2, Protocol.HTTP_1_1))
+                    .sslSocketFactory(context.context().getSocketFactory(), context.check()).hostnameVerifier((_, _) -> true);
+        }
+        http = builder.build();
+        if (HttpUrl.parse(url) == null) {
+            throw errors.explain(new ProtocolException("its host name is not valid"));
+        }
+    }
+
+    String url() {
+        return url;
+    }
+
+    SourceErrors errors() {
+        return errors;
+    }
+
+    /// @param token   empty for none
+    /// @param silence how long the server may send nothing; zero for no limit
+    <T> Responses<T> open(String method, MessageLite message, Parser<T> parser, String token, Duration silence) {
+        byte[] bytes = message.toByteArray();
+        byte[] frame = ByteBuffer.allocate(PREFIX_BYTES + bytes.length).put((byte) 0).putInt(bytes.length).put(bytes).array();
+        Request.Builder request = new Request.Builder().url(url + "/etcdserverpb." + method).post(RequestBody.create(frame, GRPC))
+                .header("te", "trailers").header("user-agent", "raftd-follow").header("accept-encoding", "identity");
+        // a member without a leader still reports its status, which shows that it runs
+        if (!method.endsWith("/Status")) {
+            request.header("hasleader", "true");
+        }
+        if (!token.isEmpty()) {
+            request.header("token", token);
+        }
+        return new Responses<>(http.newBuilder().readTimeout(silence).build().newCall(request.build()), parser);
+    }
+
+    @Override
+    public void close() {
+        http.connectionPool().evictAll();
+    }
+}

@@ -1,0 +1,87 @@
+package dev.raftd.server.source;
+
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import dev.raftd.server.etcd.EtcdApi;
+import dev.raftd.server.follow.SourceException;
+import dev.raftd.server.source.SourceAccess.SourceLogin;
+import dev.raftd.server.source.SourceChannel.Responses;
+import dev.raftd.server.source.SourceChannel.StatusException;
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Adds a token to the calls of a channel, and logs in when the source asks for it. Confined to one thread.
+final class SourceSession {
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+
+    private final SourceChannel channel;
+    private final @Nullable SourceLogin login;
+    private String token = "";
+
+    SourceSession(SourceChannel channel, @Nullable SourceLogin login) throws SourceException {
+        this.channel = channel;
+        this.login = login;
+        try {
+            logIn();
+        } catch (IOException e) {
+            throw channel.errors().explain(e);
+        }
+    }
+
+    <T> Responses<T> open(String method, MessageLite request, Parser<T> parser, Duration silence) {
+        return channel.open(method, request, parser, token, silence);
+    }
+
+    <T> T call(String method, MessageLite request, Parser<T> parser, Duration silence) throws IOException, SourceException {
+        try {
+            return callOnce(method, request, parser, silence);
+        } catch (StatusException e) {
+            // etcd's own client logs in again after these; the last one also follows 'auth enable' for a client with a certificate
+            if (login == null || Stream.of("invalid auth token", "revision of auth store is old", "user name is empty", "permission denied")
+                    .noneMatch(e::says)) {
+                throw e;
+            }
+            logIn();
+            return callOnce(method, request, parser, silence);
+        }
+    }
+
+    private <T> T callOnce(String method, MessageLite request, Parser<T> parser, Duration silence) throws IOException {
+        try (Responses<T> responses = open(method, request, parser, silence)) {
+            T response = responses.require();
+            if (responses.next() != null) {
+                throw new ProtocolException("it answers a call twice");
+            }
+            return response;
+        }
+    }
+
+    private void logIn() throws IOException, SourceException {
+        if (login == null) {
+            return;
+        }
+        String password;
+        try {
+            password = login.password();
+        } catch (IOException e) {
+            throw new SourceException(SourceException.SourceFault.BROKEN, String.valueOf(e.getMessage()));
+        }
+        token = "";
+        try {
+            String issued = callOnce("Auth/Authenticate",
+                    EtcdApi.AuthenticateRequest.newBuilder().setName(login.user()).setPassword(password).build(),
+                    EtcdApi.AuthenticateResponse.parser(), CALL_TIMEOUT).getToken();
+            if (!issued.matches("[!-~]*")) {
+                throw new ProtocolException("it issues a token that is not ASCII");
+            }
+            token = issued;
+        } catch (StatusException e) {
+            if (!e.says("authentication is not enabled")) {
+                throw e;
+            }
+        }
+    }
+}
