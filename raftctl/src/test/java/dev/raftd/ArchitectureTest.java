@@ -145,7 +145,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyTheTransportConnects = noClasses()
             .that(resideInAPackage(SERVER + "..")).and().resideOutsideOfPackage(SERVER + ".transport").and()
-            .doNotHaveSimpleName("S3Connection")
+            .doNotHaveSimpleName("S3Connection").and().haveNameNotMatching(".*\\.SourceChannel(\\$.*)?")
             .should().dependOnClassesThat(resideInAnyPackage("okhttp3..", "okio..", "java.net.http.."))
             .because("connections to peers must come from the dialer");
 
@@ -203,6 +203,11 @@ final class ArchitectureTest {
             .because("the decision depends only on the leader's state, not on a clock, disk or network");
 
     @ArchTest
+    static final ArchRule theDriverOfACopyHasNoIo = onlyDependOn(SERVER + ".follow", SERVER + ".follow", SERVER + ".kv", SERVER + ".mvcc",
+            SERVER + ".reply", "dev.raftd.api", "java.util.concurrent", "org.slf4j")
+            .because("it decides when a copy stops and may be promoted, so the simulation must run it");
+
+    @ArchTest
     static final ArchRule inspectionDoesNotUseTheReplica = noClasses()
             .that(resideInAnyPackage(SERVER + ".inspect", SERVER + ".membership", SERVER + ".reply"))
             .should().dependOnClassesThat(resideInAnyPackage(SERVER, SERVER + ".replica", SERVER + ".http", SERVER + ".transport"))
@@ -234,7 +239,7 @@ final class ArchitectureTest {
     static final ArchRule simulatedCodeReadsNoClock = noClasses()
             .that(resideInAnyPackage("dev.raftd.node", "dev.raftd.recording", SERVER + ".storage", SERVER + ".replica",
                     SERVER + ".membership", SERVER + ".inspect", SERVER + ".journey",
-                    SERVER + ".incarnation", SERVER + ".check", SERVER + ".sim"))
+                    SERVER + ".incarnation", SERVER + ".follow", SERVER + ".check", SERVER + ".sim"))
             .and().haveNameNotMatching(".*\\.ReplicaThreads(\\$.*)?")
             .should().callMethod(System.class, "nanoTime")
             .orShould().callMethod(System.class, "currentTimeMillis")

@@ -4,13 +4,14 @@ import dev.raftd.server.process.ExitStatus;
 import dev.raftd.server.process.UsageException;
 import dev.raftd.server.settings.OptionValues;
 import dev.raftd.server.sim.BackupSimulation;
+import dev.raftd.server.sim.FollowSimulation;
 import dev.raftd.server.sim.RepairSimulation;
 import dev.raftd.server.sim.SeedRun;
 import dev.raftd.server.sim.Shrinker;
 import dev.raftd.server.sim.SimOptions;
 import dev.raftd.server.sim.Simulation;
-import dev.raftd.server.sim.SimulationResult;
 import dev.raftd.server.sim.SimulationResult.Violation;
+import dev.raftd.server.sim.SimulationResult;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -77,6 +78,9 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--backup", description = "Simulate the continuous backup on a failing target, with lost and rolled-back volumes.")
     private boolean backup;
 
+    @Option(names = "--follow", description = "Simulate a copy of another cluster from its import to its promotion, with faults on both sides.")
+    private boolean follow;
+
     @Spec
     private CommandSpec spec;
 
@@ -100,13 +104,13 @@ final class SimulateCommand implements Callable<Integer> {
             long first = seed != null ? seed : new SecureRandom().nextLong(1, FIRST_SEED_MAX);
             long count = seeds != null ? seeds : time != null ? Long.MAX_VALUE - first : seed != null ? 1 : 100;
             SeedRun run = new SeedRun(first, count,
-                    next -> backup ? BackupSimulation.run(next) : selfRepair ? RepairSimulation.run(next) : Simulation.run(next, options),
+                    next -> run(next, options),
                     this::hasTimeLeft, this::showProgress);
             SeedRun.Summary summary = run.run(threads);
             clearProgress();
             printSummary(first, summary);
             for (SimulationResult outcome : summary.violations()) {
-                if (selfRepair || backup) {
+                if (selfRepair || backup || follow) {
                     print(outcome.seed(), Objects.requireNonNull(outcome.violation()),
                             "raftd simulate " + scenario() + " --seed " + outcome.seed());
                 } else {
@@ -119,13 +123,20 @@ final class SimulateCommand implements Callable<Integer> {
             return summary.violations().isEmpty() ? ExitStatus.OK : ExitStatus.FINDINGS;
         }
 
+        private SimulationResult run(long next, SimOptions options) {
+            if (follow) {
+                return FollowSimulation.run(next);
+            }
+            return backup ? BackupSimulation.run(next) : selfRepair ? RepairSimulation.run(next) : Simulation.run(next, options);
+        }
+
         private String scenario() {
-            return backup ? "--backup" : "--self-repair";
+            return follow ? "--follow" : backup ? "--backup" : "--self-repair";
         }
 
         private SimOptions options() throws UsageException {
             for (String option : List.of("--members", "--clients", "--without", "--faults", "--trace", "--shrink")) {
-                if ((selfRepair || backup) && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                if ((selfRepair || backup || follow) && spec.commandLine().getParseResult().hasMatchedOption(option)) {
                     throw new UsageException(option + " cannot be used with " + scenario() + "; omit one of them");
                 }
             }

@@ -23,9 +23,9 @@ final class EventCopier {
     private final CopyContext context;
     private final SourceLink link;
     private final TaskTrouble trouble;
-    private long pauseMillis = IDLE_MILLIS;
-    /// The revision at which the store has last refused an entry. A new watch alone does not end that trouble.
-    private long blockedRevision = -1;
+    private volatile long pauseMillis = IDLE_MILLIS;
+    /// The copy's revision at the last failure. A new watch alone does not end the trouble, because it may fail at the same event.
+    private long failedRevision;
     private volatile @Nullable Wait wait;
     /// Doubles after each silent watch, because etcd reads a long backlog before it sends the first event.
     private volatile long silenceMillisMax = SILENCE_MILLIS_MIN;
@@ -48,6 +48,7 @@ final class EventCopier {
             trouble.forget();
             return IDLE_MILLIS;
         }
+        boolean isRefused = false;
         try {
             copy(term);
         } catch (SourceException e) {
@@ -55,18 +56,22 @@ final class EventCopier {
             trouble.failed(e);
         } catch (NotApplied e) {
             trouble.failed(e);
-            blockedRevision = context.host().state().revision();
-            if (e.refusal() != null && e.refusal() != StoreRefusal.NOT_FOLLOWING && e.refusal() != StoreRefusal.FUTURE_REVISION) {
-                return FULL_PAUSE_MILLIS;
-            }
+            isRefused = e.refusal() != null && e.refusal() != StoreRefusal.NOT_FOLLOWING;
         }
-        pauseMillis = Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX);
-        return pauseMillis;
+        failedRevision = context.host().state().revision();
+        long pause = pauseMillis;
+        pauseMillis = Math.min(2 * pause, PAUSE_MILLIS_MAX);
+        return isRefused ? FULL_PAUSE_MILLIS : pause;
+    }
+
+    private void works() {
+        pauseMillis = IDLE_MILLIS;
+        trouble.succeeded();
     }
 
     /// Ends a watch that belongs to an earlier term, or that stays silent although the source has more. Any thread.
     ///
-    /// @param sourceRevision a revision that the source is known to have
+    /// @param sourceRevision a revision that the source has and the copy lacks; 0 if none is known
     /// @param knownMillis    since when that is known
     void supervise(long sourceRevision, long knownMillis) {
         Wait current = wait;
@@ -80,6 +85,8 @@ final class EventCopier {
         }
         if (isSilent || current.term != context.term()) {
             current.stream.cancel();
+        } else if (sourceRevision == 0) {
+            works();
         }
     }
 
@@ -94,7 +101,7 @@ final class EventCopier {
         try (SourceMember.EventStream stream = member.watch(first)) {
             EventPipeline pipeline = new EventPipeline(context, term, stream::cancel);
             try {
-                new OneWatch(term, first, overlap, pipeline).read(stream);
+                new OneWatch(term, first, overlap, pipeline).read(member, stream);
             } catch (NotApplied e) {
                 if (e.refusal() != StoreRefusal.OTHER_HISTORY) {
                     throw e;
@@ -123,17 +130,13 @@ final class EventCopier {
         }
 
         /// Returns if the copy has stopped, or if a new watch must decide.
-        void read(SourceMember.EventStream stream) throws SourceException, NotApplied {
+        void read(SourceMember member, SourceMember.EventStream stream) throws SourceException, NotApplied {
             long complete = first;
             while (true) {
                 SourceMember.Response response = next(stream, complete);
                 if (response.compacted() != 0) {
                     pipeline.drain();
-                    if (complete < response.compacted()) {
-                        context.stop(term, complete,
-                                "the source has compacted its history up to revision " + response.compacted() + ", but the copy is at "
-                                        + complete);
-                    }
+                    stopIfCompacted(member, complete);
                     return;
                 }
                 String finding = add(response);
@@ -144,6 +147,17 @@ final class EventCopier {
                 }
                 complete = response.isFragment() ? Math.max(first, received - 1) : received;
                 noteProgress();
+            }
+        }
+
+        /// Asks again, because raftd also ends a watch in this way if one revision is too large for its memory.
+        private void stopIfCompacted(SourceMember member, long copied) throws SourceException, NotApplied {
+            long compacted = member.compactedAbove(copied);
+            if (compacted != 0) {
+                context.stop(term, copied, "the source has compacted its history up to revision " + compacted + ", but the copy is at " + copied);
+            } else if (copied == first) {
+                throw new SourceException(SourceException.SourceFault.REFUSED, "the source ends the watch after revision " + copied
+                        + ", although it has not compacted it; check the source's log and memory");
             }
         }
 
@@ -197,9 +211,8 @@ final class EventCopier {
             if (received > first) {
                 silenceMillisMax = SILENCE_MILLIS_MIN;
             }
-            if (context.host().state().revision() > blockedRevision) {
-                pauseMillis = IDLE_MILLIS;
-                trouble.succeeded();
+            if (context.host().state().revision() > failedRevision) {
+                works();
             }
         }
     }

@@ -13,6 +13,9 @@ final class SourcePolls {
     private static final long SLOW_MILLIS = 5_000;
     /// A poll takes at most about 1/REST_FACTOR of the time, however many leases or bytes the source has.
     private static final int REST_FACTOR = 10;
+    /// A poll that was slow because of an election must not delay the next one for long. Only a download may need a longer rest.
+    private static final long REST_MILLIS_MAX = 10_000;
+    private static final long DOWNLOAD_REST_MILLIS_MAX = 600_000;
 
     @FunctionalInterface
     private interface PollBody {
@@ -22,10 +25,12 @@ final class SourcePolls {
     private final class Poll {
         private final TaskTrouble trouble;
         private final long periodMillis;
+        private final long restMillisMax;
         private final PollBody body;
         private long dueMillis;
 
-        Poll(String task, long periodMillis, PollBody body) {
+        Poll(String task, long periodMillis, long restMillisMax, PollBody body) {
+            this.restMillisMax = restMillisMax;
             this.periodMillis = periodMillis;
             this.body = body;
             trouble = new TaskTrouble(task, context.clock());
@@ -52,7 +57,8 @@ final class SourcePolls {
                 link.close();
                 trouble.failed(e);
             }
-            dueMillis = startMillis + Math.max(periodMillis, REST_FACTOR * (context.clock().now() - startMillis));
+            long endMillis = context.clock().now();
+            dueMillis = endMillis + Math.clamp(REST_FACTOR * (endMillis - startMillis), periodMillis, restMillisMax);
         }
     }
 
@@ -66,10 +72,10 @@ final class SourcePolls {
         this.context = context;
         link = new SourceLink(context);
         verifying = new TaskTrouble("the verification", context.clock());
-        polls = List.of(new Poll("checking the source", SLOW_MILLIS, state -> check(state.member())),
-                new Poll("copying the compactions", FAST_MILLIS, UnwatchedState::copyCompaction),
-                new Poll("copying the leases", FAST_MILLIS, state -> state.copyLeases(false)),
-                new Poll("copying the users", SLOW_MILLIS, state -> state.copyUsers(false)));
+        polls = List.of(new Poll("checking the source", SLOW_MILLIS, REST_MILLIS_MAX, state -> check(state.member())),
+                new Poll("copying the compactions", FAST_MILLIS, REST_MILLIS_MAX, UnwatchedState::copyCompaction),
+                new Poll("copying the leases", FAST_MILLIS, REST_MILLIS_MAX, state -> state.copyLeases(false)),
+                new Poll("copying the users", SLOW_MILLIS, DOWNLOAD_REST_MILLIS_MAX, state -> state.copyUsers(false)));
     }
 
     Stream<TaskTrouble> troubles() {

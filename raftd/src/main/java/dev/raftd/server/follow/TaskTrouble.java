@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The lasting failure of one task. Written by the task's thread, and read by any.
+/// The lasting failure of one task. Thread-safe.
 final class TaskTrouble {
     private static final Logger LOG = LoggerFactory.getLogger(CopyDriver.class);
     /// An election on either side ends sooner, and is no news.
@@ -22,7 +22,7 @@ final class TaskTrouble {
         this.clock = clock;
     }
 
-    void failed(Exception cause) {
+    synchronized void failed(Exception cause) {
         if (!isFailing) {
             isFailing = true;
             sinceMillis = clock.now();
@@ -34,19 +34,19 @@ final class TaskTrouble {
         }
     }
 
-    void succeeded() {
+    synchronized void succeeded() {
         if (reported != null) {
             LOG.info("{} works again", task);
         }
         forget();
     }
 
-    void forget() {
+    synchronized void forget() {
         isFailing = false;
         reported = null;
     }
 
-    boolean isFailing() {
+    synchronized boolean isFailing() {
         return isFailing;
     }
 

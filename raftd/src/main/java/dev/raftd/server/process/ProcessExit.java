@@ -62,7 +62,7 @@ public final class ProcessExit implements FatalHandler {
         if (reason != null) {
             return "the previous process ended at " + reason;
         }
-        return dataDir.isNew()
+        return dataDir.isNew() || dataDir.isUnstarted()
                 ? "the data directory is new"
                 : "the previous process left no exit reason: it was killed, or the machine stopped";
     }

@@ -15,7 +15,8 @@ import java.util.List;
 ///
 /// @param store the recovered store; its members are those of the new cluster
 /// @param term  term of the last entry applied to the store; the new cluster's log starts after that entry
-record ClusterSeed(Identity identity, KvStore store, long term) {
+/// @param wasCopy whether the former cluster followed another one
+record ClusterSeed(Identity identity, KvStore store, long term, boolean wasCopy) {
     private static final String DEFAULT_PEER_URL = "http://127.0.0.1:2380";
     private static final String ETCD_DEFAULT_PEER_URL = "http://localhost:2380";
 
@@ -30,7 +31,7 @@ record ClusterSeed(Identity identity, KvStore store, long term) {
         boolean keepsFormerIds = !target.founders().isSeed();
         KvStore store = FoundingStore.of(former, members, target.bump().revisions(), target.bump().markCompacted(), keepsFormerIds);
         return new ClusterSeed(new Identity(target.founders().self().id(), target.founders().clusterId().applyAsLong(store.hash())), store,
-                term);
+                term, state.isCopy());
     }
 
     private static MemberInfo member(StoreState former, Founder founder) {

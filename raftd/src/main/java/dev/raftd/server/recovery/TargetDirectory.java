@@ -49,6 +49,10 @@ public record TargetDirectory(String path, DirectoryOpener opener, Founders foun
             lines.add("authentication: " + (auth.isEnabled() ? "enabled" : "disabled") + "; users: " + auth.users().size() + ", roles: "
                     + auth.roles().size() + ", auth revision " + auth.revision());
         }
+        if (seed.wasCopy()) {
+            lines.add("the old cluster was a read-only copy, but the new one accepts writes; start it without --follow, and keep the "
+                    + "source's clients away from it while the source runs");
+        }
         lines.addAll(details);
         if (!state.membership().removed().keySet().isEmpty()) {
             lines.add("removed member ids, which must not be reused: " + MemberIds.list(state.membership().removed().keySet()));

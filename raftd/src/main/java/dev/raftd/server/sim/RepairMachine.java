@@ -9,13 +9,14 @@ import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairAnswer;
 import dev.raftd.server.repair.RepairPlan;
 import dev.raftd.server.repair.SelfRepair;
-import dev.raftd.server.repair.StartStep;
 import dev.raftd.server.repair.StartStep.AskLeader;
 import dev.raftd.server.repair.StartStep.KeepWaiting;
 import dev.raftd.server.repair.StartStep.RunMember;
 import dev.raftd.server.repair.StartStep.StayRemoved;
+import dev.raftd.server.repair.StartStep;
 import dev.raftd.server.replica.Bootstrap;
 import dev.raftd.server.storage.DataDir;
+import dev.raftd.server.storage.DataDirRewrite;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.Recovery;
 import dev.raftd.server.storage.StorageException;
@@ -131,6 +132,9 @@ final class RepairMachine {
                     : new RunMember(stored.memberId(), stored.clusterId(), StartStep.StartKind.CONTINUE));
             return;
         }
+        if (plan.follows()) {
+            DataDirRewrite.discardUnfinished(disk);
+        }
         long id = current.inspect();
         Map<String, PeerState> answers = new TreeMap<>();
         for (String url : plan.others()) {
@@ -160,7 +164,7 @@ final class RepairMachine {
             }
             case AskLeader ask -> askLeader(current, ask);
             case RunMember run -> open(current, run);
-            case StartStep.ImportSource _ -> throw new IllegalStateException("no source");
+            case StartStep.ImportSource(long id) -> Objects.requireNonNull(world.copy).importInto(this, id, this::survey);
             case StayRemoved _ -> restart();
         }
     }

@@ -6,10 +6,11 @@ import dev.raftd.raft.Logger;
 import dev.raftd.raftpb.Message;
 import dev.raftd.raftpb.MessageType;
 import dev.raftd.raftpb.SnapshotMetadata;
+import dev.raftd.server.follow.CopyDriver;
 import dev.raftd.server.incarnation.Incarnation;
 import dev.raftd.server.incarnation.IncarnationHistory;
-import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.incarnation.KnownPeers.HandshakeVerdict;
+import dev.raftd.server.incarnation.KnownPeers;
 import dev.raftd.server.membership.PeerProbe;
 import dev.raftd.server.repair.PeerState;
 import dev.raftd.server.repair.RepairAnswer;
@@ -50,6 +51,7 @@ final class RepairMember implements Transport {
     private final KnownPeers known;
     private final SnapshotFiles snapshots;
     private final SimBackup.@Nullable MemberBackup backup;
+    private final @Nullable CopyDriver driver;
     private final Map<Long, Long> heardNanos = new TreeMap<>();
     private Map<Long, String> peerUrls = Map.of();
 
@@ -75,6 +77,7 @@ final class RepairMember implements Transport {
                 new Replica.ReplicaEnvironment(_ -> this, task -> machine.after(RunParameters.MILLIS, task), RepairMember::fail,
                         world.events::nowNanos, PeerProbe.NONE, () -> machine.after(0, () -> stopAfterRemoval(dir))));
         backup = world.backup == null ? null : world.backup.start(this, clusterId, recovered, known);
+        driver = world.copy == null ? null : world.copy.start(this);
         turns = new ReplicaTurns(replica);
         machine.after(0, this::tick);
         machine.after(0, this::connect);
@@ -82,6 +85,10 @@ final class RepairMember implements Transport {
 
     SimBackup.MemberBackup backup() {
         return Objects.requireNonNull(backup);
+    }
+
+    CopyDriver driver() {
+        return Objects.requireNonNull(driver);
     }
 
     private static void fail(Throwable cause) {

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The machines, network and clock of a [RepairSimulation] or a [BackupSimulation], and the invariants that hold at every step.
+/// The machines, network and clock of a [RepairSimulation], a [BackupSimulation] or a [FollowSimulation], and the invariants that hold at every step.
 final class RepairWorld {
     static final long TICK_MILLIS = 100;
     static final int ELECTION_TICKS = 10;
@@ -62,6 +62,9 @@ final class RepairWorld {
     /// Null if the members have no `--backup-to`.
     @Nullable
     SimBackup backup;
+    /// Null if the members have no `--follow`.
+    @Nullable
+    SimCopy copy;
     /// The highest format level of the members that start from now on.
     int levelMax = FormatLevel.NEWEST;
     int founderCount;
@@ -206,6 +209,9 @@ final class RepairWorld {
         events.note(store.hash());
         if (backup != null) {
             backup.observe(member.backup().source());
+        }
+        if (copy != null) {
+            copy.observe(member);
         }
         check(hashes.computeIfAbsent(store.appliedIndex(), _ -> store.hash()) == store.hash(), "SAME_STORE",
                 "two members have different stores at index " + store.appliedIndex());

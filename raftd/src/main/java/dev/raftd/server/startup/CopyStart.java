@@ -176,6 +176,8 @@ public final class CopyStart {
             loggedNanos = System.nanoTime();
             LOG.info("{}", detail);
             ServiceManager.status(detail);
+            // the unit's timeout is meant for an ordinary start
+            ServiceManager.notify("EXTEND_TIMEOUT_USEC=" + TimeUnit.MINUTES.toMicros(15));
         }
     }
 

@@ -205,6 +205,11 @@ public final class DataDir implements AutoCloseable {
         return identity;
     }
 
+    /// Whether a restore or an import has created the directory, and no member has started on it.
+    public boolean isUnstarted() {
+        return DataDirRewrite.foundersIfUnstarted(root) != null;
+    }
+
     /// True if nothing has ever been stored here, so the member must be bootstrapped. False after [Recovery#open].
     public boolean isNew() {
         return isNew;

@@ -3,6 +3,7 @@ package dev.raftd.server.mutant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.raftd.server.sim.BackupSimulation;
+import dev.raftd.server.sim.FollowSimulation;
 import dev.raftd.server.sim.RepairSimulation;
 import dev.raftd.server.sim.SimulationResult;
 import java.io.IOException;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/// Tests the simulations of self-repair and of the backup: they must find each deliberate bug, by the invariant that the bug breaks.
+/// Tests the simulations of self-repair, of the backup and of a copy: they must find each deliberate bug, by the invariant that the bug breaks.
 @Tag("full")
 @Tag("soak-mutants")
 class RepairMutantTest {
@@ -48,6 +49,24 @@ class RepairMutantTest {
             "prefersTheSurvivor", new Expected("ADVICE", 1),
             "trustsTheClusterId", new Expected("OWN_HISTORY", 2));
 
+    private static final Map<String, Expected> EXPECTED_OF_COPY = Map.ofEntries(
+            Map.entry("everyFounderImports", new Expected("ONE_IMPORT", 1)),
+            Map.entry("endsARevisionAtAFragment", new Expected("SAME_KEYS", 1)),
+            Map.entry("keepsOldParts", new Expected("NEEDLESS_STOP", 1)),
+            Map.entry("expiresOnTheCopy", new Expected("SAME_KEYS", 1)),
+            Map.entry("addsNoPlaceholder", new Expected("LEASE_OF_KEY", 1)),
+            Map.entry("removesALeaseWithKeys", new Expected("LEASE_OF_KEY", 1)),
+            Map.entry("readsWithoutWaiting", new Expected("FRESH_READ", 1)),
+            Map.entry("trustsAnOldContact", new Expected("TRUE_LAG", 1)),
+            Map.entry("stopsForOneForeignUrl", new Expected("NEEDLESS_STOP", 1)),
+            Map.entry("stopsForOneDamagedMember", new Expected("NEEDLESS_STOP", 1)),
+            Map.entry("ignoresTheOverlap", new Expected("STOPS", 1)),
+            Map.entry("ignoresALowerRevision", new Expected("STOPS", 1)),
+            Map.entry("waitsForASilentWatch", new Expected("CATCHES_UP", 1)),
+            Map.entry("keepsAPlaceholder", new Expected("CATCHES_UP", 1)),
+            Map.entry("promotesBesideTheSource", new Expected("ONE_WRITER", 1)),
+            Map.entry("promotesWithoutAdvancing", new Expected("PROMOTION", 1)));
+
     /// Returns the violated invariant of a seed, or an empty string. Its interface uses only JDK types, which all class loaders share.
     public static final class RepairSeedRunner implements LongFunction<String> {
         @Override
@@ -63,6 +82,19 @@ class RepairMutantTest {
             SimulationResult.Violation violation = BackupSimulation.run(seed).violation();
             return violation == null ? "" : violation.invariant();
         }
+    }
+
+    public static final class CopySeedRunner implements LongFunction<String> {
+        @Override
+        public String apply(long seed) {
+            SimulationResult.Violation violation = FollowSimulation.run(seed).violation();
+            return violation == null ? "" : violation.invariant();
+        }
+    }
+
+    @TestFactory
+    Stream<DynamicTest> everyMutantOfTheCopyIsFound() throws IOException {
+        return tests("follow-mutants.txt", new CopySeedRunner(), EXPECTED_OF_COPY);
     }
 
     @TestFactory

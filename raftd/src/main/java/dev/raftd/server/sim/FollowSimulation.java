@@ -1,0 +1,351 @@
+package dev.raftd.server.sim;
+
+import static dev.raftd.server.sim.RepairWorld.SECOND;
+import static dev.raftd.server.sim.RepairWorld.check;
+
+import dev.raftd.api.Bytes;
+import dev.raftd.api.FollowStatus;
+import dev.raftd.server.kv.Command;
+import dev.raftd.server.kv.FollowCommand;
+import dev.raftd.server.kv.Lease;
+import dev.raftd.server.kv.Requester;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.kv.Write;
+import dev.raftd.server.reply.Result;
+import dev.raftd.server.sim.SimSource.MemberCondition;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Simulates three members with `--follow` and `--self-repair` from their import to their promotion. They crash, lose volumes and change
+/// leaders in every state, while the source's members fail and, at last, the source loses its history.
+///
+/// | invariant | meaning |
+/// |---|---|
+/// | `ONE_IMPORT` | no member imports the source beside an existing copy |
+/// | `SAME_KEYS`, `SAME_HISTORY` | at every step, a member has the keys of a revision of the source, and compacts only as the source did |
+/// | `LEASE_OF_KEY` | the lease of every key exists |
+/// | `FRESH_READ` | a linearizable read has every write that the source had completed, and no other |
+/// | `TRUE_LAG` | the reported lag is not less than the real one, apart from the time to notice it |
+/// | `NEEDLESS_STOP` | the copy stops only if the source no longer has its history |
+/// | `STOPS` | in that case, it does stop |
+/// | `CATCHES_UP` | once the faults end, keys, compaction, leases and users are equal, and a verification says so |
+/// | `ONE_WRITER` | a source that answers prevents the promotion |
+/// | `PROMOTION` | a promoted copy is beyond all revisions of the source, accepts writes, and lets its leases expire |
+public final class FollowSimulation {
+    private static final long RECOVERY_NANOS = 120 * SECOND;
+    /// The silence after which a leader stops trusting its last contact, and a tick.
+    private static final long NOTICE_MILLIS = 3_100;
+
+    private final RepairWorld world;
+    private final SimCopy copy;
+    private final SimSource source;
+    private final SourceClients clients;
+    private final SeededRandom random;
+    private boolean isWriting = true;
+    private boolean isPromoting;
+
+    private FollowSimulation(RepairWorld world) {
+        this.world = world;
+        copy = new SimCopy(world);
+        world.copy = copy;
+        world.machines.forEach(machine -> machine.plan = machine.plan.following());
+        source = copy.source;
+        random = world.random.fork("episodes");
+        clients = new SourceClients(world.random.fork("clients"));
+    }
+
+    public static SimulationResult run(long seed) {
+        SimulationLogging.disable();
+        RepairWorld world = new RepairWorld(seed, List.of(3), 2 << 10);
+        FollowSimulation simulation = new FollowSimulation(world);
+        try (SimFibers _ = simulation.copy.fibers) {
+            return world.run(simulation::play);
+        }
+    }
+
+    private void play() {
+        write();
+        pass(random.between(0, 5 * SECOND));
+        useCopy();
+        disturb();
+        catchUp();
+        if (random.percent(50)) {
+            world.machines.get(random.percent(50) ? 0 : random.below(3)).replaceVolume(new SimDisk());
+            world.coverage.hit("volume lost");
+        }
+        disturb();
+        catchUp();
+        if (random.percent(75)) {
+            loseHistory();
+        }
+        promote();
+    }
+
+    // the source's clients, and those of the copy
+
+    private void write() {
+        for (int left = isWriting ? 1 + random.below(4) : 0; left > 0; left--) {
+            try (StoreView view = source.history().view()) {
+                apply(clients.next(view, Math.max(1, copy.copiedRevision)));
+            }
+        }
+        world.events.after(random.between(1, random.percent(3) ? 8 * SECOND : SECOND / 3), this::write);
+    }
+
+    private void apply(Command command) {
+        source.history().apply(command, world.events.nowNanos());
+    }
+
+    private void useCopy() {
+        List<RepairMember> running = world.running().stream().filter(member -> member.driver().hasSource()).toList();
+        if (!running.isEmpty() && !isPromoting) {
+            RepairMember member = random.pick(running);
+            if (random.percent(70)) {
+                read(member);
+            } else if (random.percent(90)) {
+                try (StoreView view = member.replica.store()) {
+                    propose(member, clients.next(view, view.revision()));
+                }
+            } else if (source.condition(SimSource.URLS.get(1)) != MemberCondition.DAMAGED) {
+                propose(member, new FollowCommand.RequestVerification());
+            }
+        }
+        world.events.after(random.between(1, SECOND), this::useCopy);
+    }
+
+    private static void propose(RepairMember member, Command command) {
+        member.replica.requests().write(Requester.MEMBER, command, null, _ -> {});
+        member.machine.run(member::work);
+    }
+
+    private void read(RepairMember member) {
+        SourceHistory history = source.history();
+        long completed = history.revision();
+        member.driver().read(result -> {
+            if (result instanceof Result.Ok<StoreView>(StoreView view)) {
+                try (view) {
+                    world.coverage.hit("read served");
+                    check(isPromoting || !history.equals(source.history())
+                            || (view.revision() >= completed && view.revision() <= history.revision()), "FRESH_READ",
+                            "a read returns revision " + view.revision() + ", but the source went from " + completed + " to "
+                                    + history.revision());
+                }
+            } else {
+                world.coverage.hit("read refused");
+            }
+        });
+    }
+
+    // faults
+
+    private void disturb() {
+        for (int left = 3 + random.below(8); left > 0; left--) {
+            world.machines.forEach(RepairMachine::start);
+            if (random.percent(60)) {
+                disturbCopy();
+            } else {
+                disturbSource();
+            }
+            pass(random.between(0, 7 * SECOND));
+            world.separated.clear();
+            world.loseMessages(0);
+            if (random.percent(60)) {
+                healSource();
+            }
+        }
+    }
+
+    private void disturbCopy() {
+        RepairMachine machine = leaders().findFirst().map(leader -> leader.machine).orElse(random.pick(world.machines));
+        switch (random.below(6)) {
+            case 0, 1 -> machine.restart();
+            case 2 -> world.machines.forEach(RepairMachine::restart);
+            case 3 -> world.separated.add(machine.plan.peerUrl());
+            case 4 -> world.loseMessages(20);
+            default -> machine.disk().crashAt(machine.disk().operations() + random.scaled(1, 60));
+        }
+    }
+
+    private void disturbSource() {
+        switch (random.below(5)) {
+            case 0 -> SimSource.URLS.forEach(url -> source.set(url, MemberCondition.DOWN));
+            case 1 -> SimSource.URLS.forEach(url -> source.set(url, MemberCondition.SILENT));
+            // never the last one, because the copy rightly stops if all URLs belong to another cluster
+            case 2 -> source.set(SimSource.URLS.get(random.below(2)), MemberCondition.FOREIGN);
+            default -> source.set(random.pick(SimSource.URLS), random.percent(50) ? MemberCondition.DOWN : MemberCondition.SILENT);
+        }
+    }
+
+    private void healSource() {
+        SimSource.URLS.forEach(url -> source.set(url, MemberCondition.WELL));
+    }
+
+    private void healCopy() {
+        world.machines.forEach(machine -> machine.disk().crashAt(Long.MAX_VALUE));
+        world.machines.forEach(RepairMachine::start);
+        await("RECOVERY", world::isWhole);
+    }
+
+    private void catchUp() {
+        healSource();
+        healCopy();
+        isWriting = false;
+        await("CATCHES_UP", () -> all(this::equalsSource) && leaders().anyMatch(leader -> !status(leader).needsAttention()));
+        isWriting = true;
+        // one damaged member of the source must not stop the copy
+        if (random.percent(30)) {
+            await("CATCHES_UP", () -> all(member -> !status(member).verifying()));
+            source.set(SimSource.URLS.get(1), MemberCondition.DAMAGED);
+        }
+        check(verify().verdict().equals("equal"), "CATCHES_UP", "the verification does not find the copy equal");
+        await("CATCHES_UP", () -> all(member -> !status(member).verifying()));
+        healSource();
+    }
+
+    private boolean equalsSource(RepairMember member) {
+        try (StoreView own = member.replica.store(); StoreView original = source.history().view()) {
+            return own.revision() == original.revision() && own.compactedRevision() == original.compactedRevision()
+                    && leases(own).equals(leases(original)) && SourceHistory.users(own).equals(SourceHistory.users(original));
+        }
+    }
+
+    private static List<Command.GrantLease> leases(StoreView view) {
+        return view.leases().stream().map(lease -> new Command.GrantLease(lease.id(), lease.ttlSeconds())).toList();
+    }
+
+    private FollowStatus.VerifyResult verify() {
+        RepairMember member = random.pick(world.running());
+        long before = world.running().stream().mapToLong(each -> each.turns.store().appliedIndex()).max().orElseThrow();
+        propose(member, new FollowCommand.RequestVerification());
+        await("CATCHES_UP", () -> status(member).verification() instanceof FollowStatus.VerifyResult last && last.request() > before);
+        FollowStatus.VerifyResult result = Objects.requireNonNull(status(member).verification());
+        world.coverage.hit("verdict: " + result.verdict());
+        return result;
+    }
+
+    private void loseHistory() {
+        copy.mayStop = true;
+        if (random.percent(15)) {
+            SimSource.URLS.forEach(url -> source.set(url, MemberCondition.DAMAGED));
+            check(verify().verdict().equals("different"), "STOPS", "the verification overlooks another hash");
+        } else {
+            SimSource.URLS.forEach(url -> source.set(url, MemberCondition.DOWN));
+            isWriting = false;
+            // the entries on their way are committed or lost by then
+            pass(10 * SECOND);
+            breakHistory();
+            disturb();
+        }
+        healSource();
+        healCopy();
+        await("STOPS", () -> all(member -> status(member).state().equals(FollowStatus.STOPPED)));
+        world.coverage.hit("stop: " + Objects.requireNonNull(status(world.running().getFirst()).problem()).replaceAll("\\d+|;.*", ""));
+        disturb();
+        healSource();
+        healCopy();
+    }
+
+    private void breakHistory() {
+        long copied = copy.copiedRevision;
+        long earlier = random.between(Math.max(1, copied - 5), copied - 1);
+        long clusterId = source.history().clusterId;
+        switch (random.below(4)) {
+            case 0 -> source.restore(random.percent(50) ? copied : earlier, clusterId + 1);
+            case 1 -> source.restore(earlier, clusterId);
+            case 2 -> {
+                source.restore(earlier, clusterId);
+                putUpTo(copied + random.below(4));
+            }
+            default -> {
+                putUpTo(copied + 1 + random.below(3));
+                apply(new Command.Compact(source.history().revision()));
+            }
+        }
+    }
+
+    private void putUpTo(long revision) {
+        while (source.history().revision() < revision) {
+            apply(clients.uniquePut());
+        }
+    }
+
+    private void promote() {
+        boolean isSameCluster = source.history().clusterId == source.histories.getFirst().clusterId;
+        check(objections() == (isSameCluster ? SimSource.URLS.size() : 0), "ONE_WRITER", "the check of the source is wrong");
+        isWriting = false;
+        SimSource.URLS.forEach(url -> source.set(url, MemberCondition.DOWN));
+        check(objections() == 0, "PROMOTION", "a source that is down prevents the promotion");
+        isPromoting = true;
+        while (!all(member -> status(member).state().equals(FollowStatus.PROMOTED))) {
+            propose(random.pick(world.running()), new FollowCommand.Promote(FollowCommand.Promote.REVISIONS_DEFAULT));
+            pass(random.between(0, SECOND / 5));
+            disturbCopy();
+            pass(random.between(0, 3 * SECOND));
+            world.separated.clear();
+            world.loseMessages(0);
+            healCopy();
+        }
+        // a driver that went on would find its source again
+        healSource();
+        Bytes key = Bytes.utf8("promoted");
+        await("PROMOTION", () -> {
+            world.running().forEach(member -> propose(member, Write.put(key, key)));
+            return all(member -> {
+                try (StoreView view = member.replica.store()) {
+                    return view.get(key) != null && view.compactedRevision() > source.history().revision()
+                            && view.leases().stream().allMatch(Lease::isPlaceholder);
+                }
+            });
+        });
+    }
+
+    private long objections() {
+        RepairMember member = random.pick(world.running());
+        return SimSource.URLS.stream().filter(url -> member.driver().objectionToPromotion(url) != null).count();
+    }
+
+    // time
+
+    private boolean all(Predicate<RepairMember> condition) {
+        return world.isWhole() && world.running().stream().allMatch(condition);
+    }
+
+    private static FollowStatus status(RepairMember member) {
+        return Objects.requireNonNull(member.driver().status());
+    }
+
+    private Stream<RepairMember> leaders() {
+        return world.running().stream().filter(member -> member.driver().hasSource() && status(member).leading());
+    }
+
+    private void pass(long nanos) {
+        long endNanos = world.events.nowNanos() + nanos;
+        while (world.events.nowNanos() < endNanos) {
+            world.events.run(Math.min(endNanos, world.events.nowNanos() + random.between(1, SECOND)), () -> true);
+            leaders().forEach(this::checkLag);
+        }
+    }
+
+    private void checkLag(RepairMember leader) {
+        FollowStatus status = status(leader);
+        long copied = Math.max(status.revision(), copy.copiedRevision);
+        if (source.histories.size() == 1 && status.state().equals(FollowStatus.STANDBY) && copied < source.history().revision()) {
+            long realMillis = (world.events.nowNanos() - source.history().moment(copied + 1).nanos()) / RunParameters.MILLIS;
+            check(status.lagMillis() >= realMillis - NOTICE_MILLIS, "TRUE_LAG", "the lag is " + realMillis + " ms, but " + status);
+        }
+    }
+
+    private void await(String invariant, BooleanSupplier condition) {
+        long endNanos = world.events.nowNanos() + RECOVERY_NANOS;
+        while (!condition.getAsBoolean()) {
+            check(world.events.nowNanos() < endNanos, invariant,
+                    "the faults have ended, and the source is at revision " + source.history().revision() + ", but the members report "
+                            + world.running().stream().map(member -> member.driver().status()).toList() + ", or wait for "
+                            + world.machines.stream().map(RepairMachine::waiting).toList());
+            pass(SECOND / 2);
+        }
+    }
+}

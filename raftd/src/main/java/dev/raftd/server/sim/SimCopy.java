@@ -1,0 +1,114 @@
+package dev.raftd.server.sim;
+
+import static dev.raftd.server.sim.RepairWorld.check;
+
+import dev.raftd.api.Bytes;
+import dev.raftd.api.KeyValue;
+import dev.raftd.server.etcd.HashKv;
+import dev.raftd.server.follow.CopyClock;
+import dev.raftd.server.follow.CopyDriver;
+import dev.raftd.server.follow.CopySettings;
+import dev.raftd.server.kv.FollowState;
+import dev.raftd.server.kv.KvStore;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.recovery.CopyImport;
+import dev.raftd.server.recovery.Founders;
+import dev.raftd.server.recovery.RecoveryException;
+import dev.raftd.server.recovery.TargetDirectory;
+import dev.raftd.server.replica.FollowingReplica;
+import dev.raftd.server.storage.DataDirRewrite;
+import dev.raftd.server.storage.Identity;
+
+/// The source of a [FollowSimulation], the threads with which each member follows it, and the invariants that hold at every step.
+final class SimCopy implements CopyClock {
+    private static final long ANSWER_NANOS = 10 * RunParameters.MILLIS;
+
+    final SimFibers fibers = new SimFibers();
+    final SimSource source;
+    /// The highest revision that a member has had before a promotion.
+    long copiedRevision;
+    /// Whether the source has done something after which the copy may stop.
+    boolean mayStop;
+    private final RepairWorld world;
+    private final CopySettings settings;
+
+    SimCopy(RepairWorld world) {
+        this.world = world;
+        source = new SimSource(world, fibers::sleep);
+        settings = new CopySettings(SimSource.URLS, new CopySettings.MemberLimits(1 << 20, 128, 0, false), HashKv::of,
+                world.random.percent(50) ? 100 : CopySettings.PART_BYTES);
+    }
+
+    @Override
+    public long now() {
+        return world.events.nowNanos() / RunParameters.MILLIS;
+    }
+
+    @Override
+    public long wall() {
+        return world.wallClock().toEpochMilli();
+    }
+
+    @Override
+    public void sleep(long millis) {
+        fibers.sleep(millis * RunParameters.MILLIS);
+    }
+
+    /// Takes the snapshot now, and creates the data directory later.
+    void importInto(RepairMachine machine, long id, Runnable afterwards) {
+        check(world.machines.stream().noneMatch(other -> DataDirRewrite.hasData(other.disk().copy())), "ONE_IMPORT",
+                machine.plan.name() + " imports the source, although a copy exists");
+        KvStore snapshot = source.history().snapshot();
+        FollowState.Contact contact = new FollowState.Contact(source.history().clusterId, SimSource.URLS, wall(), snapshot.revision(),
+                wall());
+        machine.after(world.random.between(0, 3 * RepairWorld.SECOND), () -> {
+            long clusterId = world.random.between(100, Long.MAX_VALUE - 1);
+            world.beginHistory(clusterId);
+            copiedRevision = snapshot.revision();
+            try {
+                CopyImport.found(snapshot, contact, new TargetDirectory("", machine::disk,
+                        Founders.alone(new Identity(id, clusterId), machine.plan.peerUrl()).asSeed(clusterId),
+                        new TargetDirectory.RevisionBump(0, false), ""), _ -> {});
+            } catch (RecoveryException e) {
+                throw new AssertionError(e);
+            }
+            world.coverage.hit("import");
+            afterwards.run();
+        });
+    }
+
+    CopyDriver start(RepairMember member) {
+        CopyDriver driver = new CopyDriver(settings, new FollowingReplica(member.replica, answer -> {
+            member.machine.after(0, member::work);
+            while (!answer.isDone()) {
+                fibers.sleep(ANSWER_NANOS);
+            }
+        }), source, this);
+        for (CopyDriver.CopyTask task : driver.tasks()) {
+            fibers.start(member.machine, () -> {
+                while (true) {
+                    sleep(driver.hasSource() ? task.run().getAsLong() : RepairWorld.TICK_MILLIS);
+                }
+            });
+        }
+        return driver;
+    }
+
+    void observe(RepairMember member) {
+        FollowState follow = member.turns.store().follow();
+        if (follow == null || !follow.isReadOnly()) {
+            return;
+        }
+        try (StoreView view = member.replica.store()) {
+            copiedRevision = Math.max(copiedRevision, view.revision());
+            check(source.histories.stream().anyMatch(history -> history.contains(view)), "SAME_KEYS",
+                    "the source never had the keys that the copy has at revision " + view.revision());
+            for (KeyValue kv : view.range(Bytes.EMPTY, null, Integer.MAX_VALUE)) {
+                check(kv.lease() == 0 || view.lease(kv.lease()) != null, "LEASE_OF_KEY", "the lease of " + kv.key() + " is missing");
+            }
+            check(source.histories.stream().anyMatch(history -> history.compacted() >= view.compactedRevision()), "SAME_HISTORY",
+                    "the copy is compacted at " + view.compactedRevision() + ", beyond the source");
+        }
+        check(follow.phase() == FollowState.Phase.STANDBY || mayStop, "NEEDLESS_STOP", "the copy has stopped: " + follow.stopReason());
+    }
+}

@@ -1,0 +1,242 @@
+package dev.raftd.server.sim;
+
+import dev.raftd.api.Bytes;
+import dev.raftd.api.KeyValue;
+import dev.raftd.server.etcd.HashKv;
+import dev.raftd.server.follow.SourceException;
+import dev.raftd.server.follow.SourceException.SourceFault;
+import dev.raftd.server.follow.SourceMember;
+import dev.raftd.server.kv.ImportedUsers;
+import dev.raftd.server.kv.Lease;
+import dev.raftd.server.kv.StoreView;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+
+/// The three members of a simulated etcd, as a copy sees them. The first one leads.
+final class SimSource implements SourceMember.Dialer {
+    static final List<String> URLS = List.of("http://source-1", "http://source-2", "http://source-3");
+    private static final long DELAY_NANOS_MAX = 40 * RunParameters.MILLIS;
+    private static final long TIMEOUT_NANOS = 5 * RepairWorld.SECOND;
+
+    enum MemberCondition {
+        WELL,
+        DOWN,
+        /// Its calls time out, and its watches stay open without events, for ever.
+        SILENT,
+        /// It has been replaced by a member of another cluster.
+        FOREIGN,
+        /// Its hash is wrong.
+        DAMAGED
+    }
+
+    /// All histories that the source has had; the last one is current.
+    final List<SourceHistory> histories = new ArrayList<>(List.of(new SourceHistory(77)));
+    private final Map<String, MemberCondition> conditions = new TreeMap<>();
+    /// Changes whenever the watches of a member end or hang.
+    private final Map<String, Integer> epochs = new TreeMap<>();
+    private final RepairWorld world;
+    private final SeededRandom random;
+    private final LongConsumer sleep;
+
+    SimSource(RepairWorld world, LongConsumer sleep) {
+        this.world = world;
+        this.sleep = sleep;
+        random = world.random.fork("source");
+    }
+
+    SourceHistory history() {
+        return histories.getLast();
+    }
+
+    MemberCondition condition(String url) {
+        return conditions.getOrDefault(url, MemberCondition.WELL);
+    }
+
+    void set(String url, MemberCondition condition) {
+        if (conditions.put(url, condition) != condition && condition != MemberCondition.WELL) {
+            world.coverage.hit("source member: " + condition);
+            epochs.merge(url, 1, Integer::sum);
+        }
+    }
+
+    void restore(long revision, long clusterId) {
+        histories.add(history().restoredAt(revision, clusterId, world.events.nowNanos()));
+        URLS.forEach(url -> epochs.merge(url, 1, Integer::sum));
+    }
+
+    @Override
+    public SourceMember connect(String url, long clusterId) throws SourceException {
+        Connection connection = new Connection(url, clusterId);
+        var _ = connection.refresh();
+        return connection;
+    }
+
+    private final class Connection implements SourceMember {
+        private final String url;
+        private final long clusterId;
+
+        Connection(String url, long clusterId) {
+            this.url = url;
+            this.clusterId = clusterId;
+        }
+
+        /// The source changes both before and after it computes an answer.
+        private <T> T call(Function<StoreView, T> answer) throws SourceException {
+            sleep.accept(condition(url) == MemberCondition.SILENT ? TIMEOUT_NANOS : random.scaled(100_000, DELAY_NANOS_MAX));
+            if (condition(url) == MemberCondition.DOWN || condition(url) == MemberCondition.SILENT) {
+                throw new SourceException(SourceFault.UNREACHABLE, url + " does not answer");
+            }
+            if (condition(url) == MemberCondition.FOREIGN || history().clusterId != clusterId) {
+                throw new SourceException(SourceFault.OTHER_CLUSTER, url + " belongs to another cluster");
+            }
+            T result;
+            try (StoreView view = history().view()) {
+                result = answer.apply(view);
+            }
+            sleep.accept(random.scaled(100_000, DELAY_NANOS_MAX));
+            return result;
+        }
+
+        @Override
+        public Facts facts() {
+            return new Facts(clusterId, "3.5.30", url.equals(URLS.getFirst()), 0, List.of());
+        }
+
+        @Override
+        public Facts refresh() throws SourceException {
+            return call(_ -> facts());
+        }
+
+        @Override
+        public int voters() throws SourceException {
+            return call(_ -> URLS.size());
+        }
+
+        @Override
+        public long revision() throws SourceException {
+            return call(StoreView::revision);
+        }
+
+        @Override
+        public long compactedAbove(long revision) throws SourceException {
+            return call(view -> view.compactedRevision() > revision ? view.compactedRevision() : 0);
+        }
+
+        @Override
+        public List<Long> leases() throws SourceException {
+            return call(view -> view.leases().stream().map(Lease::id).toList());
+        }
+
+        @Override
+        public long leaseSeconds(long id) throws SourceException {
+            return call(view -> view.leases().stream().filter(lease -> lease.id() == id).mapToLong(Lease::ttlSeconds).sum());
+        }
+
+        @Override
+        public AuthVersion authVersion() throws SourceException {
+            return call(view -> new AuthVersion(view.auth().isEnabled(), view.auth().revision()));
+        }
+
+        @Override
+        public ImportedUsers users() throws SourceException {
+            return call(SourceHistory::users);
+        }
+
+        @Override
+        public KeysHash hash() throws SourceException {
+            return call(view -> new KeysHash(HashKv.of(view, view.revision()) + (condition(url) == MemberCondition.DAMAGED ? 1 : 0),
+                    view.revision(), view.compactedRevision()));
+        }
+
+        @Override
+        public EventStream watch(long firstRevision) throws SourceException {
+            return call(_ -> new SimWatch(url, firstRevision));
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    /// Like etcd, it accepts a future revision.
+    private final class SimWatch implements SourceMember.EventStream {
+        private final String url;
+        private final SourceHistory watched = history();
+        private final int epoch;
+        private final long first;
+        private final ArrayDeque<KeyValue> unsent = new ArrayDeque<>();
+        private long next;
+        private boolean isCreated;
+        private boolean hangs;
+        private boolean isCancelled;
+
+        SimWatch(String url, long first) {
+            this.url = url;
+            this.first = first;
+            epoch = epochs.getOrDefault(url, 0);
+            next = first;
+        }
+
+        @Override
+        public SourceMember.Response next() throws SourceException {
+            while (true) {
+                sleep.accept(random.scaled(DELAY_NANOS_MAX / 4, DELAY_NANOS_MAX));
+                hangs |= condition(url) == MemberCondition.SILENT;
+                if (isCancelled || (!hangs && epochs.getOrDefault(url, 0) != epoch)) {
+                    world.coverage.hit(hangs ? "silent watch cancelled" : "watch broken");
+                    throw new SourceException(SourceFault.UNREACHABLE, url + " has ended the watch");
+                }
+                if (!isCreated) {
+                    isCreated = true;
+                    return new SourceMember.Response(List.of(), false, 0);
+                }
+                if (!hangs && unsent.isEmpty() && next < watched.compacted()) {
+                    return new SourceMember.Response(List.of(), false, watched.compacted());
+                }
+                if (!hangs && fill()) {
+                    return response();
+                }
+            }
+        }
+
+        private boolean fill() {
+            for (int left = unsent.isEmpty() ? 1 + random.below(30) : 0; left > 0 && next <= watched.revision(); left--) {
+                List<KeyValue> events = watched.moment(next).events();
+                unsent.addAll(next == first && first == watched.compacted() ? lastOfEachKey(events) : events);
+                next++;
+            }
+            return !unsent.isEmpty();
+        }
+
+        /// What etcd keeps of its compacted revision.
+        private static List<KeyValue> lastOfEachKey(List<KeyValue> events) {
+            Map<Bytes, KeyValue> last = new LinkedHashMap<>();
+            events.forEach(event -> last.put(event.key(), event));
+            return List.copyOf(last.values());
+        }
+
+        private SourceMember.Response response() {
+            List<KeyValue> events = new ArrayList<>();
+            for (int left = random.percent(30) ? 1 + random.below(unsent.size()) : unsent.size(); left > 0; left--) {
+                events.add(unsent.remove());
+            }
+            if (!unsent.isEmpty()) {
+                world.coverage.hit("fragment");
+            }
+            return new SourceMember.Response(events, !unsent.isEmpty(), 0);
+        }
+
+        @Override
+        public void cancel() {
+            isCancelled = true;
+        }
+
+        @Override
+        public void close() {}
+    }
+}

@@ -1,0 +1,114 @@
+package dev.raftd.server.sim;
+
+import dev.raftd.api.Bytes;
+import dev.raftd.api.KeyValue;
+import dev.raftd.raftpb.Entry;
+import dev.raftd.raftpb.EntryType;
+import dev.raftd.server.kv.AuthUser;
+import dev.raftd.server.kv.Command;
+import dev.raftd.server.kv.CommandCodec;
+import dev.raftd.server.kv.FormatLevel;
+import dev.raftd.server.kv.ImportedUsers;
+import dev.raftd.server.kv.KeyRange;
+import dev.raftd.server.kv.KvStore;
+import dev.raftd.server.kv.Proposal;
+import dev.raftd.server.kv.ProposalOrigin;
+import dev.raftd.server.kv.Requester;
+import dev.raftd.server.kv.StoreImport;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.mvcc.KeyVersion;
+import dev.raftd.server.mvcc.ValueFiles;
+import java.util.ArrayList;
+import java.util.List;
+
+/// One unbranched history of a simulated source, in a store without a log.
+final class SourceHistory {
+    /// A revision of this history.
+    record Moment(List<KeyValue> keys, List<KeyValue> events, int commands, long nanos) {}
+
+    final long clusterId;
+    private final KvStore store = new KvStore();
+    private final List<Command> commands = new ArrayList<>();
+    /// By revision, from 1.
+    private final List<Moment> moments = new ArrayList<>(List.of(new Moment(List.of(), List.of(), 0, 0)));
+
+    SourceHistory(long clusterId) {
+        this.clusterId = clusterId;
+        store.publish();
+    }
+
+    /// The history after a restore of one of this history's revisions.
+    SourceHistory restoredAt(long revision, long newClusterId, long nanos) {
+        SourceHistory restored = new SourceHistory(newClusterId);
+        commands.subList(0, moment(revision).commands).forEach(command -> restored.apply(command, nanos));
+        return restored;
+    }
+
+    void apply(Command command, long nanos) {
+        commands.add(command);
+        Proposal proposal = new Proposal(new ProposalOrigin(1, 1, commands.size()), Requester.MEMBER, null, command);
+        store.apply(new Entry(1, commands.size(), EntryType.NORMAL, CommandCodec.encode(proposal, FormatLevel.AUTH)));
+        if (store.publish().revision() > moments.size()) {
+            try (StoreView view = store.view()) {
+                List<KeyValue> events = new ArrayList<>();
+                view.events(view.revision(), version -> events.add(keyValue(version)));
+                moments.add(new Moment(keys(view), events, commands.size(), nanos));
+            }
+        }
+    }
+
+    long revision() {
+        return moments.size();
+    }
+
+    Moment moment(long revision) {
+        return moments.get(Math.toIntExact(revision - 1));
+    }
+
+    long compacted() {
+        return store.publish().position().compacted();
+    }
+
+    StoreView view() {
+        return store.view();
+    }
+
+    /// Whether a store has the keys that this history had at the store's revision.
+    boolean contains(StoreView other) {
+        return other.revision() <= revision() && moment(other.revision()).keys.equals(keys(other));
+    }
+
+    private static List<KeyValue> keys(StoreView view) {
+        return view.range(Bytes.EMPTY, null, Integer.MAX_VALUE);
+    }
+
+    private static KeyValue keyValue(KeyVersion version) {
+        return new KeyValue(version.key(), version.value(), version.createRevision(), version.modRevision(), version.version(),
+                version.lease());
+    }
+
+    /// As from a snapshot of etcd, which does not say when a password was set.
+    static ImportedUsers users(StoreView view) {
+        long revision = view.auth().revision();
+        return new ImportedUsers(view.auth().isEnabled(), revision, view.auth().users().values().stream()
+                .map(user -> new AuthUser(user.name(), user.password(), user.noPassword(), user.roles(), revision)).toList(),
+                List.copyOf(view.auth().roles().values()));
+    }
+
+    KvStore snapshot() {
+        StoreImport copy = new StoreImport(ValueFiles.NONE);
+        try (StoreView view = view()) {
+            view.versions(KeyRange.ALL, version -> {
+                if (version.isTombstone()) {
+                    copy.delete(version.key(), version.modRevision(), version.sub());
+                } else {
+                    copy.put(keyValue(version), version.sub(), 0, 0);
+                }
+                return true;
+            });
+            view.leases().forEach(lease -> copy.lease(lease.id(), lease.ttlSeconds(), 0));
+            copy.auth(users(view));
+            return copy.finish(view.compactedRevision());
+        }
+    }
+}

@@ -1,0 +1,338 @@
+package dev.raftd.server.follow;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.api.Bytes;
+import dev.raftd.api.FollowStatus;
+import dev.raftd.api.KeyValue;
+import dev.raftd.raftpb.Entry;
+import dev.raftd.raftpb.EntryType;
+import dev.raftd.server.follow.SourceException.SourceFault;
+import dev.raftd.server.kv.ApplyResult;
+import dev.raftd.server.kv.Command;
+import dev.raftd.server.kv.CommandCodec;
+import dev.raftd.server.kv.FollowCommand;
+import dev.raftd.server.kv.FollowState;
+import dev.raftd.server.kv.FormatLevel;
+import dev.raftd.server.kv.FoundingStore;
+import dev.raftd.server.kv.ImportedUsers;
+import dev.raftd.server.kv.KvStore;
+import dev.raftd.server.kv.MemberInfo;
+import dev.raftd.server.kv.Proposal;
+import dev.raftd.server.kv.ProposalOrigin;
+import dev.raftd.server.kv.Requester;
+import dev.raftd.server.kv.StoreImport;
+import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.kv.WriteResult;
+import dev.raftd.server.mvcc.ValueFiles;
+import dev.raftd.server.replica.KeyWriteReply;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/// The cases that the simulation's source does not have, one step at a time.
+final class CopyDriverTest {
+    private static final List<String> URLS = List.of("https://leader", "https://follower");
+
+    private final KvStore store = FoundingStore.of(new StoreImport(ValueFiles.NONE).finish(0),
+            List.of(new MemberInfo(1, "http://copy", null)), 0, false);
+    private final List<String> calls = new ArrayList<>();
+    private final List<SourceMember.Response> watch = new ArrayList<>();
+    private long nowMillis = 1_000_000;
+    private long sourceRevision = 1;
+    private long leaseSeconds = 5;
+    private String version = "3.5.30";
+    private ImportedUsers users = ImportedUsers.NONE;
+    private SourceException refusal;
+    private CopyDriver driver;
+
+    CopyDriverTest() {
+        store.follow(new FollowState.Contact(7, URLS, nowMillis, 1, nowMillis));
+        start(List.of());
+    }
+
+    private void start(List<String> urls) {
+        driver = new CopyDriver(new CopySettings(urls, new CopySettings.MemberLimits(100, 2, 0, false), (_, _) -> 42, 1 << 20),
+                new LocalHost(), (url, _) -> {
+                    if (refusal != null) {
+                        throw refusal;
+                    }
+                    return new ScriptedMember(url);
+                }, new CopyClock() {
+                    @Override
+                    public long now() {
+                        return nowMillis;
+                    }
+
+                    @Override
+                    public long wall() {
+                        return nowMillis;
+                    }
+
+                    @Override
+                    public void sleep(long millis) {
+                        nowMillis += millis;
+                    }
+                });
+    }
+
+    /// Runs a task twice, so that a failure counts as lasting.
+    private FollowStatus run(String name) {
+        for (int i = 0; i < 2; i++) {
+            driver.tasks().stream().filter(task -> task.name().equals("follow-" + name)).findFirst().orElseThrow().run().getAsLong();
+            nowMillis += 6_000;
+        }
+        return driver.status();
+    }
+
+    private ApplyResult apply(Command command) {
+        long index = store.appliedIndex() + 1;
+        byte[] data = CommandCodec.encode(new Proposal(new ProposalOrigin(1, 1, index), Requester.MEMBER, null, command),
+                FormatLevel.FOLLOW);
+        return store.apply(new Entry(1, index, EntryType.NORMAL, data));
+    }
+
+    private static KeyValue created(String key, long revision, int valueBytes) {
+        return new KeyValue(Bytes.utf8(key), Bytes.of(new byte[valueBytes]), revision, revision, 1, 0);
+    }
+
+    private void send(List<KeyValue> events) {
+        watch.add(new SourceMember.Response(events, false, 0));
+        sourceRevision = events.getLast().modRevision();
+    }
+
+    @Test
+    void aFullCopyProposesOneEntryPerAttemptAndContinuesWhereItStopped() {
+        apply(new Command.Announce(1, "copy", "http://copy", 500));
+        send(LongStream.range(2, 100).mapToObj(revision -> created("k" + revision, revision, 1_000)).toList());
+        long before = store.appliedIndex();
+        assertThat(run("events").problem()).contains("quota", "larger --quota").doesNotContain("delete");
+        assertThat(store.appliedIndex() - before).isEqualTo(2);
+        apply(new Command.Announce(1, "copy", "http://copy", 1 << 20));
+        assertThat(run("events").revision()).isEqualTo(99);
+    }
+
+    @Test
+    void aSkippedRevisionStopsTheCopyAfterTheEarlierOnes() {
+        send(List.of(created("a", 2, 1), created("b", 4, 1)));
+        FollowStatus status = run("events");
+        assertThat(status.state()).isEqualTo(FollowStatus.STOPPED);
+        assertThat(status.revision()).isEqualTo(2);
+        assertThat(status.problem()).contains("revision 4 after 2", "start a new copy");
+    }
+
+    @Test
+    void anEventThatDoesNotFitTheKeysStopsTheCopy() {
+        send(List.of(created("a", 2, 1), created("a", 3, 1), created("b", 4, 1)));
+        FollowStatus status = run("events");
+        assertThat(status.state()).isEqualTo(FollowStatus.STOPPED);
+        assertThat(status.problem()).contains("revision 3 of the source does not follow");
+    }
+
+    @Test
+    void aWatchThatOnlyClaimsACompactionIsNoProof() {
+        watch.add(new SourceMember.Response(List.of(), false, 9));
+        FollowStatus status = run("events");
+        assertThat(status.state()).isEqualTo(FollowStatus.STANDBY);
+        assertThat(status.problem()).contains("although it has not compacted");
+    }
+
+    @Test
+    void aMistypedFlagDoesNotStopTheCopyAndACorrectOneReplacesTheStoredUrls() {
+        refusal = new SourceException(SourceFault.OTHER_CLUSTER, "belongs to another cluster");
+        start(List.of("http://typo"));
+        FollowStatus status = run("monitor");
+        assertThat(status.state()).isEqualTo(FollowStatus.STANDBY);
+        assertThat(status.problem()).isEqualTo("belongs to another cluster");
+        refusal = null;
+        start(List.of("http://moved"));
+        assertThat(run("monitor").problem()).isNull();
+        assertThat(store.publish().follow().contact().urls()).containsExactly("http://moved");
+    }
+
+    @Test
+    void aSourceThatRefusesThisMemberStillPreventsThePromotion() {
+        refusal = new SourceException(SourceFault.REFUSED, "it rejects the password");
+        assertThat(driver.objectionToPromotion(URLS.getFirst())).contains("may still run", "rejects the password");
+        refusal = new SourceException(SourceFault.UNREACHABLE, "down");
+        assertThat(driver.objectionToPromotion(URLS.getFirst())).isNull();
+    }
+
+    @Test
+    void onlyAVerificationHashesAndItSparesTheLeaderAndRereadsTheLeases() {
+        run("polls");
+        assertThat(calls).isEmpty();
+        leaseSeconds = 50;
+        apply(new FollowCommand.RequestVerification());
+        assertThat(run("polls").verification().verdict()).isEqualTo("equal");
+        assertThat(calls).containsExactly("hash https://follower");
+        try (StoreView view = store.view()) {
+            assertThat(view.lease(9).ttlSeconds()).isEqualTo(50);
+        }
+    }
+
+    @Test
+    void aVerificationWithoutTheSourceIsUnknownAndStopsNothing() {
+        refusal = new SourceException(SourceFault.UNREACHABLE, "down");
+        apply(new FollowCommand.RequestVerification());
+        FollowStatus status = run("polls");
+        assertThat(status.verification().verdict()).isEqualTo("unknown");
+        assertThat(status.verifying()).isFalse();
+        assertThat(status.state()).isEqualTo(FollowStatus.STANDBY);
+    }
+
+    @Test
+    void theUsersOfEtcd34AreCopiedByAVerification() {
+        version = "3.4.37";
+        users = new ImportedUsers(false, 4, List.of(), List.of());
+        assertThat(run("polls").warnings()).anyMatch(warning -> warning.contains("etcd 3.4 does not report changes of users"));
+        assertThat(store.auth().revision()).isEqualTo(1);
+        apply(new FollowCommand.RequestVerification());
+        run("polls");
+        assertThat(store.auth().revision()).isEqualTo(4);
+    }
+
+    @Test
+    void theStatusNamesWhatWouldBreakAfterASwitch() {
+        send(List.of(created("a", 2, 200), created("b", 2, 200), created("c", 2, 200)));
+        run("events");
+        apply(new Command.Announce(1, "copy", "http://copy", 1_000));
+        assertThat(run("polls").warnings()).satisfiesExactly(warning -> assertThat(warning).contains("the quota is", "raise --quota"),
+                warning -> assertThat(warning).contains("603 bytes", "--max-request-bytes"),
+                warning -> assertThat(warning).contains("3 puts", "--max-txn-ops"),
+                warning -> assertThat(warning).contains("3 voters", "has 1"), warning -> assertThat(warning).contains("may grow to 2GiB"),
+                warning -> assertThat(warning).contains("uses TLS"), warning -> assertThat(warning).contains("NOSPACE"));
+    }
+
+    private final class LocalHost implements CopyHost {
+        private final ArrayDeque<Runnable> unanswered = new ArrayDeque<>();
+
+        @Override
+        public long leadingTerm() {
+            return 1;
+        }
+
+        @Override
+        public StoreState state() {
+            return store.publish();
+        }
+
+        @Override
+        public StoreView store() {
+            store.publish();
+            return store.view();
+        }
+
+        @Override
+        public int voters() {
+            return 1;
+        }
+
+        @Override
+        public CompletableFuture<Outcome> propose(FollowCommand command) {
+            WriteResult result = ((ApplyResult.AppliedWrite) apply(command)).result();
+            // like a commit, it completes only while the driver waits
+            CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+            unanswered.add(() -> outcome.complete(result instanceof WriteResult.WriteRefused refused
+                    ? new Outcome(KeyWriteReply.failure(refused), refused.refusal())
+                    : Outcome.APPLIED));
+            return outcome;
+        }
+
+        @Override
+        public Outcome await(CompletableFuture<Outcome> proposed) {
+            while (!proposed.isDone()) {
+                unanswered.remove().run();
+            }
+            return proposed.join();
+        }
+    }
+
+    private final class ScriptedMember implements SourceMember {
+        private final String url;
+
+        ScriptedMember(String url) {
+            this.url = url;
+        }
+
+        @Override
+        public Facts facts() {
+            return new Facts(7, version, url.equals(URLS.getFirst()), 2L << 30, List.of("NOSPACE"));
+        }
+
+        @Override
+        public Facts refresh() {
+            return facts();
+        }
+
+        @Override
+        public int voters() {
+            return 3;
+        }
+
+        @Override
+        public long revision() {
+            return sourceRevision;
+        }
+
+        @Override
+        public long compactedAbove(long revision) {
+            return 0;
+        }
+
+        @Override
+        public List<Long> leases() {
+            return List.of(9L);
+        }
+
+        @Override
+        public long leaseSeconds(long id) {
+            return leaseSeconds;
+        }
+
+        @Override
+        public AuthVersion authVersion() {
+            return version.startsWith("3.4") ? null : new AuthVersion(users.isEnabled(), users.revision());
+        }
+
+        @Override
+        public ImportedUsers users() {
+            return users;
+        }
+
+        @Override
+        public KeysHash hash() {
+            calls.add("hash " + url);
+            return new KeysHash(42, sourceRevision, 0);
+        }
+
+        @Override
+        public EventStream watch(long firstRevision) {
+            ArrayDeque<Response> left = new ArrayDeque<>(watch);
+            return new EventStream() {
+                @Override
+                public Response next() throws SourceException {
+                    if (left.isEmpty()) {
+                        throw new SourceException(SourceFault.UNREACHABLE, "the watch has ended");
+                    }
+                    Response all = left.remove();
+                    return new Response(all.events().stream().filter(event -> event.modRevision() >= firstRevision).toList(), false,
+                            all.compacted());
+                }
+
+                @Override
+                public void cancel() {}
+
+                @Override
+                public void close() {}
+            };
+        }
+
+        @Override
+        public void close() {}
+    }
+}

@@ -1,0 +1,28 @@
+package dev.raftd.server.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class FollowSimulationTest {
+    private static final int SEEDS = Boolean.getBoolean("full") ? 60 : 20;
+
+    @Test
+    @Tag("random")
+    void noSeedViolatesAnInvariantAndAllSituationsOccur() throws InterruptedException {
+        SeedRun.Summary summary = new SeedRun(1, SEEDS, FollowSimulation::run, () -> true, _ -> {}).run(2);
+        assertThat(summary.violations()).extracting(result -> "seed " + result.seed() + ": " + result.violation()).isEmpty();
+        assertThat(summary.coverage()).containsKeys("import", "start: JOIN", "volume lost", "power cut during a write", "fragment",
+                "watch broken", "silent watch cancelled", "read served", "read refused", "source member: FOREIGN", "verdict: equal",
+                "verdict: different");
+        for (String reason : new String[]{"has compacted", "other events", "the source is at revision", "another cluster", "the hash"}) {
+            assertThat(summary.coverage().keySet()).as(reason).anyMatch(name -> name.startsWith("stop: ") && name.contains(reason));
+        }
+    }
+
+    @Test
+    void aSeedDeterminesItsRun() {
+        assertThat(FollowSimulation.run(1)).isEqualTo(FollowSimulation.run(1));
+    }
+}
