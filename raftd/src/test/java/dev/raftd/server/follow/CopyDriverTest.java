@@ -204,7 +204,7 @@ final class CopyDriverTest {
         assertThat(run("polls").warnings()).satisfiesExactly(warning -> assertThat(warning).contains("the quota is", "raise --quota"),
                 warning -> assertThat(warning).contains("603 bytes", "--max-request-bytes"),
                 warning -> assertThat(warning).contains("3 puts", "--max-txn-ops"),
-                warning -> assertThat(warning).contains("3 voters", "has 1"), warning -> assertThat(warning).contains("may grow to 2GiB"),
+                warning -> assertThat(warning).contains("3 voters", "has 1"), warning -> assertThat(warning).contains("may grow to 2 GiB"),
                 warning -> assertThat(warning).contains("uses TLS"), warning -> assertThat(warning).contains("NOSPACE"));
     }
 
