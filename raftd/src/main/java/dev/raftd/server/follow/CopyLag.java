@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 /// How far a copy is behind, from samples of the source's revision. Times are monotonic. Thread-safe.
 final class CopyLag {
     /// Several polls, and an election of the source.
-    static final long SILENCE_MILLIS = 3_000;
+    private static final long SILENCE_MILLIS = 3_000;
     private static final int SAMPLES_MAX = 1_000;
 
     /// A revision that the copy lacks.
@@ -21,6 +21,7 @@ final class CopyLag {
     private long sourceRevision;
     private long contactMillis;
     private long currentMillis;
+    private boolean hasSample;
 
     /// Starts from what an earlier leader has stored.
     CopyLag(long sourceRevision, long contactMillis, long currentMillis) {
@@ -32,18 +33,24 @@ final class CopyLag {
     /// @param askedMillis when the call began
     synchronized void sampled(long revision, long askedMillis, long copyRevision) {
         forgetUpTo(copyRevision);
-        long sinceMillis = askedMillis - contactMillis <= SILENCE_MILLIS ? askedMillis : currentMillis;
+        long sinceMillis = isInContact(askedMillis) ? askedMillis : currentMillis;
         if (missing.size() == SAMPLES_MAX || (!missing.isEmpty() && missing.getLast().revision == revision)) {
             sinceMillis = missing.removeLast().sinceMillis;
         }
         missing.add(new Missing(revision, askedMillis, sinceMillis));
         sourceRevision = revision;
         contactMillis = askedMillis;
+        hasSample = true;
+    }
+
+    /// A stored contact does not count, because the copy may have been behind at that time.
+    private boolean isInContact(long nowMillis) {
+        return hasSample && nowMillis - contactMillis <= SILENCE_MILLIS;
     }
 
     synchronized Reading read(long nowMillis, long copyRevision) {
         forgetUpTo(copyRevision);
-        long sinceMillis = nowMillis - contactMillis > SILENCE_MILLIS
+        long sinceMillis = !isInContact(nowMillis)
                 ? currentMillis
                 : missing.isEmpty() ? nowMillis : missing.element().sinceMillis;
         return new Reading(sourceRevision, contactMillis, currentMillis, Math.max(0, nowMillis - sinceMillis));

@@ -60,9 +60,7 @@ final class SourceMonitor {
     private CopyLag stored() {
         Contact contact = context.follow().contact();
         long offset = context.clock().now() - context.clock().wall();
-        // a clock that is behind that of an earlier leader must not hide a lag
-        long latest = context.clock().now() - CopyLag.SILENCE_MILLIS - 1;
-        return new CopyLag(contact.revision(), Math.min(contact.timeMillis() + offset, latest), contact.currentMillis() + offset);
+        return new CopyLag(contact.revision(), contact.timeMillis() + offset, contact.currentMillis() + offset);
     }
 
     /// Returns the pause before the next call.

@@ -109,7 +109,8 @@ public final class FollowSimulation {
                 try (StoreView view = member.replica.store()) {
                     propose(member, clients.next(view, view.revision()));
                 }
-            } else if (source.condition(SimSource.URLS.get(1)) != MemberCondition.DAMAGED) {
+            } else if (isWriting && source.condition(SimSource.URLS.get(1)) != MemberCondition.DAMAGED) {
+                // not while the source rests, because it would hide what the polls and the watch overlook
                 propose(member, new FollowCommand.RequestVerification());
             }
         }
@@ -174,7 +175,10 @@ public final class FollowSimulation {
             case 0 -> SimSource.URLS.forEach(url -> source.set(url, MemberCondition.DOWN));
             case 1 -> SimSource.URLS.forEach(url -> source.set(url, MemberCondition.SILENT));
             // never the last one, because the copy rightly stops if all URLs belong to another cluster
-            case 2 -> source.set(SimSource.URLS.get(random.below(2)), MemberCondition.FOREIGN);
+            case 2 -> {
+                SimSource.URLS.stream().filter(_ -> random.percent(70)).forEach(url -> source.set(url, MemberCondition.DOWN));
+                source.set(SimSource.URLS.get(random.below(2)), MemberCondition.FOREIGN);
+            }
             default -> source.set(random.pick(SimSource.URLS), random.percent(50) ? MemberCondition.DOWN : MemberCondition.SILENT);
         }
     }
@@ -207,7 +211,8 @@ public final class FollowSimulation {
 
     private boolean equalsSource(RepairMember member) {
         try (StoreView own = member.replica.store(); StoreView original = source.history().view()) {
-            return own.revision() == original.revision() && own.compactedRevision() == original.compactedRevision()
+            // a compaction at revision 1 drops nothing, and no poll can see it
+            return own.revision() == original.revision() && Math.max(1, own.compactedRevision()) == Math.max(1, original.compactedRevision())
                     && leases(own).equals(leases(original)) && SourceHistory.users(own).equals(SourceHistory.users(original));
         }
     }

@@ -18,7 +18,7 @@ final class SimFibers implements AutoCloseable {
     private final Semaphore returned = new Semaphore(0);
     private final List<Fiber> alive = new ArrayList<>();
     private @Nullable Fiber current;
-    private @Nullable Error failure;
+    private @Nullable Throwable failure;
     private boolean isClosed;
 
     /// The fiber is never resumed after the machine's process has ended.
@@ -30,7 +30,7 @@ final class SimFibers implements AutoCloseable {
                 awaitTurn(fiber);
                 body.run();
             } catch (RuntimeException | Error e) {
-                failure = e instanceof Error error ? error : new AssertionError(e);
+                failure = e;
             } finally {
                 alive.remove(fiber);
                 returned.release();
@@ -64,10 +64,12 @@ final class SimFibers implements AutoCloseable {
         fiber.turn.release();
         returned.acquireUninterruptibly();
         current = null;
-        Error thrown = failure;
+        Throwable thrown = isClosed ? null : failure;
         failure = null;
-        if (thrown != null && !isClosed) {
-            throw thrown;
+        if (thrown instanceof RepairWorld.BrokenInvariant broken) {
+            throw broken;
+        } else if (thrown != null) {
+            throw thrown instanceof Error error ? error : new AssertionError(thrown);
         }
     }
 

@@ -7,6 +7,17 @@ import org.junit.jupiter.api.Test;
 final class CopyLagTest {
     private final CopyLag lag = new CopyLag(10, 1_000, 1_000);
 
+    CopyLagTest() {
+        lag.sampled(10, 1_000, 10);
+    }
+
+    @Test
+    void aNewLeaderInheritsTheLagEvenAfterARecentContact() {
+        CopyLag inherited = new CopyLag(20, 9_000, 1_000);
+        inherited.sampled(20, 9_500, 10);
+        assertThat(inherited.read(9_600, 10).lagMillis()).isEqualTo(8_600);
+    }
+
     @Test
     void theLagIsTheAgeOfTheOldestMissingSample() {
         lag.sampled(20, 1_500, 10);

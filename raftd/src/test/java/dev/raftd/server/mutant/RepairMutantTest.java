@@ -50,21 +50,21 @@ class RepairMutantTest {
             "trustsTheClusterId", new Expected("OWN_HISTORY", 2));
 
     private static final Map<String, Expected> EXPECTED_OF_COPY = Map.ofEntries(
-            Map.entry("everyFounderImports", new Expected("ONE_IMPORT", 1)),
+            Map.entry("everyFounderImports", new Expected("ONE_IMPORT", 33)),
             Map.entry("endsARevisionAtAFragment", new Expected("SAME_KEYS", 1)),
-            Map.entry("keepsOldParts", new Expected("NEEDLESS_STOP", 1)),
+            Map.entry("keepsOldParts", new Expected("NEEDLESS_STOP", 2)),
             Map.entry("expiresOnTheCopy", new Expected("SAME_KEYS", 1)),
             Map.entry("addsNoPlaceholder", new Expected("LEASE_OF_KEY", 1)),
-            Map.entry("removesALeaseWithKeys", new Expected("LEASE_OF_KEY", 1)),
+            Map.entry("removesALeaseWithKeys", new Expected("LEASE_OF_KEY", 4)),
             Map.entry("readsWithoutWaiting", new Expected("FRESH_READ", 1)),
             Map.entry("trustsAnOldContact", new Expected("TRUE_LAG", 1)),
             Map.entry("stopsForOneForeignUrl", new Expected("NEEDLESS_STOP", 1)),
             Map.entry("stopsForOneDamagedMember", new Expected("NEEDLESS_STOP", 1)),
-            Map.entry("ignoresTheOverlap", new Expected("STOPS", 1)),
-            Map.entry("ignoresALowerRevision", new Expected("STOPS", 1)),
-            Map.entry("waitsForASilentWatch", new Expected("CATCHES_UP", 1)),
+            Map.entry("ignoresTheOverlap", new Expected("SAME_KEYS", 14)),
+            Map.entry("ignoresALowerRevision", new Expected("STOPS", 16)),
+            Map.entry("waitsForASilentWatch", new Expected("CATCHES_UP", 2)),
             Map.entry("keepsAPlaceholder", new Expected("CATCHES_UP", 1)),
-            Map.entry("promotesBesideTheSource", new Expected("ONE_WRITER", 1)),
+            Map.entry("promotesBesideTheSource", new Expected("ONE_WRITER", 2)),
             Map.entry("promotesWithoutAdvancing", new Expected("PROMOTION", 1)));
 
     /// Returns the violated invariant of a seed, or an empty string. Its interface uses only JDK types, which all class loaders share.
