@@ -35,10 +35,17 @@ public record FollowStatus(String state, SourceStatus source, boolean leading, l
     /// @param timeMillis since 1970
     /// @param verdict    `equal`, `different`, or `unknown` if the comparison could not be completed
     /// @param revision   the revision at which the hashes were compared; 0 if they were not
-    public record VerifyResult(long request, long timeMillis, String verdict, long revision, String detail) {}
+    public record VerifyResult(long request, long timeMillis, String verdict, long revision, String detail) {
+        public static final String EQUAL = "equal";
+    }
 
     /// The response to a request for a verification. A [VerifyResult] with this or a later request answers it.
     public record VerifyRequested(long request) {}
+
+    /// Whether the cluster is still a copy, which refuses changes by clients.
+    public boolean refusesWrites() {
+        return !state.equals(PROMOTED);
+    }
 
     /// Whether the copy has stopped, fails or lags.
     public boolean needsAttention() {
