@@ -66,6 +66,10 @@ public enum CauseCode {
     STORE_FULL("delete keys, or on all members raise --quota for the data, or set a larger heap for the index"),
     ALARM("follow the next step of the alarm"),
 
+    // a copy of another cluster
+    COPY_STOPPED("start a new copy in empty data directories, or run 'raftctl follow promote' if the source is lost"),
+    COPY_BEHIND("check the source, the network to it and the member's --follow options; the copy retries and catches up by itself"),
+
     // clients
     STORE_FILLING("delete keys under the prefix that grows ('raftctl du' shows it), or raise the limit on all members"),
     WRITE_FLOOD("slow that client down; under Kubernetes, slow down the controller or job that writes the resource"),

@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Members that wait to repair themselves. They have no evidence, and reject the request with a cause code and the reason.
+/// Members that wait to repair themselves, or import the source of a copy. They have no evidence, and reject the request with a cause code
+/// and the reason.
 public final class WaitingMembers {
     private static final String SEPARATOR = ": ";
 
@@ -13,7 +14,8 @@ public final class WaitingMembers {
 
     /// Whether a member that rejects a request with this error code is waiting. Its detail as a [SilentMember] is then `CODE: REASON`.
     public static boolean isWaiting(String code) {
-        return code.equals(CauseCode.MAJORITY_LOST.toString()) || code.equals(CauseCode.REPAIR_WAITING.toString());
+        return code.equals(CauseCode.MAJORITY_LOST.toString()) || code.equals(CauseCode.REPAIR_WAITING.toString())
+                || code.equals(CauseCode.IMPORTING.toString());
     }
 
     private static Stream<Cause> causes(List<SilentMember> silent, CauseCode code) {
@@ -23,21 +25,28 @@ public final class WaitingMembers {
                         member.url() + ": the member waits and serves no requests"));
     }
 
+    /// An import comes first, because the other members wait for it.
+    private static Stream<Cause> waiting(List<SilentMember> silent) {
+        return Stream.concat(causes(silent, CauseCode.IMPORTING), causes(silent, CauseCode.REPAIR_WAITING));
+    }
+
     /// The diagnosis if only waiting members answered.
     ///
     /// @throws IllegalArgumentException if there are none
     static Diagnosis alone(List<SilentMember> silent) {
-        List<Cause> causes = Stream.concat(causes(silent, CauseCode.MAJORITY_LOST).limit(1), causes(silent, CauseCode.REPAIR_WAITING))
-                .toList();
+        List<Cause> causes = Stream.concat(causes(silent, CauseCode.MAJORITY_LOST).limit(1), waiting(silent)).toList();
         if (causes.isEmpty()) {
             throw new IllegalArgumentException("no member answered");
         }
-        return new Diagnosis(0, "the members that answered have no usable data, and wait", false, List.of(), List.of(), causes, List.of());
+        String answer = causes.getFirst().code() == CauseCode.IMPORTING
+                ? "the first member of this copy is importing the source's snapshot"
+                : "the members that answered have no usable data, and wait";
+        return new Diagnosis(0, answer, false, List.of(), List.of(), causes, List.of());
     }
 
     /// Puts a lost majority first, and replaces the symptoms of each waiting member with its own reason.
     static Diagnosis addTo(Diagnosis diagnosis, List<SilentMember> silent, boolean hasLeader) {
-        List<Cause> waiting = causes(silent, CauseCode.REPAIR_WAITING).toList();
+        List<Cause> waiting = waiting(silent).toList();
         List<Cause> all = new ArrayList<>(causes(silent, CauseCode.MAJORITY_LOST).limit(hasLeader ? 0 : 1).toList());
         if (all.isEmpty() && waiting.isEmpty()) {
             return diagnosis;

@@ -48,7 +48,7 @@ public final class Why {
             return SeparateClusters.addTo(current, survey);
         }
         Diagnosis ofMachines = ranked(state, new TimingTrouble(state).addTo(new Instability(state).addTo(current)));
-        Diagnosis all = new TlsTrouble(state).addTo(ClientTrouble.addTo(ofMachines, state));
+        Diagnosis all = new CopyTrouble(state).addTo(new TlsTrouble(state).addTo(ClientTrouble.addTo(ofMachines, state)));
         return SeparateClusters.addTo(WaitingMembers.addTo(new BackupTrouble(state).addTo(all), survey.silent(), state.leader() != null),
                 survey);
     }

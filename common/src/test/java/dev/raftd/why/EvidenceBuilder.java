@@ -15,6 +15,7 @@ import dev.raftd.api.Evidence.WaitingReads;
 import dev.raftd.api.Evidence.WaitingRequests;
 import dev.raftd.api.Evidence.Writer;
 import dev.raftd.api.Evidence;
+import dev.raftd.api.FollowStatus;
 import dev.raftd.api.Member;
 import dev.raftd.api.StatusResponse.ActivityStatus;
 import dev.raftd.api.StatusResponse.ConfigStatus;
@@ -51,6 +52,7 @@ final class EvidenceBuilder {
     String peerUrl = "http://peer";
     String clientPort = "";
     String notServingReason;
+    FollowStatus follow;
     boolean loopAnswers = true;
     long lead = 1;
     long term = 5;
@@ -178,7 +180,8 @@ final class EvidenceBuilder {
                 new DiskStatus(writer.full(), 0, 0, new ScrubStatus(0, new ScrubPass(0, 0), 0, 0, 0)), alarms,
                 1,
                 uptimeMillis, new ActivityStatus(new Totals(0, 0, 0, 0, 0), new DiskTotals(0, 0, 0, 0, slowSyncMillis * 1_000_000),
-                        new MessageTotals(0, 0), new Queues(0, 0, 0, 0), 0, null));
+                        new MessageTotals(0, 0), new Queues(0, 0, 0, 0), 0, null),
+                null, null, null, follow);
     }
 
     private Writer diskWriter() {

@@ -25,6 +25,14 @@ class WaitingMembersTest {
     }
 
     @Test
+    void anImportComesBeforeTheMembersThatWaitForIt() {
+        assertThat(WaitingMembers.isWaiting("importing")).isTrue();
+        Diagnosis diagnosis = WaitingMembers.alone(List.of(silent(2, "repair_waiting: no data"), silent(1, "importing: 5 of 9 MiB")));
+        assertThat(diagnosis.causes()).extracting(Cause::code).containsExactly(CauseCode.IMPORTING, CauseCode.REPAIR_WAITING);
+        assertThat(diagnosis.headline()).isEqualTo("5 of 9 MiB");
+    }
+
+    @Test
     void aLostMajorityIsReportedOnceAndOnlyWithoutALeader() {
         List<SilentMember> lost = List.of(silent(2, "majority_lost: 2 of 3"), silent(3, "majority_lost: 2 of 3"));
         Diagnosis isolated = with(Cause.of(CauseCode.ISOLATED, 0, "no majority is reachable", ""));

@@ -12,6 +12,7 @@ import dev.raftd.ctl.client.Endpoint;
 import dev.raftd.ctl.client.NetworkClock;
 import dev.raftd.ctl.client.ParallelRequests;
 import dev.raftd.ctl.client.RequestException;
+import dev.raftd.why.CauseCode;
 import dev.raftd.why.ClusterEvidence;
 import dev.raftd.why.ClusterEvidence.ForeignMember;
 import dev.raftd.why.ClusterEvidence.SilentMember;
@@ -129,6 +130,13 @@ final class ClusterSurvey {
     }
 
     private CommandException noAnswer() {
+        for (Endpoint endpoint : asked) {
+            // the other members wait for the import, so its progress says more than their answers
+            Problem waiting = waitingProblem(endpoint);
+            if (waiting != null && waiting.code().equals(CauseCode.IMPORTING.toString())) {
+                return new CommandException(ExitCode.UNREACHABLE, waiting.code(), waiting.detail(), waiting.next());
+            }
+        }
         for (Endpoint endpoint : asked) {
             Problem waiting = waitingProblem(endpoint);
             if (waiting != null) {

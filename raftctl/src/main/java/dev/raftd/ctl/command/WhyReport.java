@@ -50,6 +50,9 @@ record WhyReport(@JsonUnwrapped Diagnosis diagnosis, @JsonInclude(JsonInclude.In
         if (codes.contains(CauseCode.ROLLED_BACK) || backups.stream().anyMatch(BackupStatus::foreign)) {
             return true;
         }
+        if (codes.contains(CauseCode.IMPORTING)) {
+            return false;
+        }
         boolean lacksQuorum = codes.contains(CauseCode.QUORUM_LOST) || codes.contains(CauseCode.ISOLATED);
         return evidence.evidence().isEmpty() || codes.contains(CauseCode.MAJORITY_LOST)
                 || (lacksQuorum && (!backups.isEmpty() || codes.contains(CauseCode.LOST_DATA)));

@@ -1,0 +1,106 @@
+package dev.raftd.why;
+
+import dev.raftd.MemberIds;
+import dev.raftd.api.Evidence;
+import dev.raftd.api.FollowStatus;
+import dev.raftd.api.StatusResponse;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reports a copy that has stopped, fails or lags, and replaces the advice that does not work on a copy.
+record CopyTrouble(ClusterState state) {
+    /// Separates a member's problem from its next step.
+    private static final String SEPARATOR = "; ";
+    private static final String FULL_NEXT = "restart each member of the copy with a larger --quota for the data, or a larger heap for the "
+            + "index, before the source compacts the missing revisions; a copy cannot delete keys or compact by itself";
+    private static final String FILLING_NEXT = "on all members of the copy, raise --quota for the data, set a larger heap for the index, "
+            + "or free disk space; or delete keys and compact on the source, because a copy refuses both";
+    private static final String LAG_NEXT = "check the network to the source, and the disks and the CPU of the copy; "
+            + "it must catch up before the source compacts the missing revisions";
+    private static final String DISARM = "etcdctl alarm disarm";
+
+    Diagnosis addTo(Diagnosis original) {
+        FollowStatus newest = newest();
+        if (newest == null || !newest.refusesWrites()) {
+            return original;
+        }
+        Diagnosis diagnosis = original.withCauses(original.healthy(), original.causes().stream().map(CopyTrouble::onCopy).toList());
+        if (newest.state().equals(FollowStatus.STOPPED)) {
+            return withOutage(diagnosis,
+                    reported(CauseCode.COPY_STOPPED, 0, "the copy has stopped at revision " + newest.revision(), newest));
+        }
+        Evidence leader = state.leader();
+        FollowStatus copying = leader == null ? null : follow(leader);
+        List<Cause> minor = new ArrayList<>();
+        if (leader != null && copying != null && copying.problem() != null) {
+            diagnosis = withOutage(diagnosis, reported(CauseCode.COPY_BEHIND, leader.id(), "copying from the source fails", copying));
+        } else if (leader != null && copying != null && copying.needsAttention()) {
+            minor.add(new Cause(CauseCode.COPY_BEHIND, leader.id(), "the copy is " + Phrases.time(copying.lagMillis())
+                    + " behind its source, at revision " + copying.revision(), LAG_NEXT, evidence(copying), 0));
+        }
+        // while the leader fails too, the fault is most likely at the source
+        if (copying == null || copying.problem() == null) {
+            minor.addAll(followers());
+        }
+        boolean hasTrouble = !diagnosis.healthy();
+        return diagnosis.withProblems(minor, code -> hasTrouble && code != CauseCode.IN_FLIGHT);
+    }
+
+    private static Diagnosis withOutage(Diagnosis diagnosis, Cause outage) {
+        return diagnosis.withProblems(List.of(outage), code -> code.compareTo(outage.code()) < 0);
+    }
+
+    /// The status of the member that has applied the most, because the others may not know of a stop or a promotion yet.
+    private @Nullable FollowStatus newest() {
+        StatusResponse newest = null;
+        for (Evidence member : state.members()) {
+            StatusResponse status = member.status();
+            if (status != null && status.follow() != null && (newest == null || status.log().applied() > newest.log().applied())) {
+                newest = status;
+            }
+        }
+        return newest == null ? null : newest.follow();
+    }
+
+    private List<Cause> followers() {
+        List<Cause> causes = new ArrayList<>();
+        for (Evidence member : state.members()) {
+            FollowStatus follow = follow(member);
+            if (follow != null && !follow.leading() && follow.problem() != null) {
+                causes.add(reported(CauseCode.COPY_BEHIND, member.id(),
+                        MemberIds.member(member.id()) + " cannot use the source, so it could not take over the copying", follow));
+            }
+        }
+        return causes;
+    }
+
+    private static @Nullable FollowStatus follow(Evidence member) {
+        StatusResponse status = member.status();
+        return status == null ? null : status.follow();
+    }
+
+    private static Cause reported(CauseCode code, long member, String subject, FollowStatus follow) {
+        String problem = follow.problem();
+        List<String> parts = problem == null ? List.of() : List.of(problem.split(SEPARATOR, 2));
+        return new Cause(code, member, parts.isEmpty() ? subject : subject + ": " + parts.getFirst(),
+                parts.size() == 2 ? parts.getLast() : code.next(), evidence(follow), 0);
+    }
+
+    private static List<String> evidence(FollowStatus follow) {
+        String source = "the source at " + String.join(", ", follow.source().urls()) + " had revision " + follow.source().revision()
+                + " at the last contact";
+        return follow.lagMillis() == 0
+                ? List.of(source)
+                : List.of(source, "the copy has revision " + follow.revision() + ", and its lag is " + Phrases.time(follow.lagMillis()));
+    }
+
+    private static Cause onCopy(Cause cause) {
+        if (cause.code() != CauseCode.STORE_FULL && cause.code() != CauseCode.STORE_FILLING) {
+            return cause;
+        }
+        String next = (cause.code() == CauseCode.STORE_FULL ? FULL_NEXT : FILLING_NEXT)
+                + (cause.next().contains(DISARM) ? "; then clear the copy's alarm: " + DISARM : "");
+        return new Cause(cause.code(), cause.member(), cause.sentence(), next, cause.evidence(), cause.delayMillis());
+    }
+}
