@@ -396,8 +396,9 @@ public final class Cluster {
         return open(endpoint -> transport.stream(endpoint, target.toString(), WatchFrame.class, timeout));
     }
 
-    public HistoryResponse history(Bytes key) throws RequestException {
-        return send(ApiRequest.read(new RequestTarget(Paths.HISTORY).parameter("key", key).toString(), HistoryResponse.class));
+    public HistoryResponse history(Bytes key, boolean serializable) throws RequestException {
+        RequestTarget target = new RequestTarget(Paths.HISTORY).parameter("key", key);
+        return send(ApiRequest.read((serializable ? target.parameter("serializable", true) : target).toString(), HistoryResponse.class));
     }
 
     public DeleteResponse deletePrefix(Bytes prefix) throws RequestException {

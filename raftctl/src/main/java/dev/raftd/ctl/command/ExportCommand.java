@@ -28,6 +28,10 @@ final class ExportCommand implements Callable<Integer> {
     @Option(names = "--rev", paramLabel = "N", description = "Export the keys as of this revision (default: the current one).")
     private long revision;
 
+    @Option(names = "--serializable", description = "Read the keys from the connected member's own store; they may be stale. "
+            + "The TTLs of their leases still need a quorum.")
+    private boolean serializable;
+
     ExportCommand(Invocation invocation) {
         this.invocation = invocation;
     }
@@ -35,7 +39,7 @@ final class ExportCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandException, RequestException {
         Cluster cluster = invocation.cluster();
-        KeySelection keys = new KeySelection(Bytes.utf8(prefix), revision, false, false);
+        KeySelection keys = new KeySelection(Bytes.utf8(prefix), revision, serializable, false);
         String next = null;
         do {
             RangeResponse page = cluster.page(keys, next);

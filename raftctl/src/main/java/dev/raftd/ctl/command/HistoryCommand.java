@@ -16,6 +16,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "history", description = {"Prints the changes to a key that have not been compacted yet, oldest first.",
@@ -29,6 +30,9 @@ final class HistoryCommand implements Callable<Integer> {
     @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", converter = KeyConverter.class, description = "The key, as text.")
     private @Nullable Bytes key;
 
+    @Option(names = "--serializable", description = "Read from the connected member without a quorum; the newest changes may be missing.")
+    private boolean serializable;
+
     @Mixin
     private DescribeOption describe = new DescribeOption();
 
@@ -41,7 +45,7 @@ final class HistoryCommand implements Callable<Integer> {
         if (key == null) {
             return IncidentSurvey.show(invocation, Instant.now().minus(INCIDENTS_PERIOD).toEpochMilli());
         }
-        HistoryResponse history = invocation.cluster().history(key);
+        HistoryResponse history = invocation.cluster().history(key, serializable);
         if (history.changes().isEmpty()) {
             throw new CommandException(ExitCode.NOT_FOUND, ErrorCode.KEY_NOT_FOUND.toString(),
                     "key " + Printable.quoted(key) + " never existed, or all its changes have been compacted",

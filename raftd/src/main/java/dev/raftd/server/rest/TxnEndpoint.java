@@ -19,6 +19,7 @@ import dev.raftd.server.http.BadRequestException;
 import dev.raftd.server.http.ClientRequest;
 import dev.raftd.server.http.Exchange;
 import dev.raftd.server.http.JsonBodies;
+import dev.raftd.server.http.Query;
 import dev.raftd.server.kv.Compare;
 import dev.raftd.server.kv.KeyRange;
 import dev.raftd.server.kv.Operation;
@@ -183,11 +184,12 @@ final class TxnEndpoint {
     }
 
     void history(ClientRequest request, Exchange exchange) throws BadRequestException {
-        Bytes key = request.query("key").bytes("key");
+        Query query = request.query("key", "serializable");
+        Bytes key = query.bytes("key");
         if (key == null || key.isEmpty()) {
             throw new BadRequestException(ErrorCode.KEY_EMPTY, "parameter key is missing");
         }
-        gate.keys().read(exchange.caller(), KeyRange.of(key), false,
+        gate.keys().read(exchange.caller(), KeyRange.of(key), query.flag("serializable"),
                 exchange.reply(store -> exchange.respond(JsonBodies.MEDIA_TYPE, store.holding(out -> {
                     out.pace();
                     historyResponses.writeValue(out, new HistoryResponse(store.revision(), newestChanges(store, key)));
