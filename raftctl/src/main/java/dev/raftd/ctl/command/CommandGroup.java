@@ -13,7 +13,7 @@ enum CommandGroup {
     RAFT("Inspect Raft", "status", "log", "ready", "journey", "top", "record", "replay"),
     DIAGNOSIS("Diagnose problems", "why", "watch-health", "endpoint", "clients", "du", "bundle"),
     COORDINATION("Coordinate programs", "lease", "lock", "elect"),
-    CLUSTER("Manage the cluster", "members", "transfer", "compact", "limit"),
+    CLUSTER("Manage the cluster", "members", "transfer", "compact", "limit", "follow"),
     BACKUP("Back up and restore", "snapshot", "backup", "revert", "export", "import"),
     ACCESS("Control access", "user", "role", "auth"),
     EXPERIMENTS("Try and measure", "dev", "lab", "bench"),

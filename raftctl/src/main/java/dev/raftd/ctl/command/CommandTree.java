@@ -71,6 +71,7 @@ public final class CommandTree implements CommandRunner {
         commands.put("journey", JourneyCommand::new);
         commands.put("snapshot", SnapshotCommand::new);
         commands.put("backup", BackupCommand::new);
+        commands.put("follow", FollowSourceCommand::new);
         commands.put("bench", BenchCommand::new);
         commands.put("lab", LabCommand::new);
         commands.put("dev", DevCommand::new);

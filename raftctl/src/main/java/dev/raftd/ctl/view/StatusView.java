@@ -72,6 +72,7 @@ public final class StatusView {
         MembersView.pendingRoles(status.pendingRoles(), out);
         processes(status.members(), out);
         store(status, out);
+        CopyView.line(status, out);
         BackupStatusView.print(status.members(), leader, out);
         FormatLevelView.print(status.members(), out);
         if (status.reportedLeader() != null) {

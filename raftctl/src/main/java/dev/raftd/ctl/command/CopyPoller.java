@@ -1,0 +1,56 @@
+package dev.raftd.ctl.command;
+
+import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.shell.Interrupts.Registration;
+import dev.raftd.ctl.view.CopyReport;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the state of a copy repeatedly, also through elections and restarts. Handles Ctrl-C until it is closed. Confined to one thread.
+final class CopyPoller implements AutoCloseable {
+    private static final long PAUSE_MILLIS_MIN = 100;
+    private static final long PAUSE_MILLIS_MAX = 1_000;
+
+    private final Cluster cluster;
+    private final CountDownLatch interrupted = new CountDownLatch(1);
+    private final Registration registration;
+    private long pauseMillis = PAUSE_MILLIS_MIN;
+
+    CopyPoller(Invocation invocation) throws CommandException {
+        cluster = invocation.cluster();
+        registration = invocation.session().interrupts().on(interrupted::countDown);
+    }
+
+    /// Null if no member reports its state.
+    ///
+    /// @throws CommandException if the members reject the user
+    @Nullable
+    CopyReport read() throws CommandException {
+        try {
+            return FollowSourceCommand.survey(cluster);
+        } catch (CommandException e) {
+            if (e.exitCode() == ExitCode.UNREACHABLE) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    /// Returns false after Ctrl-C.
+    boolean pause() {
+        long millis = pauseMillis;
+        pauseMillis = Math.min(2 * millis, PAUSE_MILLIS_MAX);
+        try {
+            return !interrupted.await(millis, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        registration.close();
+    }
+}

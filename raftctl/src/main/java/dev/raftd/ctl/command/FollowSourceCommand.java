@@ -1,0 +1,61 @@
+package dev.raftd.ctl.command;
+
+import dev.raftd.ctl.client.Cluster;
+import dev.raftd.ctl.command.CommandTree.Configured;
+import dev.raftd.ctl.view.ClusterStatus;
+import dev.raftd.ctl.view.CopyReport;
+import dev.raftd.ctl.view.CopyView;
+import dev.raftd.why.CauseCode;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine;
+
+@Command(name = "follow", description = {"Shows, verifies and promotes a cluster that copies another one.",
+        "'raftd start --follow URLS' creates a read-only live copy of an etcd or a raftd, its source. Send these commands to the copy."})
+final class FollowSourceCommand implements Configured {
+    private final Invocation invocation;
+
+    FollowSourceCommand(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    @Override
+    public void configure(CommandLine self) {
+        self.addSubcommand("status", new ShowCopy(invocation));
+        self.addSubcommand("verify", new FollowVerifyCommand(invocation));
+        self.addSubcommand("promote", new FollowPromoteCommand(invocation));
+    }
+
+    /// Asks all members, because only the leader knows the lag, and each member knows only its own problem.
+    static CopyReport survey(Cluster cluster) throws CommandException {
+        ClusterStatus status = ClusterStatus.of(new ClusterSurvey(cluster, 0).collect());
+        if (status.members().isEmpty()) {
+            throw new CommandException(ExitCode.UNREACHABLE, "unreachable", "the members that answered are too busy to report their state",
+                    "run 'raftctl why' for the reason");
+        }
+        return CopyReport.of(status);
+    }
+
+    @Command(name = "status", description = {"Shows the state of the copy, its source, its lag and its last verification.",
+            "The warnings say what would break if the source's clients used the copy. Exits with status 1 if the copy has stopped, has no "
+                    + "leader or lags by more than 10 seconds, or if a member cannot use the source."})
+    private record ShowCopy(Invocation invocation) implements Callable<Integer> {
+        @Override
+        public Integer call() throws CommandException {
+            CopyReport report = report();
+            invocation.show(report, (copy, out) -> CopyView.print(copy, System.currentTimeMillis(), out));
+            return report.needsAttention() ? ExitCode.REFUSED : ExitCode.OK;
+        }
+
+        private CopyReport report() throws CommandException {
+            try {
+                return survey(invocation.cluster());
+            } catch (CommandException e) {
+                if (e.code().equals(CauseCode.IMPORTING.toString())) {
+                    return CopyReport.importing(e.sentence());
+                }
+                throw e;
+            }
+        }
+    }
+}
