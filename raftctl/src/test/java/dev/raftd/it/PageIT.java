@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,7 +47,7 @@ final class PageIT {
         Path npm = program("npm").orElse(null);
         assumeTrue(node != null && npm != null, "Node.js or npm is not installed");
         Files.createDirectories(WORK);
-        for (String file : List.of("package.json", "package-lock.json", "page.mjs", "views.mjs", "login.mjs")) {
+        for (String file : List.of("package.json", "package-lock.json", "page.mjs", "views.mjs", "login.mjs", "copy.mjs")) {
             Files.copy(SCRIPTS.resolve(file), WORK.resolve(file), StandardCopyOption.REPLACE_EXISTING);
         }
         Dist.Result installed = Dist.run("", List.of(npm.toString(), "ci", "--prefix", WORK.toString(), "--ignore-scripts", "--no-audit",
@@ -81,6 +82,25 @@ final class PageIT {
         Dist.Result result = Dist.run("", List.of(node.toString(), WORK.resolve("login.mjs").toString(), browser.toString(),
                 Dist.HOME.resolve("bin").toString(), dir.toString(), WORK.toString()));
         assertThat(result.status()).as(result.out() + result.err()).isZero();
+    }
+
+    /// The checks are in `src/test/node/copy.mjs`. It kills and starts the source.
+    @Test
+    void pageShowsACopyAndItsKeysWithoutTheSource() throws Exception {
+        try (RealCluster source = new RealCluster(Files.createDirectory(dir.resolve("source")), 1);
+                Member copy = Member.alone(dir, Map.of(), "--follow", source.members.getFirst().clientUrl)) {
+            source.await("the put", () -> source.members.getFirst().put("colour", "red", "1").statusCode() == 200);
+            copy.start();
+            copy.awaitStartOrExit();
+            Process script = new ProcessBuilder(node.toString(), WORK.resolve("copy.mjs").toString(), browser.toString(), copy.clientUrl,
+                    dir.resolve("source/node-1").toString(), WORK.toString()).redirectErrorStream(true).start();
+            try {
+                List<String> output = run(script, source);
+                assertThat(script.waitFor()).as(String.join("\n", output) + "\n" + copy.output()).isZero();
+            } finally {
+                script.destroyForcibly();
+            }
+        }
     }
 
     /// Carries out the script's commands until it ends, and returns its output.

@@ -8,8 +8,8 @@ import {ROLES} from './model.js';
 
 const REFRESH_MILLIS = 2000;
 const SIGNS = {good: '✓', warning: '!', bad: '✕', unknown: '?'};
-/** Causes with which the cluster accepts no writes, although all members may answer. */
-const OUTAGES = new Set(['store_full', 'disk_full', 'quorum_lost', 'majority_lost', 'partition', 'state_differs', 'lost_data']);
+/** Causes with which the cluster accepts no writes or a copy has stopped, although all members may answer. */
+const OUTAGES = new Set(['store_full', 'disk_full', 'quorum_lost', 'majority_lost', 'partition', 'state_differs', 'lost_data', 'copy_stopped']);
 
 export class Health {
     #login;
@@ -51,12 +51,28 @@ function draw({member: self, healthy, headline, causes, members}) {
     // The diagnosis blames a member only after it has missed some heartbeats.
     const justLost = healthy && members.find(m => !m.answered);
     drawLine(justLost ? 'warning' : healthy ? 'good' : isBad ? 'bad' : 'warning', capitalized(justLost ? `${justLost.label} does not answer` : headline),
-        `${leadership} · ${answered.length} of ${members.length} members connected${backupText(leader?.status.backup)}`, healthy ? '' : causes[0].next);
+        `${leadership} · ${answered.length} of ${members.length} members connected${copyText(members, leader)}${backupText(leader?.status.backup)}`,
+        healthy ? '' : causes[0].next);
     const problems = healthy ? [] : causes.filter(cause => cause.code !== 'in_flight');
     drawCauses(problems);
     const tiles = byId('tiles');
     reconcile(tiles, members.map(m => m.label), () => el('li', {}, el('h3'), el('p', {class: 'role'}), el('dl'), el('p', {class: 'cause'})));
     members.forEach((member, i) => drawTile(tiles.children[i], member, member.id === self, leader, problems.find(c => c.member === member.id)));
+}
+
+/** Only the leader measures the lag. Without one, the member that has applied the most knows the state best. */
+function copyText(members, leader) {
+    const newest = members.filter(m => m.status?.follow).sort((a, b) => b.status.log.applied - a.status.log.applied)[0];
+    const follow = (leader ?? newest)?.status.follow;
+    if (!follow || follow.state === 'promoted') {
+        return '';
+    }
+    const copy = ` · read-only copy of ${visible(follow.source.urls.join(', '))}`;
+    if (follow.state === 'stopped') {
+        return `${copy}, stopped at revision ${follow.revision}`;
+    }
+    const lag = follow.lagMillis < 1000 ? `${follow.lagMillis} ms` : duration(follow.lagMillis);
+    return `${copy}, ${follow.leading ? `lag ${lag}` : 'lag unknown'}`;
 }
 
 function backupText(backup) {

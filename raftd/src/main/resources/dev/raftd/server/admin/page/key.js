@@ -104,8 +104,9 @@ export class KeyPanel {
         this.#kv = kv;
         const note = problem ? `${capitalized(problem.detail)}.` : kv ? '' : 'This key does not exist.';
         this.#draw(note);
-        const details = path => key.length <= PATH_BYTES_MAX && isChanged && !problem ? call(`${path}?key=${toUrl(key)}`) : {};
-        const [history, authors, lease] = await Promise.all([details('/v1/history'), details('/v1/authors'), kv?.lease ? call(`/v1/leases/${kv.lease}`) : {}]);
+        const details = query => key.length <= PATH_BYTES_MAX && isChanged && !problem ? call(`${query}key=${toUrl(key)}`) : {};
+        const [history, authors, lease] = await Promise.all([details('/v1/history?serializable&'), details('/v1/authors?'),
+            kv?.lease ? call(`/v1/leases/${kv.lease}`) : {}]);
         if (key === this.#key) {
             this.#changes = history.body?.changes.slice(-REVISIONS_MAX).reverse() ?? (isChanged ? [] : this.#changes);
             this.#authors = authors.body ? new Map(authors.body.changes.map(change => [change.revision, change])) : this.#authors;
