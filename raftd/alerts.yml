@@ -165,6 +165,32 @@ groups:
           summary: "{{ $labels.job }} was rolled back, and its archive holds {{ $value | humanize }} revisions that it lacks"
           next: "Run 'raftctl why' to see the lost revisions and the command that restores them."
           cause: "rolled_back; 'raftctl why --explain rolled_back' explains it"
+      - alert: RaftdCopyStopped
+        expr: max by (job, namespace, cluster) (raftd_follow_stopped) == 1
+        labels: {severity: page, why: copy_stopped}
+        annotations:
+          summary: "The copy {{ $labels.job }} has stopped, and cannot follow its source again"
+          next: "Run 'raftctl follow status' to see the reason and the next step."
+          cause: "copy_stopped; 'raftctl why --explain copy_stopped' explains it"
+      # Only the leader reports the lag, so the maximum keeps the alert active when the leader changes.
+      - alert: RaftdCopyBehind
+        expr: >
+          max by (job, namespace, cluster) (raftd_follow_lag_seconds) > 30
+          unless on (job, namespace, cluster) raftd_follow_stopped == 1
+        for: 1m
+        labels: {severity: warning, why: copy_behind}
+        annotations:
+          summary: "The copy {{ $labels.job }} is {{ $value | humanizeDuration }} behind its source"
+          next: "Run 'raftctl follow status'. The copy stops if the source compacts the missing revisions."
+          cause: "copy_behind; 'raftctl why --explain copy_behind' explains it"
+      - alert: RaftdCopyFails
+        expr: raftd_follow_failing == 1
+        for: 3m
+        labels: {severity: warning, why: copy_behind}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the source of the copy, or cannot store its changes"
+          next: "Run 'raftctl follow status' to see the error."
+          cause: "copy_behind; 'raftctl why --explain copy_behind' explains it"
       - alert: RaftdStoreFilling
         expr: raftd_client_trouble{code="store_filling"} == 1
         for: 1m

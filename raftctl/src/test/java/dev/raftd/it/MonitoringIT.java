@@ -83,18 +83,22 @@ final class MonitoringIT {
         }
         // Prometheus creates these itself
         missing.removeIf(series -> Set.of("up", "ALERTS").contains(series.metric));
-        // some series need a peer or an archive, and others a certificate or an alarm
+        // some series need a peer, an archive or a source, and others a certificate or an alarm
         String archive = Files.createDirectory(dir.resolve("archive")).toString();
         try (RealCluster pair = RealCluster.steady(Files.createDirectory(dir.resolve("pair")), 2, "--backup-to", archive);
                 Member full = Member.alone(dir, Map.of(), "--listen-client", "https://127.0.0.1:" + Dist.freePorts(1).getFirst(),
-                        "--auto-tls", "--quota", "1MiB")) {
+                        "--auto-tls", "--quota", "1MiB");
+                Member copy = Member.alone(Files.createDirectory(dir.resolve("copy")), Map.of(), "--follow",
+                        pair.members().getFirst().clientUrl)) {
+            copy.start();
             full.start();
             full.awaitStartOrExit();
+            copy.awaitStartOrExit();
             int[] keys = {0};
             RealCluster.await("a full store", () -> full.put("k" + ++keys[0], "x".repeat(200_000), "k" + keys[0]).statusCode() == 507,
                     full::output);
             RealCluster.await("all series", () -> {
-                for (Member member : List.of(pair.members().getFirst(), pair.members().getLast(), full)) {
+                for (Member member : List.of(pair.members().getFirst(), pair.members().getLast(), full, copy)) {
                     List<String> samples = member.get(Paths.METRICS).body().lines().toList();
                     missing.removeIf(series -> samples.stream().anyMatch(series::matches));
                 }

@@ -12,6 +12,7 @@ import dev.raftd.server.follow.CopyDriver;
 import dev.raftd.server.gate.Gate;
 import dev.raftd.server.http.ClientServer;
 import dev.raftd.server.http.Route;
+import dev.raftd.server.inspect.FollowMetrics;
 import dev.raftd.server.memory.Budgets;
 import dev.raftd.server.memory.MemoryPlan;
 import dev.raftd.server.net.HttpConfig;
@@ -137,6 +138,7 @@ final class MemberParts {
         TlsMetrics.register(tls, registry);
         replica.inspection().reportTls(tls::evidence);
         replica.inspection().exportTo(registry);
+        FollowMetrics.register(copy::status, registry);
         if (archiver != null) {
             ArchiveMetrics.register(archiver::status, registry);
             replica.inspection().reportBackup(archiver::status);

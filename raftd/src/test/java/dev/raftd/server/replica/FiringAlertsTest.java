@@ -13,6 +13,7 @@ import dev.raftd.api.ClientsResponse;
 import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Evidence.PacketLoss;
 import dev.raftd.api.Evidence;
+import dev.raftd.api.FollowStatus;
 import dev.raftd.api.Load;
 import dev.raftd.api.SpaceTrend;
 import dev.raftd.api.TransferResponse;
@@ -21,6 +22,7 @@ import dev.raftd.api.WriteResponse;
 import dev.raftd.raft.RawNode;
 import dev.raftd.server.accounting.Accounts;
 import dev.raftd.server.archive.ArchiveMetrics;
+import dev.raftd.server.inspect.FollowMetrics;
 import dev.raftd.server.inspect.Inspector;
 import dev.raftd.server.inspect.Observation;
 import dev.raftd.server.inspect.ObservedMember;
@@ -203,6 +205,9 @@ class FiringAlertsTest {
                 new AlertFault("RaftdBackupFails", site -> report(site, new BackupStatus("/b", true, 7, 3, 0, 0, "cannot delete"))),
                 new AlertFault("RaftdRolledBack",
                         site -> Gauge.builder().name("raftd_backup_lost_revisions").register(site.registry).set(50)),
+                new AlertFault("RaftdCopyStopped", site -> follow(site, FollowStatus.STOPPED, 0, "the source was restored")),
+                new AlertFault("RaftdCopyBehind", site -> follow(site, FollowStatus.STANDBY, 31_000, null)),
+                new AlertFault("RaftdCopyFails", site -> follow(site, FollowStatus.STANDBY, 0, "no answer")),
                 new AlertFault("RaftdStoreFilling", site -> space(site, 120_000, List.of())),
                 new AlertFault("RaftdLeasesExpired",
                         site -> space(site, -1, List.of(new SpaceTrend.MassExpiry(20_000, 20_000, null, 900, 0)))),
@@ -255,6 +260,11 @@ class FiringAlertsTest {
 
     private static void report(Site site, BackupStatus status) {
         ArchiveMetrics.register(() -> status, site.registry);
+    }
+
+    private static void follow(Site site, String state, long lagMillis, @Nullable String problem) {
+        FollowStatus.SourceStatus source = new FollowStatus.SourceStatus(List.of("http://source"), "c2", null, 9, 0);
+        FollowMetrics.register(() -> new FollowStatus(state, source, true, 7, 2, lagMillis, problem, false, null, List.of()), site.registry);
     }
 
     private static void raise(Site site, String code) {
