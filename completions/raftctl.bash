@@ -189,6 +189,7 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} journey" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} snapshot" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} follow" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} lab" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} dev" ];    then _picocli_raftctl; return $?; fi
@@ -240,6 +241,9 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup list" ];    then _picocli_raftctl_backup; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup verify" ];    then _picocli_raftctl_backup; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup clear-alarm" ];    then _picocli_raftctl_backup; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} follow status" ];    then _picocli_raftctl_follow; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} follow verify" ];    then _picocli_raftctl_follow; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} follow promote" ];    then _picocli_raftctl_follow; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench put" ];    then _picocli_raftctl_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench get" ];    then _picocli_raftctl_bench; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} lab run" ];    then _picocli_raftctl_lab; return $?; fi
@@ -281,117 +285,125 @@ function _complete_raftctl() {
   local cmds32=(journey)
   local cmds33=(snapshot)
   local cmds34=(backup)
-  local cmds35=(bench)
-  local cmds36=(lab)
-  local cmds37=(dev)
-  local cmds38=(shell)
-  local cmds39=(completion)
-  local cmds40=(version)
-  local cmds41=(help)
-  local cmds42=(lease grant)
-  local cmds43=(lease keep-alive)
-  local cmds44=(lease keepalive)
-  local cmds45=(lease renew)
-  local cmds46=(lease ttl)
-  local cmds47=(lease timetolive)
-  local cmds48=(lease inspect)
-  local cmds49=(lease revoke)
-  local cmds50=(lease list)
-  local cmds51=(endpoint health)
-  local cmds52=(endpoint status)
-  local cmds53=(bundle open)
-  local cmds54=(members list)
-  local cmds55=(members add)
-  local cmds56=(members replace)
-  local cmds57=(members promote)
-  local cmds58=(members remove)
-  local cmds59=(members shrink)
-  local cmds60=(limit set)
-  local cmds61=(limit remove)
-  local cmds62=(limit list)
-  local cmds63=(user add)
-  local cmds64=(user delete)
-  local cmds65=(user get)
-  local cmds66=(user list)
-  local cmds67=(user passwd)
-  local cmds68=(user grant-role)
-  local cmds69=(user revoke-role)
-  local cmds70=(role add)
-  local cmds71=(role delete)
-  local cmds72=(role get)
-  local cmds73=(role list)
-  local cmds74=(role grant-permission)
-  local cmds75=(role revoke-permission)
-  local cmds76=(auth enable)
-  local cmds77=(auth disable)
-  local cmds78=(auth status)
-  local cmds79=(record save)
-  local cmds80=(snapshot save)
-  local cmds81=(snapshot status)
-  local cmds82=(snapshot copy)
-  local cmds83=(backup list)
-  local cmds84=(backup verify)
-  local cmds85=(backup clear-alarm)
-  local cmds86=(bench put)
-  local cmds87=(bench get)
-  local cmds88=(lab run)
-  local cmds89=(lab learn)
+  local cmds35=(follow)
+  local cmds36=(bench)
+  local cmds37=(lab)
+  local cmds38=(dev)
+  local cmds39=(shell)
+  local cmds40=(completion)
+  local cmds41=(version)
+  local cmds42=(help)
+  local cmds43=(lease grant)
+  local cmds44=(lease keep-alive)
+  local cmds45=(lease keepalive)
+  local cmds46=(lease renew)
+  local cmds47=(lease ttl)
+  local cmds48=(lease timetolive)
+  local cmds49=(lease inspect)
+  local cmds50=(lease revoke)
+  local cmds51=(lease list)
+  local cmds52=(endpoint health)
+  local cmds53=(endpoint status)
+  local cmds54=(bundle open)
+  local cmds55=(members list)
+  local cmds56=(members add)
+  local cmds57=(members replace)
+  local cmds58=(members promote)
+  local cmds59=(members remove)
+  local cmds60=(members shrink)
+  local cmds61=(limit set)
+  local cmds62=(limit remove)
+  local cmds63=(limit list)
+  local cmds64=(user add)
+  local cmds65=(user delete)
+  local cmds66=(user get)
+  local cmds67=(user list)
+  local cmds68=(user passwd)
+  local cmds69=(user grant-role)
+  local cmds70=(user revoke-role)
+  local cmds71=(role add)
+  local cmds72=(role delete)
+  local cmds73=(role get)
+  local cmds74=(role list)
+  local cmds75=(role grant-permission)
+  local cmds76=(role revoke-permission)
+  local cmds77=(auth enable)
+  local cmds78=(auth disable)
+  local cmds79=(auth status)
+  local cmds80=(record save)
+  local cmds81=(snapshot save)
+  local cmds82=(snapshot status)
+  local cmds83=(snapshot copy)
+  local cmds84=(backup list)
+  local cmds85=(backup verify)
+  local cmds86=(backup clear-alarm)
+  local cmds87=(follow status)
+  local cmds88=(follow verify)
+  local cmds89=(follow promote)
+  local cmds90=(bench put)
+  local cmds91=(bench get)
+  local cmds92=(lab run)
+  local cmds93=(lab learn)
 
-  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
-  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_raftctl_lab_run; return $?; fi
-  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_raftctl_bench_get; return $?; fi
-  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_raftctl_bench_put; return $?; fi
-  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_raftctl_backup_clearalarm; return $?; fi
-  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_raftctl_backup_verify; return $?; fi
-  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_raftctl_backup_list; return $?; fi
-  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_raftctl_snapshot_copy; return $?; fi
-  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_raftctl_snapshot_status; return $?; fi
-  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_raftctl_snapshot_save; return $?; fi
-  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_raftctl_record_save; return $?; fi
-  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_raftctl_auth_status; return $?; fi
-  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_raftctl_auth_disable; return $?; fi
-  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_raftctl_auth_enable; return $?; fi
-  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_raftctl_role_revokepermission; return $?; fi
-  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_raftctl_role_grantpermission; return $?; fi
-  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_raftctl_role_list; return $?; fi
-  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_raftctl_role_get; return $?; fi
-  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_raftctl_role_delete; return $?; fi
-  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_raftctl_role_add; return $?; fi
-  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_raftctl_user_revokerole; return $?; fi
-  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_raftctl_user_grantrole; return $?; fi
-  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_raftctl_user_passwd; return $?; fi
-  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_raftctl_user_list; return $?; fi
-  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_raftctl_user_get; return $?; fi
-  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_raftctl_user_delete; return $?; fi
-  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_raftctl_user_add; return $?; fi
-  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_raftctl_limit_list; return $?; fi
-  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_raftctl_limit_remove; return $?; fi
-  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_raftctl_limit_set; return $?; fi
-  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_raftctl_members_shrink; return $?; fi
-  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_raftctl_members_remove; return $?; fi
-  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_raftctl_members_promote; return $?; fi
-  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_raftctl_members_replace; return $?; fi
-  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_raftctl_members_add; return $?; fi
-  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_raftctl_members_list; return $?; fi
-  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_raftctl_bundle_open; return $?; fi
-  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_raftctl_endpoint_status; return $?; fi
-  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_raftctl_endpoint_health; return $?; fi
-  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_raftctl_lease_list; return $?; fi
-  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_raftctl_lease_revoke; return $?; fi
-  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_raftctl_lease_inspect; return $?; fi
-  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_lease_timetolive; return $?; fi
-  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_lease_ttl; return $?; fi
-  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_lease_renew; return $?; fi
+  if CompWordsContainsArray "${cmds93[@]}"; then _picocli_raftctl_lab_learn; return $?; fi
+  if CompWordsContainsArray "${cmds92[@]}"; then _picocli_raftctl_lab_run; return $?; fi
+  if CompWordsContainsArray "${cmds91[@]}"; then _picocli_raftctl_bench_get; return $?; fi
+  if CompWordsContainsArray "${cmds90[@]}"; then _picocli_raftctl_bench_put; return $?; fi
+  if CompWordsContainsArray "${cmds89[@]}"; then _picocli_raftctl_follow_promote; return $?; fi
+  if CompWordsContainsArray "${cmds88[@]}"; then _picocli_raftctl_follow_verify; return $?; fi
+  if CompWordsContainsArray "${cmds87[@]}"; then _picocli_raftctl_follow_status; return $?; fi
+  if CompWordsContainsArray "${cmds86[@]}"; then _picocli_raftctl_backup_clearalarm; return $?; fi
+  if CompWordsContainsArray "${cmds85[@]}"; then _picocli_raftctl_backup_verify; return $?; fi
+  if CompWordsContainsArray "${cmds84[@]}"; then _picocli_raftctl_backup_list; return $?; fi
+  if CompWordsContainsArray "${cmds83[@]}"; then _picocli_raftctl_snapshot_copy; return $?; fi
+  if CompWordsContainsArray "${cmds82[@]}"; then _picocli_raftctl_snapshot_status; return $?; fi
+  if CompWordsContainsArray "${cmds81[@]}"; then _picocli_raftctl_snapshot_save; return $?; fi
+  if CompWordsContainsArray "${cmds80[@]}"; then _picocli_raftctl_record_save; return $?; fi
+  if CompWordsContainsArray "${cmds79[@]}"; then _picocli_raftctl_auth_status; return $?; fi
+  if CompWordsContainsArray "${cmds78[@]}"; then _picocli_raftctl_auth_disable; return $?; fi
+  if CompWordsContainsArray "${cmds77[@]}"; then _picocli_raftctl_auth_enable; return $?; fi
+  if CompWordsContainsArray "${cmds76[@]}"; then _picocli_raftctl_role_revokepermission; return $?; fi
+  if CompWordsContainsArray "${cmds75[@]}"; then _picocli_raftctl_role_grantpermission; return $?; fi
+  if CompWordsContainsArray "${cmds74[@]}"; then _picocli_raftctl_role_list; return $?; fi
+  if CompWordsContainsArray "${cmds73[@]}"; then _picocli_raftctl_role_get; return $?; fi
+  if CompWordsContainsArray "${cmds72[@]}"; then _picocli_raftctl_role_delete; return $?; fi
+  if CompWordsContainsArray "${cmds71[@]}"; then _picocli_raftctl_role_add; return $?; fi
+  if CompWordsContainsArray "${cmds70[@]}"; then _picocli_raftctl_user_revokerole; return $?; fi
+  if CompWordsContainsArray "${cmds69[@]}"; then _picocli_raftctl_user_grantrole; return $?; fi
+  if CompWordsContainsArray "${cmds68[@]}"; then _picocli_raftctl_user_passwd; return $?; fi
+  if CompWordsContainsArray "${cmds67[@]}"; then _picocli_raftctl_user_list; return $?; fi
+  if CompWordsContainsArray "${cmds66[@]}"; then _picocli_raftctl_user_get; return $?; fi
+  if CompWordsContainsArray "${cmds65[@]}"; then _picocli_raftctl_user_delete; return $?; fi
+  if CompWordsContainsArray "${cmds64[@]}"; then _picocli_raftctl_user_add; return $?; fi
+  if CompWordsContainsArray "${cmds63[@]}"; then _picocli_raftctl_limit_list; return $?; fi
+  if CompWordsContainsArray "${cmds62[@]}"; then _picocli_raftctl_limit_remove; return $?; fi
+  if CompWordsContainsArray "${cmds61[@]}"; then _picocli_raftctl_limit_set; return $?; fi
+  if CompWordsContainsArray "${cmds60[@]}"; then _picocli_raftctl_members_shrink; return $?; fi
+  if CompWordsContainsArray "${cmds59[@]}"; then _picocli_raftctl_members_remove; return $?; fi
+  if CompWordsContainsArray "${cmds58[@]}"; then _picocli_raftctl_members_promote; return $?; fi
+  if CompWordsContainsArray "${cmds57[@]}"; then _picocli_raftctl_members_replace; return $?; fi
+  if CompWordsContainsArray "${cmds56[@]}"; then _picocli_raftctl_members_add; return $?; fi
+  if CompWordsContainsArray "${cmds55[@]}"; then _picocli_raftctl_members_list; return $?; fi
+  if CompWordsContainsArray "${cmds54[@]}"; then _picocli_raftctl_bundle_open; return $?; fi
+  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_raftctl_endpoint_status; return $?; fi
+  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_raftctl_endpoint_health; return $?; fi
+  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_raftctl_lease_list; return $?; fi
+  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_raftctl_lease_revoke; return $?; fi
+  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_raftctl_lease_inspect; return $?; fi
+  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_raftctl_lease_timetolive; return $?; fi
+  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_lease_ttl; return $?; fi
+  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_lease_renew; return $?; fi
+  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
   if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
-  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_lease_keepalive; return $?; fi
-  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_lease_grant; return $?; fi
-  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_help; return $?; fi
-  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_version; return $?; fi
-  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_raftctl_completion; return $?; fi
-  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_shell; return $?; fi
-  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_dev; return $?; fi
-  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_lab; return $?; fi
-  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_raftctl_bench; return $?; fi
+  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_lease_grant; return $?; fi
+  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_help; return $?; fi
+  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_version; return $?; fi
+  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_completion; return $?; fi
+  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_raftctl_shell; return $?; fi
+  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_dev; return $?; fi
+  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_lab; return $?; fi
+  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_bench; return $?; fi
+  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_raftctl_follow; return $?; fi
   if CompWordsContainsArray "${cmds34[@]}"; then _picocli_raftctl_backup; return $?; fi
   if CompWordsContainsArray "${cmds33[@]}"; then _picocli_raftctl_snapshot; return $?; fi
   if CompWordsContainsArray "${cmds32[@]}"; then _picocli_raftctl_journey; return $?; fi
@@ -438,7 +450,7 @@ function _picocli_raftctl() {
   local curr_word=${COMP_WORDS[COMP_CWORD]}
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
-  local commands="put get del ls du watch txn lease lock elect history revert compact export import status endpoint why watch-health clients bundle top members transfer limit user role auth log ready record replay journey snapshot backup bench lab dev shell completion version help"
+  local commands="put get del ls du watch txn lease lock elect history revert compact export import status endpoint why watch-health clients bundle top members transfer limit user role auth log ready record replay journey snapshot backup follow bench lab dev shell completion version help"
   local flag_opts="'--insecure-skip-tls-verify' '-V' '--version' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
@@ -1123,7 +1135,7 @@ function _picocli_raftctl_history() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--describe' '--insecure-skip-tls-verify' '-h' '--help'"
+  local flag_opts="'--serializable' '--describe' '--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
@@ -1300,7 +1312,7 @@ function _picocli_raftctl_export() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
+  local flag_opts="'--serializable' '--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--rev' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
@@ -1540,7 +1552,7 @@ function _picocli_raftctl_why() {
   local commands=""
   local flag_opts="'--read' '--check' '--follow' '--watches' '--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--since' '--lock' '--lease' '--explain' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
-  local CODE_option_args=("majority_lost" "joint_configuration" "quorum_lost" "isolated" "partition" "repair_waiting" "peers_differ" "wrong_cluster" "removed" "lost_data" "handshake_refused" "tls_failed" "state_differs" "exited" "disk_full" "descriptors_short" "paused" "apply_stuck" "disk_stalled" "mailbox_full" "term_too_old" "large_packets_lost" "peer_port_silent" "one_way" "unreachable" "timing_differs" "transfer_in_progress" "store_full" "alarm" "store_filling" "write_flood" "heavy_reads" "watch_leak" "lease_leak" "leases_expired" "hot_key" "requests_refused" "memory_short" "cpu_starved" "slow_network" "log_writer_queue" "too_many_writes" "crash_loop" "link_unstable" "leader_unstable" "snapshot_pending" "probing" "window_full" "send_queue_full" "uncommitted_limit" "apply_behind" "behind" "slow_reads" "client_port_silent" "rolled_back" "backup_behind" "certificate_expiring" "client_refused" "not_a_voter" "log_too_old" "split_vote" "pre_vote_rejected" "change_unapplied" "lease_held" "election_running" "read_unconfirmed" "read_before_commit" "read_waits_for_apply" "in_flight" "overwritten" "compacted" "not_there" "nothing_waits") # --explain values
+  local CODE_option_args=("majority_lost" "joint_configuration" "quorum_lost" "isolated" "partition" "repair_waiting" "importing" "peers_differ" "wrong_cluster" "removed" "lost_data" "handshake_refused" "tls_failed" "state_differs" "exited" "disk_full" "descriptors_short" "paused" "apply_stuck" "disk_stalled" "mailbox_full" "term_too_old" "large_packets_lost" "peer_port_silent" "one_way" "unreachable" "timing_differs" "transfer_in_progress" "store_full" "alarm" "copy_stopped" "copy_behind" "store_filling" "write_flood" "heavy_reads" "watch_leak" "lease_leak" "leases_expired" "hot_key" "requests_refused" "memory_short" "cpu_starved" "slow_network" "log_writer_queue" "too_many_writes" "crash_loop" "link_unstable" "leader_unstable" "snapshot_pending" "probing" "window_full" "send_queue_full" "uncommitted_limit" "apply_behind" "behind" "slow_reads" "client_port_silent" "rolled_back" "backup_behind" "certificate_expiring" "client_refused" "not_a_voter" "log_too_old" "split_vote" "pre_vote_rejected" "change_unapplied" "lease_held" "election_running" "read_unconfirmed" "read_before_commit" "read_waits_for_apply" "in_flight" "overwritten" "compacted" "not_there" "nothing_waits") # --explain values
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
   local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
 
@@ -2569,6 +2581,63 @@ function _picocli_raftctl_backup() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands="list verify clear-alarm"
+  local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `follow` subcommand.
+function _picocli_raftctl_follow() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands="status verify promote"
   local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
   local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
   local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
@@ -5602,6 +5671,180 @@ function _picocli_raftctl_backup_clearalarm() {
   type compopt &>/dev/null && compopt +o default
 
   case ${prev_word} in
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `status` subcommand.
+function _picocli_raftctl_follow_status() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `verify` subcommand.
+function _picocli_raftctl_follow_verify() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--cacert')
+      return
+      ;;
+    '--cert')
+      return
+      ;;
+    '--user')
+      return
+      ;;
+    '--password')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${tablejson_option_args[@]}" ) )
+      return $?
+      ;;
+    '-w'|'--write-out')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--key')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `promote` subcommand.
+function _picocli_raftctl_follow_promote() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-y' '--yes' '--insecure-skip-tls-verify' '-h' '--help'"
+  local arg_opts="'--bump-revision' '--cacert' '--cert' '--user' '--password' '-e' '--endpoints' '-o' '--output' '-w' '--write-out' '--timeout' '--key'"
+  local tablejson_option_args=("table" "json" "etcdctl_json") # --output values
+  local FORMAT_option_args=("table" "json" "etcdctl_json") # --write-out values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '--bump-revision')
+      return
+      ;;
     '--cacert')
       return
       ;;

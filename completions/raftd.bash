@@ -175,6 +175,7 @@ function _complete_raftd() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover inspect" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover set-aside" ];    then _picocli_raftd_recover; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover start-empty" ];    then _picocli_raftd_recover; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup export" ];    then _picocli_raftd_backup; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup list" ];    then _picocli_raftd_backup; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} backup verify" ];    then _picocli_raftd_backup; return $?; fi
 
@@ -200,11 +201,13 @@ function _complete_raftd() {
   local cmds18=(recover inspect)
   local cmds19=(recover set-aside)
   local cmds20=(recover start-empty)
-  local cmds21=(backup list)
-  local cmds22=(backup verify)
+  local cmds21=(backup export)
+  local cmds22=(backup list)
+  local cmds23=(backup verify)
 
-  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftd_backup_verify; return $?; fi
-  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftd_backup_list; return $?; fi
+  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftd_backup_verify; return $?; fi
+  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftd_backup_list; return $?; fi
+  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftd_backup_export; return $?; fi
   if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftd_recover_startempty; return $?; fi
   if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftd_recover_setaside; return $?; fi
   if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftd_recover_inspect; return $?; fi
@@ -257,7 +260,7 @@ function _picocli_raftd_start() {
 
   local commands=""
   local flag_opts="'--force-new-cluster' '--self-repair' '--self-repair-rejoin' '--strict-reconfig-check' '--i-accept-plaintext' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--audit-writes' '--enable-log-rotation' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--config-file' '--id' '--name' '--peers' '--initial-cluster' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--cluster-token' '--initial-cluster-token' '--self-repair-limit' '--max-learners' '--listen-client' '--listen-client-urls' '--listen-client-http-urls' '--advertise-client' '--advertise-client-urls' '--listen-peer' '--listen-peer-urls' '--listen-metrics' '--listen-metrics-urls' '--host-whitelist' '--cors' '--heartbeat' '--heartbeat-interval' '--election' '--election-timeout' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota' '--quota-backend-bytes' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--retain' '--snapshot-catchup-entries' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format' '--log-outputs' '--log-rotation-config-json' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size'"
+  local arg_opts="'--config-file' '--id' '--name' '--peers' '--initial-cluster' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--cluster-token' '--initial-cluster-token' '--self-repair-limit' '--max-learners' '--listen-client' '--listen-client-urls' '--listen-client-http-urls' '--advertise-client' '--advertise-client-urls' '--listen-peer' '--listen-peer-urls' '--listen-metrics' '--listen-metrics-urls' '--host-whitelist' '--cors' '--heartbeat' '--heartbeat-interval' '--election' '--election-timeout' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota' '--quota-backend-bytes' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--retain' '--snapshot-catchup-entries' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--follow' '--follow-trusted-ca-file' '--follow-cert-file' '--follow-key-file' '--follow-user' '--follow-password-file' '--log-level' '--log-format' '--log-outputs' '--log-rotation-config-json' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size'"
 
   type compopt &>/dev/null && compopt +o default
 
@@ -538,6 +541,36 @@ function _picocli_raftd_start() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--follow')
+      return
+      ;;
+    '--follow-trusted-ca-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--follow-cert-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--follow-key-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--follow-user')
+      return
+      ;;
+    '--follow-password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
     '--log-level')
       return
       ;;
@@ -590,7 +623,7 @@ function _picocli_raftd_etcd() {
 
   local commands=""
   local flag_opts="'--force-new-cluster' '--self-repair' '--self-repair-rejoin' '--strict-reconfig-check' '--i-accept-plaintext' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--audit-writes' '--enable-log-rotation' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--config-file' '--id' '--name' '--initial-cluster' '--peers' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--initial-cluster-token' '--cluster-token' '--self-repair-limit' '--max-learners' '--listen-client-urls' '--listen-client' '--listen-client-http-urls' '--advertise-client-urls' '--advertise-client' '--listen-peer-urls' '--listen-peer' '--listen-metrics-urls' '--listen-metrics' '--host-whitelist' '--cors' '--heartbeat-interval' '--heartbeat' '--election-timeout' '--election' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota-backend-bytes' '--quota' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--snapshot-catchup-entries' '--retain' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format' '--log-outputs' '--log-rotation-config-json' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size'"
+  local arg_opts="'--config-file' '--id' '--name' '--initial-cluster' '--peers' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--initial-cluster-token' '--cluster-token' '--self-repair-limit' '--max-learners' '--listen-client-urls' '--listen-client' '--listen-client-http-urls' '--advertise-client-urls' '--advertise-client' '--listen-peer-urls' '--listen-peer' '--listen-metrics-urls' '--listen-metrics' '--host-whitelist' '--cors' '--heartbeat-interval' '--heartbeat' '--election-timeout' '--election' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota-backend-bytes' '--quota' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--snapshot-catchup-entries' '--retain' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--follow' '--follow-trusted-ca-file' '--follow-cert-file' '--follow-key-file' '--follow-user' '--follow-password-file' '--log-level' '--log-format' '--log-outputs' '--log-rotation-config-json' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size'"
 
   type compopt &>/dev/null && compopt +o default
 
@@ -866,6 +899,36 @@ function _picocli_raftd_etcd() {
       return $?
       ;;
     '--backup-s3-ca-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--follow')
+      return
+      ;;
+    '--follow-trusted-ca-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--follow-cert-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--follow-key-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--follow-user')
+      return
+      ;;
+    '--follow-password-file')
       local IFS=$'\n'
       type compopt &>/dev/null && compopt -o filenames
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
@@ -1064,7 +1127,7 @@ function _picocli_raftd_backup() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="list verify"
+  local commands="export list verify"
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
 
@@ -1193,7 +1256,7 @@ function _picocli_raftd_config_check() {
 
   local commands="etcd"
   local flag_opts="'--force-new-cluster' '--self-repair' '--self-repair-rejoin' '--strict-reconfig-check' '--i-accept-plaintext' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--audit-writes' '--enable-log-rotation' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--config-file' '--id' '--name' '--peers' '--initial-cluster' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--cluster-token' '--initial-cluster-token' '--self-repair-limit' '--max-learners' '--listen-client' '--listen-client-urls' '--listen-client-http-urls' '--advertise-client' '--advertise-client-urls' '--listen-peer' '--listen-peer-urls' '--listen-metrics' '--listen-metrics-urls' '--host-whitelist' '--cors' '--heartbeat' '--heartbeat-interval' '--election' '--election-timeout' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota' '--quota-backend-bytes' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--retain' '--snapshot-catchup-entries' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format' '--log-outputs' '--log-rotation-config-json' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size' '-o' '--output'"
+  local arg_opts="'--config-file' '--id' '--name' '--peers' '--initial-cluster' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--cluster-token' '--initial-cluster-token' '--self-repair-limit' '--max-learners' '--listen-client' '--listen-client-urls' '--listen-client-http-urls' '--advertise-client' '--advertise-client-urls' '--listen-peer' '--listen-peer-urls' '--listen-metrics' '--listen-metrics-urls' '--host-whitelist' '--cors' '--heartbeat' '--heartbeat-interval' '--election' '--election-timeout' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota' '--quota-backend-bytes' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--retain' '--snapshot-catchup-entries' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--follow' '--follow-trusted-ca-file' '--follow-cert-file' '--follow-key-file' '--follow-user' '--follow-password-file' '--log-level' '--log-format' '--log-outputs' '--log-rotation-config-json' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size' '-o' '--output'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1475,6 +1538,36 @@ function _picocli_raftd_config_check() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--follow')
+      return
+      ;;
+    '--follow-trusted-ca-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--follow-cert-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--follow-key-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--follow-user')
+      return
+      ;;
+    '--follow-password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
     '--log-level')
       return
       ;;
@@ -1532,7 +1625,7 @@ function _picocli_raftd_config_check_etcd() {
 
   local commands=""
   local flag_opts="'--force-new-cluster' '--self-repair' '--self-repair-rejoin' '--strict-reconfig-check' '--i-accept-plaintext' '--enable-lease-checkpoint' '--enable-lease-checkpoint-persist' '--unsafe-no-fsync' '--client-cert-auth' '--auto-tls' '--peer-client-cert-auth' '--peer-skip-client-san-verification' '--peer-auto-tls' '--audit-writes' '--enable-log-rotation' '-h' '--help' '-V' '--version'"
-  local arg_opts="'--config-file' '--id' '--name' '--initial-cluster' '--peers' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--initial-cluster-token' '--cluster-token' '--self-repair-limit' '--max-learners' '--listen-client-urls' '--listen-client' '--listen-client-http-urls' '--advertise-client-urls' '--advertise-client' '--listen-peer-urls' '--listen-peer' '--listen-metrics-urls' '--listen-metrics' '--host-whitelist' '--cors' '--heartbeat-interval' '--heartbeat' '--election-timeout' '--election' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota-backend-bytes' '--quota' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--snapshot-catchup-entries' '--retain' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--log-level' '--log-format' '--log-outputs' '--log-rotation-config-json' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size' '-o' '--output'"
+  local arg_opts="'--config-file' '--id' '--name' '--initial-cluster' '--peers' '--join' '--initial-cluster-state' '--initial-advertise-peer-urls' '--initial-cluster-token' '--cluster-token' '--self-repair-limit' '--max-learners' '--listen-client-urls' '--listen-client' '--listen-client-http-urls' '--advertise-client-urls' '--advertise-client' '--listen-peer-urls' '--listen-peer' '--listen-metrics-urls' '--listen-metrics' '--host-whitelist' '--cors' '--heartbeat-interval' '--heartbeat' '--election-timeout' '--election' '--request-timeout' '--hash-check' '--lease-checkpoint-interval' '--watch-progress-notify-interval' '--wait-cluster-ready-timeout' '--data-dir' '--wal-dir' '--quota-backend-bytes' '--quota' '--index-limit' '--auto-compaction-mode' '--auto-compaction-retention' '--snapshot-log-size' '--snapshot-count' '--snapshot-every' '--snapshot-rate' '--snapshot-catchup-entries' '--retain' '--segment-size' '--cache-size' '--reserve-size' '--scrub-rate' '--max-format-level' '--max-connections' '--max-connections-per-address' '--max-concurrent-streams' '--max-request-bytes' '--max-txn-ops' '--cert-file' '--key-file' '--trusted-ca-file' '--client-crl-file' '--client-cert-allowed-cn' '--client-cert-allowed-hostname' '--peer-cert-file' '--peer-key-file' '--peer-client-cert-file' '--peer-client-key-file' '--peer-trusted-ca-file' '--peer-crl-file' '--peer-cert-allowed-cn' '--peer-cert-allowed-hostname' '--self-signed-cert-validity' '--tls-min-version' '--tls-max-version' '--cipher-suites' '--auth-token' '--auth-token-ttl' '--bcrypt-cost' '--audit-log' '--audit-log-size' '--backup-to' '--backup-retention' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--follow' '--follow-trusted-ca-file' '--follow-cert-file' '--follow-key-file' '--follow-user' '--follow-password-file' '--log-level' '--log-format' '--log-outputs' '--log-rotation-config-json' '--warning-unary-request-duration' '--journey-entries' '--record-events' '--record' '--record-size' '-o' '--output'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1809,6 +1902,36 @@ function _picocli_raftd_config_check_etcd() {
       return $?
       ;;
     '--backup-s3-ca-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--follow')
+      return
+      ;;
+    '--follow-trusted-ca-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--follow-cert-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--follow-key-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--follow-user')
+      return
+      ;;
+    '--follow-password-file')
       local IFS=$'\n'
       type compopt &>/dev/null && compopt -o filenames
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
@@ -2156,6 +2279,78 @@ function _picocli_raftd_recover_startempty() {
   local commands=""
   local flag_opts="'-h' '--help' '-V' '--version'"
   local arg_opts=""
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `export` subcommand.
+function _picocli_raftd_backup_export() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help' '-V' '--version'"
+  local arg_opts="'-o' '--output' '--config-file' '--backup-s3-endpoint' '--backup-s3-region' '--backup-s3-access-key' '--backup-s3-secret-key' '--backup-s3-credentials-file' '--backup-s3-ca-file' '--to-revision' '--to-time' '--timeline' '--file' '--temp-dir'"
+  local FORMAT_option_args=("TEXT" "JSON") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--config-file')
+      return
+      ;;
+    '--backup-s3-endpoint')
+      return
+      ;;
+    '--backup-s3-region')
+      return
+      ;;
+    '--backup-s3-access-key')
+      return
+      ;;
+    '--backup-s3-secret-key')
+      return
+      ;;
+    '--backup-s3-credentials-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--backup-s3-ca-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--to-revision')
+      return
+      ;;
+    '--to-time')
+      return
+      ;;
+    '--timeline')
+      return
+      ;;
+    '--file')
+      return
+      ;;
+    '--temp-dir')
+      return
+      ;;
+  esac
 
   if [[ "${curr_word}" == -* ]]; then
     COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
