@@ -31,12 +31,13 @@ class FollowCommandsIT {
             assertThat(copy.metric("raftd_follow_lag_revisions")).isZero();
             expect(copy, "follow verify", 0, "equal: ");
             expect(copy, "put colour blue", 1, "raftctl: read_only_copy: ");
+            expect(copy, "del a z", 1, "raftctl: read_only_copy: ");
             expect(copy, "follow promote --yes", 1, "raftctl: source_running: ");
 
             source.kill();
             await(copy, "why --check", 1, "WARNING: copy_behind: ");
             assertThat(copy.metric("raftd_follow_failing")).isEqualTo(1);
-            for (String read : List.of("ls", "export", "history colour")) {
+            for (String read : List.of("ls", "export", "history colour", "get a z")) {
                 expect(copy, read, 1, "raftctl: source_unavailable: ", "--serializable");
                 expect(copy, read + " --serializable", 0, "red");
             }

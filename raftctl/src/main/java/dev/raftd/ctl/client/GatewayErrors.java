@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// Translates the errors of etcd's JSON gateway into the problems of raftd's own API, so that exit statuses and failover are the same.
 final class GatewayErrors {
     private static final String PREFIX = "etcdserver: ";
+    /// Starts the errors that etcd does not have.
+    private static final String OWN_PREFIX = "raftd: ";
+    private static final String READ_ONLY_COPY = "this cluster is a read-only copy of another one";
+    private static final String SOURCE_UNAVAILABLE = "this copy cannot confirm a linearizable read";
     private static final int RESOURCE_EXHAUSTED = 8;
     private static final int UNAVAILABLE = 14;
     /// gRPC's InvalidArgument, NotFound, PermissionDenied, FailedPrecondition, OutOfRange and Unauthenticated: nothing was applied.
@@ -46,6 +50,13 @@ final class GatewayErrors {
         }
         int grpcCode = body.path("code").asInt();
         String message = body.path("message").asText();
+        Outcome refused = write ? Outcome.NOT_APPLIED : null;
+        if (message.startsWith(OWN_PREFIX + READ_ONLY_COPY)) {
+            return refusal(status, ErrorCode.READ_ONLY_COPY, READ_ONLY_COPY, refused);
+        }
+        if (message.startsWith(OWN_PREFIX + SOURCE_UNAVAILABLE)) {
+            return refusal(status, ErrorCode.SOURCE_UNAVAILABLE, message.substring(OWN_PREFIX.length()), refused);
+        }
         String detail = message.startsWith(PREFIX) ? message.substring(PREFIX.length()) : message;
         boolean isRejected = REJECTED.containsKey(detail) || REJECTIONS.contains(grpcCode);
         ErrorCode general = isRejected ? ErrorCode.INVALID_ARGUMENT : switch (grpcCode) {
@@ -57,6 +68,10 @@ final class GatewayErrors {
         Outcome outcome = isRejected ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;
         return Problem.of(status, code.toString(), detail, write ? outcome : null,
                 write && !isRejected ? "read before you write again" : code.next());
+    }
+
+    private static Problem refusal(int status, ErrorCode code, String detail, @Nullable Outcome outcome) {
+        return Problem.of(status, code.toString(), detail, outcome, code.next());
     }
 
     /// Whether the member or this client has refused a response because of its size.
