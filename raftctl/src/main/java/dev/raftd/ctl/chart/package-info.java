@@ -1,7 +1,7 @@
 /// The hooks of the Helm chart: they restore a release, and keep a restart from costing the quorum.
 ///
 ///     ReleaseRestore ── RestoreSite ── KubernetesSite ── KubernetesApi    a pod per volume runs 'raftd chart-volume'
-///     RestartRules
+///     RestartRules, FollowGuard
 ///
 /// 1. A restore runs once for each id. A ConfigMap outside the release and a file on the restored volume both record it.
 /// 2. No old data is moved before every volume was checked and the restored data is complete on its volume.

@@ -1,5 +1,6 @@
 package dev.raftd.ctl.command;
 
+import dev.raftd.ctl.chart.FollowGuard;
 import dev.raftd.ctl.chart.HookException;
 import dev.raftd.ctl.chart.KubernetesSite;
 import dev.raftd.ctl.chart.RestartGuard;
@@ -40,6 +41,16 @@ final class ChartHookCommand {
             return ExitCode.OK;
         } catch (HookException e) {
             throw refusal("quorum_at_risk", e);
+        }
+    }
+
+    @Command(name = "pre-follow", description = "Fails unless the cluster is or was a copy.")
+    int preFollow() throws CommandException {
+        try {
+            new FollowGuard(invocation.cluster()).requireCopy();
+            return ExitCode.OK;
+        } catch (HookException e) {
+            throw refusal("not_following", e);
         }
     }
 
