@@ -94,6 +94,18 @@ restore:
   # Further arguments of 'raftd restore', such as [--to-revision=1200].
   args: []
 
+# Makes a new release a read-only, live copy of an etcd or raftd cluster, its source. After a promotion, clear the URLs.
+follow:
+  # The source's client URLs, such as [https://etcd.example:2379].
+  urls: []
+  # A secret with the source's CA in ca.crt.
+  caSecret: ""
+  # A secret with a client certificate for the source in tls.crt and tls.key. It may be the same secret.
+  certSecret: ""
+  # A user of the source with the role root, and a secret with its password in the key 'password'.
+  user: ""
+  passwordSecret: ""
+
 monitoring:
   # These two need the Prometheus operator.
   serviceMonitor: false

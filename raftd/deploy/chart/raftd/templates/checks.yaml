@@ -36,6 +36,44 @@
 {{- end }}
 {{- end }}
 
+{{- $follow := .Values.follow | default dict }}
+{{- $ownHost := printf "(?i)://(%s|%[1]s-[0-9]+\\.%[1]s-headless)(\\.%s(\\.svc(\\.%s)?)?)?:" (include "raftd.name" .) .Release.Namespace (regexQuoteMeta .Values.clusterDomain) }}
+{{- range $follow.urls }}
+{{- /* This comes first, because the other messages repeat the URL. */}}
+{{- if contains "@" . }}
+{{- fail "follow.urls has a URL with a login; remove the login, and set follow.user and follow.passwordSecret" }}
+{{- end }}
+{{- $port := regexFind ":[0-9]+/?$" . | trimAll ":/" | atoi }}
+{{- if not (and (regexMatch `^(?i)https?://([-._a-z0-9]+|\[[.:0-9a-f]+\]):[0-9]+/?$` .) (le 1 $port) (le $port 65535)) }}
+{{- fail (printf "follow.urls has %q, which is no client URL; use https://HOST:PORT or http://HOST:PORT" .) }}
+{{- end }}
+{{- if regexMatch $ownHost . }}
+{{- fail (printf "follow.urls has %q, which is this release; name the source, and give the copy another name or namespace" .) }}
+{{- end }}
+{{- end }}
+{{- if $follow.urls }}
+{{- if .Values.restore.from }}
+{{- fail "follow.urls and restore.from exclude each other, because restored data is not a copy; clear one of them" }}
+{{- end }}
+{{- if and $follow.passwordSecret (not $follow.user) }}
+{{- fail "follow.passwordSecret needs a user; set follow.user" }}
+{{- end }}
+{{- if and $follow.user (not $follow.passwordSecret) }}
+{{- fail "follow.user needs a password; set follow.passwordSecret" }}
+{{- end }}
+{{- if and (or $follow.caSecret $follow.certSecret) (not (include "raftd.followUrls" . | lower | contains "https://")) }}
+{{- fail "follow.caSecret and follow.certSecret apply only to TLS; use https:// in follow.urls, or clear them" }}
+{{- end }}
+{{- range .Values.extraArgs }}
+{{- if regexMatch "^--?force-new-cluster(=true)?$" . }}
+{{- fail (printf "extraArgs has %s, with which a copy does not start; remove it, or clear follow.urls" .) }}
+{{- end }}
+{{- end }}
+{{- else if and .Release.IsInstall (values $follow | compact) }}
+{{- /* An upgrade may keep the credentials, so that clearing the URLs is enough after a promotion. */}}
+{{- fail "follow has credentials, but follow.urls names no source; set it, or clear the credentials" }}
+{{- end }}
+
 {{- /* An S3 target that a release already runs with stays allowed. */}}
 {{- $running := dig "spec" "template" "spec" "containers" (list dict) (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "raftd.name" .)) | first }}
 {{- $resources := .Values.resources | default dict }}

@@ -8,6 +8,9 @@ data:
   replicas: {{ .Values.replicas | int | quote }}
   endpoints: {{ include "raftd.clientUrls" . | quote }}
   podHash: {{ include "raftd.podHash" . | quote }}
+  {{- with include "raftd.followUrls" . }}
+  follow: {{ quote . }}
+  {{- end }}
   {{- if .Values.restore.from }}
   # If the restore was skipped, empty members must wait instead of starting an empty cluster.
   state: existing

@@ -28,6 +28,10 @@ spec:
               # There is no ConfigMap after a restore, or when Argo CD runs this hook before the first installation.
               [ -n "$DEPLOYED_REPLICAS" ] || exit 0
               {{- include "raftd.login" . | nindent 14 }}
+              {{- if and (include "raftd.followUrls" .) (ne (toString .Values.quorumCheck) "false") }}
+              # A release that already follows is not asked, because it may still import its source.
+              [ -n "$DEPLOYED_FOLLOW" ] || raftctl chart pre-follow || exit
+              {{- end }}
               # The image may be older than the chart.
               if raftctl help chart >/dev/null 2>&1; then
                 drain=--drain=12s
@@ -38,7 +42,7 @@ spec:
               exec raftctl members shrink {{ include "raftd.name" . }} --from="$DEPLOYED_REPLICAS" --to={{ int .Values.replicas }} --yes $drain
           env:
             # The hook runs before Helm updates the ConfigMap.
-            {{- range $variable, $key := dict "DEPLOYED_REPLICAS" "replicas" "DEPLOYED_POD_HASH" "podHash" }}
+            {{- range $variable, $key := dict "DEPLOYED_REPLICAS" "replicas" "DEPLOYED_POD_HASH" "podHash" "DEPLOYED_FOLLOW" "follow" }}
             - name: {{ $variable }}
               valueFrom:
                 configMapKeyRef: {name: {{ include "raftd.name" $ | quote }}, key: {{ $key }}, optional: true}

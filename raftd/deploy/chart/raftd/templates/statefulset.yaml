@@ -83,6 +83,9 @@ spec:
             {{- include "raftd.s3Args" $ | indent 12 }}
             {{- end }}
             {{- end }}
+            {{- if include "raftd.followUrls" . }}
+            {{- include "raftd.followArgs" . | indent 12 }}
+            {{- end }}
             {{- range .Values.extraArgs }}
             - {{ quote . }}
             {{- end }}
@@ -120,7 +123,7 @@ spec:
                     read -r endpoints </etc/raftd/release/endpoints
                     {{- include "raftd.login" . | nindent 20 }}
                     exec raftctl chart pre-stop "$endpoints"
-          # Only readiness depends on a quorum, because a restart does not help a member that waits for the others.
+          # Only readiness depends on a quorum, because a restart does not help a member that waits for the others or imports a source.
           startupProbe:
             httpGet: {path: /livez, port: metrics}
             periodSeconds: 2
@@ -154,6 +157,9 @@ spec:
             {{- if .Values.s3.caSecret }}
             - {name: s3-ca, mountPath: /etc/raftd/s3, readOnly: true}
             {{- end }}
+            {{- if include "raftd.followSecrets" . }}
+            - {name: raftd-follow, mountPath: /etc/raftd/follow, readOnly: true}
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -170,6 +176,12 @@ spec:
         {{- with .Values.backup.claim }}
         - name: backup
           persistentVolumeClaim: {claimName: {{ quote . }}}
+        {{- end }}
+        {{- with include "raftd.followSecrets" . }}
+        - name: raftd-follow
+          projected:
+            sources:
+              {{- trim . | nindent 14 }}
         {{- end }}
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}

@@ -20,6 +20,9 @@ final class ChartValuesIT {
             + ",monitoring.serviceMonitor=true,monitoring.prometheusRule=true,monitoring.dashboard=true,monitoring.labels.release=prometheus"
             + ",antiAffinity=required,auth.rootPasswordSecret=root,nodeSelector.disk=ssd,podLabels.team=a,replicas=5"
             + ",serviceAccount.create=true,serviceAccount.annotations.role=a,restore.from=s3://bucket/a";
+    private static final String CREDENTIALS = "follow.caSecret=ca,follow.certSecret=cert,follow.user=copy,follow.passwordSecret=login";
+    /// [#EVERYTHING] has a restore, which excludes these.
+    private static final String COPY = "--set 'follow.urls={https://a:2379,https://b:2379}'," + CREDENTIALS;
 
     @BeforeAll
     static void requireHelm() {
@@ -29,6 +32,7 @@ final class ChartValuesIT {
     @Test
     void passesHelmLint() throws Exception {
         assertThat(shell("helm lint --strict $CHART; helm lint --strict $CHART " + EVERYTHING)).doesNotContain("WARNING");
+        assertThat(shell("helm lint --strict $CHART " + COPY)).doesNotContain("WARNING");
     }
 
     @ParameterizedTest
@@ -64,6 +68,21 @@ final class ChartValuesIT {
             backup.to=/backup,backup.claim=a,extraVolumes[0].persistentVolumeClaim.claimName=a | never starts
             restore.from=/restore,restore.claim=a,extraArgs={--data-dir=/d}                   | would not find
             serviceAccount.annotations.role=a         | serviceAccount.create=true
+            follow.url=http://a:1                     | url
+            follow.password=a                         | password
+            follow.urls={a:2379}                      | no client URL
+            follow.urls={http://a}                    | no client URL
+            follow.urls={http://a:65536}              | no client URL
+            follow.urls={http://a:1/v3}               | no client URL
+            follow.urls={http://raftd:2379}           | which is this release
+            follow.urls={http://raftd-0.raftd-headless.db.svc.cluster.local:2379} -n db       | which is this release
+            follow.user=a,follow.passwordSecret=b     | names no source
+            follow.urls={http://a:1},follow.user=a    | set follow.passwordSecret
+            follow.urls={http://a:1},follow.passwordSecret=a                                  | set follow.user
+            follow.urls={http://a:1},follow.caSecret=a                                        | use https://
+            follow.urls={http://a:1},follow.certSecret=a                                      | use https://
+            follow.urls={http://a:1},restore.from=/restore,restore.claim=a                    | exclude each other
+            follow.urls={http://a:1},replicas=1,extraArgs={--force-new-cluster}               | a copy does not start
             """)
     void rejectsValuesThatCannotWork(String values, String advice) throws Exception {
         Dist.Result result = tryShell("helm template raftd $CHART --set " + values);
@@ -86,7 +105,8 @@ final class ChartValuesIT {
     @ValueSource(strings = {"resources.limits.memory=768Mi,resources.requests.memory=512Mi",
             "resources.limits.memory=2e9,resources.limits.cpu=1", "resources.limits=null",
             "resources=null,restore.from=/restore,restore.claim=a", "backup.to=s3://a,extraEnv[0].name=AWS_ACCESS_KEY_ID",
-            "backup.to=s3://a,backup.retention=1d12h,extraArgs={--backup-s3-credentials-file=/k}"})
+            "backup.to=s3://a,backup.retention=1d12h,extraArgs={--backup-s3-credentials-file=/k}", "follow=null",
+            "follow.urls={http://[::1]:2379/}", "follow.urls={http://release-name-raftd.other.svc:2379}"})
     void acceptsValuesThatWork(String values) throws Exception {
         assertThat(shell("helm template $CHART --set " + values)).contains("kind: StatefulSet").doesNotContain("Error");
     }
@@ -95,6 +115,39 @@ final class ChartValuesIT {
     void aRestoreLeavesThePodsOfTheMembersAsTheyAre() throws Exception {
         String render = "helm template $CHART -s templates/statefulset.yaml --set backup.claim=a,backup.to=/backup";
         assertThat(shell(render + ",restore.id=1,restore.claim=a,restore.from=/restore")).isEqualTo(shell(render));
+    }
+
+    @Test
+    void aCopyReadsItsCredentialsFromFilesOfSecrets() throws Exception {
+        assertThat(shell("helm template $CHART -s templates/statefulset.yaml " + COPY))
+                .contains("--follow=https://a:2379,https://b:2379", "--follow-trusted-ca-file=/etc/raftd/follow/ca.crt",
+                        "--follow-cert-file=/etc/raftd/follow/tls.crt", "--follow-key-file=/etc/raftd/follow/tls.key", "--follow-user=copy",
+                        "--follow-password-file=/etc/raftd/follow/password", "mountPath: /etc/raftd/follow")
+                .containsSubsequence("name: \"ca\"", "key: ca.crt", "name: \"cert\"", "key: tls.crt", "key: tls.key", "name: \"login\"",
+                        "key: password");
+        assertThat(shell("helm template $CHART --set follow.urls={http://a:1}")).contains("--follow=http://a:1")
+                .doesNotContain("--follow-", "/etc/raftd/follow", "projected");
+    }
+
+    @Test
+    void theRefusalOfALoginInAUrlOmitsThePassword() throws Exception {
+        Dist.Result result = tryShell("helm template $CHART --set follow.urls={https://root:hidden@a:2379}");
+        assertThat(result.status()).isNotZero();
+        assertThat(result.out() + result.err()).contains("follow.passwordSecret").doesNotContain("hidden");
+    }
+
+    /// The source's secrets may be gone after a promotion.
+    @Test
+    void anUpgradeThatClearsTheUrlsLeavesNothingOfTheSource() throws Exception {
+        String render = "helm template $CHART --is-upgrade";
+        assertThat(shell(render + " --set " + CREDENTIALS)).isEqualTo(shell(render)).doesNotContain("--follow", "pre-follow");
+    }
+
+    @Test
+    void theNotesOfACopyWithALoginAskForTheRootPassword() throws Exception {
+        String install = "helm install raftd $CHART --dry-run=client " + COPY;
+        assertThat(shell(install)).contains("read-only copy of https://a:2379,https://b:2379", "Set auth.rootPasswordSecret");
+        assertThat(shell(install + ",auth.rootPasswordSecret=root")).doesNotContain("Set auth.rootPasswordSecret");
     }
 
     /// Helm stores the number as a float. Another spelling in the next upgrade would run the restore again.
