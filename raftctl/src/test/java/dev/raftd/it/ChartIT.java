@@ -31,6 +31,11 @@ final class ChartIT {
     private static final String UPGRADE = "helm upgrade raftd $CHART -n db --reuse-values --wait ";
     /// Five members and a job must fit beside the control plane on two cores.
     private static final String SMALL = " --set resources.requests.cpu=100m,resources.requests.memory=256Mi";
+    /// Root's password on the source of a copy, and therefore on the copy.
+    private static final String PASSWORD = "password-of-the-source";
+    private static final String ROOT = "RAFTCTL_USER=root RAFTCTL_PASSWORD=" + PASSWORD;
+    private static final String SOURCE = "kubectl -n db exec old-raftd-0 -- raftctl --timeout 60s ";
+    private static final String IMPORTED = "imported revision";
 
     private KubernetesNode node;
     private String chart;
@@ -241,6 +246,84 @@ final class ChartIT {
         assertThat(value(0)).as("the volume also records the restore").isEqualTo("newer");
     }
 
+    @Test
+    void aCopyFollowsItsSourceSurvivesALostVolumeAndIsPromoted() throws Exception {
+        installSource();
+        String pod = shell("kubectl -n db get pod old-raftd-0 -o jsonpath={.metadata.uid}");
+        assertThat(failure("helm upgrade old $CHART -n db --reuse-values --wait --set 'follow.urls={http://other.db.svc:2379}'"))
+                .contains("this release is not a copy");
+        assertThat(shell("kubectl -n db get pod old-raftd-0 -o jsonpath={.metadata.uid}")).isEqualTo(pod);
+
+        shell(block("Copy another cluster", 0).strip() + SMALL);
+        Map<String, String> founders = awaitVoters(3, ROOT);
+        assertThat(shell("kubectl -n db logs raftd-0")).contains(IMPORTED);
+        assertThat(request(2, "/v1/status")).contains("\"state\":\"standby\"");
+        awaitCopied("imported");
+        shell(SOURCE + "put key followed");
+        awaitCopied("followed");
+        assertThat(failure(raftctl(1) + "put key refused")).contains("read-only");
+
+        shell(block("A lost volume", 0).replace("raftd-1", "raftd-0"));
+        assertThat(awaitVoters(3, ROOT)).containsEntry("raftd-1", founders.get("raftd-1")).containsEntry("raftd-2", founders.get("raftd-2"))
+                .doesNotContainValue(founders.get("raftd-0"));
+        shell(SOURCE + "put key last");
+        awaitCopied("last");
+        assertThat(shell("for n in 0 1 2; do kubectl -n db logs raftd-$n; done")).doesNotContain(IMPORTED, "importing", PASSWORD);
+        assertThat(shell("helm get all raftd -n db")).doesNotContain(PASSWORD);
+
+        promoteAndStopFollowing();
+    }
+
+    /// One member that requires both a client certificate and a login.
+    private void installSource() throws Exception {
+        shell("""
+                raftd certs --dir source-pki --client root --anonymous-client copy \\
+                    --member 'member=*.old-raftd-headless.db.svc.cluster.local,old-raftd.db.svc'
+                for pair in old-member=member old-root=root source-tls=copy; do
+                    kubectl -n db create secret generic ${pair%=*} --from-file=source-pki/ca.crt \\
+                        --from-file=tls.crt=source-pki/${pair#*=}.crt --from-file=tls.key=source-pki/${pair#*=}.key
+                done
+                """);
+        shell("kubectl -n db create secret generic source-root --from-literal=password=" + PASSWORD);
+        shell("helm install old $CHART -n db --wait" + SMALL + ",replicas=1,tls.secret=old-member,tls.rootSecret=old-root");
+        shell(SOURCE + "put key imported\n" + SOURCE + "user add root:" + PASSWORD + "\n" + SOURCE + "auth enable");
+    }
+
+    private void promoteAndStopFollowing() throws Exception {
+        assertThat(request(1, "/v1/follow/promote -X POST")).contains("source_running");
+        shell("helm uninstall old -n db --wait; kubectl -n db wait pod/old-raftd-0 --for=delete --timeout 5m");
+        assertThat(request(1, "/v1/follow/promote -X POST")).startsWith("{\"revision\":");
+        shell(raftctl(1) + "put key promoted");
+
+        Map<String, String> before = awaitVoters(3, ROOT);
+        shell(block("Copy another cluster", 1));
+        assertThat(awaitVoters(3, ROOT)).isEqualTo(before);
+        assertThat(shell("kubectl -n db get pods -l app.kubernetes.io/component=member -o json")).doesNotContain("--follow", "source-tls");
+        assertThat(shell(raftctl(0) + "get key").strip()).isEqualTo("promoted");
+        shell(raftctl(2) + "put key ordinary");
+
+        // the hook permits a rollback to follow.urls, because the members start with it
+        shell("kubectl -n db exec raftd-0 -- env " + ROOT + " raftctl --timeout 60s chart pre-follow");
+        assertThat(failure("kubectl -n db exec raftd-0 -- raftctl --timeout 60s chart pre-follow")).contains("cannot tell");
+    }
+
+    private void awaitCopied(String value) throws Exception {
+        for (int ordinal = 0; ordinal < 3; ordinal++) {
+            node.await("test \"$(" + raftctl(ordinal) + "get key)\" = " + value);
+        }
+    }
+
+    /// The start of a command that runs as root in a pod of the copy.
+    private static String raftctl(int ordinal) {
+        return "kubectl -n db exec raftd-" + ordinal + " -- env " + ROOT + " raftctl --timeout 60s ";
+    }
+
+    /// Sends a request as root to a pod of the copy, and returns the body of the response.
+    private String request(int ordinal, String pathAndFlags) throws IOException, InterruptedException {
+        String address = shell("kubectl -n db get pod raftd-" + ordinal + " -o jsonpath={.status.podIP}");
+        return shell("curl -sS --max-time 60 -u root:" + PASSWORD + " http://" + address + ":2379" + pathAndFlags);
+    }
+
     /// The server ends with the node.
     private void startS3() throws Exception {
         shell("""
@@ -254,17 +337,23 @@ final class ChartIT {
                 "busybox wget -q -O - --post-data '' --header 'Content-Type:' http://" + KubernetesNode.ADDRESS + ":8888/buckets/backups/");
     }
 
-    /// Waits until the StatefulSet is rolled out and its pods are exactly the voters. Returns their ids by pod.
     private Map<String, String> awaitVoters(int count) throws IOException, InterruptedException {
+        return awaitVoters(count, "");
+    }
+
+    /// Waits until the StatefulSet is rolled out and its pods are exactly the voters. Returns their ids by pod.
+    ///
+    /// @param login variables for raftctl
+    private Map<String, String> awaitVoters(int count, String login) throws IOException, InterruptedException {
         String members = node.await("""
-                count=%d
+                count=%d login='%s'
                 kubectl -n db rollout status statefulset/raftd --timeout 5m >&2
-                pods=$(kubectl -n db get pods -l app.kubernetes.io/component=member --no-headers)
+                pods=$(kubectl -n db get pods -l app.kubernetes.io/component=member,app.kubernetes.io/instance=raftd --no-headers)
                 test "$(wc -l <<<"$pods") $(grep -c '1/1 *Running' <<<"$pods")" = "$count $count"
-                members=$(kubectl -n db exec raftd-0 -- raftctl members -o json)
+                members=$(kubectl -n db exec raftd-0 -- ${login:+env $login} raftctl members -o json)
                 test "$(grep -o '"peerUrl"' <<<"$members" | wc -l)" = $count
                 echo "$members"
-                """.formatted(count));
+                """.formatted(count, login));
         Map<String, String> ids = new TreeMap<>();
         for (JsonNode member : Member.JSON.readTree(members).get("members")) {
             ids.put(member.get("peerUrl").asText().replaceAll("https?://|\\..*", ""), member.get("id").asText());
