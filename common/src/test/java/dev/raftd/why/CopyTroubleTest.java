@@ -59,7 +59,8 @@ class CopyTroubleTest extends ThreeMembers {
     @Test
     void aStopIsCriticalAndIsAlsoReportedWithoutALeader() {
         all(FollowStatus.STOPPED, "the source was restored; start a new copy");
-        assertThat(newest().causes()).extracting(Cause::sentence).containsExactly("the copy has stopped at revision 7: the source was restored");
+        assertThat(newest().causes()).extracting(Cause::sentence)
+                .containsExactly("the copy has stopped at revision 7: the source was restored");
         assertThat(severity()).isEqualTo(HealthCheck.Severity.CRITICAL);
         two.lead = 0;
         List<SilentMember> down = List.of(silent(1, SilentMember.FailureKind.REFUSED), silent(3, SilentMember.FailureKind.REFUSED));

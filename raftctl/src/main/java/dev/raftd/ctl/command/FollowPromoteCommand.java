@@ -46,7 +46,8 @@ final class FollowPromoteCommand implements Callable<Integer> {
         long copied = client.checkPromotion(bumpRevision);
         SourceStatus source = FollowSourceCommand.survey(invocation.cluster()).source();
         if (source == null) {
-            throw new CommandException(ExitCode.REFUSED, ErrorCode.NOT_FOLLOWING.toString(), "some of the endpoints are not members of a copy",
+            throw new CommandException(ExitCode.REFUSED, ErrorCode.NOT_FOLLOWING.toString(),
+                    "some of the endpoints are not members of a copy",
                     "list only the copy's members in -e");
         }
         confirm(source, copied);

@@ -65,7 +65,8 @@ public record CopyReport(String state, boolean needsAttention, @Nullable String 
         } else if (follow.problem() != null) {
             problems.add(new CopyProblem(0, follow.problem()));
         }
-        List<Long> silent = Stream.concat(cluster.unreachable().stream().map(UnreachableMember::id), cluster.busy().stream().map(BusyMember::id))
+        List<Long> silent = Stream
+                .concat(cluster.unreachable().stream().map(UnreachableMember::id), cluster.busy().stream().map(BusyMember::id))
                 .filter(id -> copies.stream().noneMatch(member -> member.self().id() == id)).toList();
         return new CopyReport(follow.state(), follow.needsAttention() || !problems.isEmpty(), null, follow.source(), follow.revision(), lag,
                 List.copyOf(problems), silent, follow.verifying(), follow.verification(), follow.warnings());

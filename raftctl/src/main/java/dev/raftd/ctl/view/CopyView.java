@@ -93,7 +93,8 @@ public final class CopyView {
     }
 
     public static void verification(VerifyResult result, LineOutput out) {
-        out.line(result.verdict().equals(VerifyResult.EQUAL) ? Style.GOOD : Style.BAD, Printable.line(result.verdict() + ": " + result.detail()));
+        out.line(result.verdict().equals(VerifyResult.EQUAL) ? Style.GOOD : Style.BAD,
+                Printable.line(result.verdict() + ": " + result.detail()));
     }
 
     /// What a promotion at this revision of the copy would lose.

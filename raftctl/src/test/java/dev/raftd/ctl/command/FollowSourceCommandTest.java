@@ -44,7 +44,8 @@ class FollowSourceCommandTest {
         StatusResponse s = Samples.status(id, lead, 120, 120);
         StatusResponse status = new StatusResponse(s.self(), s.raft(), s.log(), s.config(), s.peers(), s.store(), s.disk(), s.alarms(),
                 s.readySeq(), s.uptimeMillis(), s.activity(), s.format(), s.capacity(), null, follow);
-        (id == 1 ? one : two).on(WHY, Samples.evidence(status, Samples.member(1, one.url(), lead == 1), Samples.member(2, two.url(), lead == 2)));
+        (id == 1 ? one : two).on(WHY,
+                Samples.evidence(status, Samples.member(1, one.url(), lead == 1), Samples.member(2, two.url(), lead == 2)));
     }
 
     private void standby() {
@@ -104,7 +105,8 @@ class FollowSourceCommandTest {
     @Test
     void anImportIsProgressAndNeedsNoRecovery() {
         one.text(WHY, 503, Problem.MEDIA_TYPE, FakeMember.json(Problem.of(503, "repair_waiting", "no data", Outcome.NOT_APPLIED, "wait")));
-        two.text(WHY, 503, Problem.MEDIA_TYPE, FakeMember.json(Problem.of(503, "importing", "importing: 5 MiB", Outcome.NOT_APPLIED, "wait")));
+        two.text(WHY, 503, Problem.MEDIA_TYPE,
+                FakeMember.json(Problem.of(503, "importing", "importing: 5 MiB", Outcome.NOT_APPLIED, "wait")));
         Ctl both = Ctl.at(one.url(), two.url());
         assertThat(both.run("follow", "status")).isEqualTo(new Run(0, "importing: 5 MiB\n", ""));
         assertThat(both.run("why").out()).startsWith("the first member of this copy is importing");
@@ -128,7 +130,8 @@ class FollowSourceCommandTest {
         answer(2, 1, following(null));
         assertThat(ctl.run("follow", "verify")).isEqualTo(new Run(1, "different: other hash\n", ""));
         assertThat(ctl.run("follow", "verify")).isEqualTo(
-                new Run(1, "", "raftctl: not_following: the copy was stopped before the verification ended; see 'raftctl follow status'\n"));
+                new Run(1, "",
+                        "raftctl: not_following: the copy was stopped before the verification ended; see 'raftctl follow status'\n"));
     }
 
     @Test

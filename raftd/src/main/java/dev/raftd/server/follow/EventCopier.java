@@ -154,7 +154,8 @@ final class EventCopier {
         private void stopIfCompacted(SourceMember member, long copied) throws SourceException, NotApplied {
             long compacted = member.compactedAbove(copied);
             if (compacted != 0) {
-                context.stop(term, copied, "the source has compacted its history up to revision " + compacted + ", but the copy is at " + copied);
+                context.stop(term, copied,
+                        "the source has compacted its history up to revision " + compacted + ", but the copy is at " + copied);
             } else if (copied == first) {
                 throw new SourceException(SourceException.SourceFault.REFUSED, "the source ends the watch after revision " + copied
                         + ", although it has not compacted it; check the source's log and memory");

@@ -29,7 +29,8 @@ public final class FollowMetrics {
                 copy -> (double) copy.lagRevisions());
         metrics.gauge("raftd_follow_failing", "1 if this member cannot use the source, or cannot store its changes.", _ -> true,
                 copy -> copy.problem() != null && !isStopped(copy) ? 1 : 0);
-        metrics.gauge("raftd_follow_stopped", "1 if the copy can never follow its source again.", _ -> true, copy -> isStopped(copy) ? 1 : 0);
+        metrics.gauge("raftd_follow_stopped", "1 if the copy can never follow its source again.", _ -> true,
+                copy -> isStopped(copy) ? 1 : 0);
     }
 
     private static boolean isStopped(FollowStatus copy) {

@@ -212,7 +212,8 @@ public final class FollowSimulation {
     private boolean equalsSource(RepairMember member) {
         try (StoreView own = member.replica.store(); StoreView original = source.history().view()) {
             // a compaction at revision 1 drops nothing, and no poll can see it
-            return own.revision() == original.revision() && Math.max(1, own.compactedRevision()) == Math.max(1, original.compactedRevision())
+            return own.revision() == original.revision()
+                    && Math.max(1, own.compactedRevision()) == Math.max(1, original.compactedRevision())
                     && leases(own).equals(leases(original)) && SourceHistory.users(own).equals(SourceHistory.users(original));
         }
     }

@@ -115,6 +115,7 @@ public final class CopyStart {
     ///
     /// @param waiting receives the answer for clients while the import runs
     void importAs(long id, String peerUrl, Consumer<Problem> waiting) throws UnavailableException, RecoveryException {
+        waiting.accept(importing("connecting to the source"));
         try (EtcdSource source = connect()) {
             importFrom(source, id, peerUrl, waiting);
         }
@@ -169,9 +170,13 @@ public final class CopyStart {
         }
     }
 
+    private static Problem importing(String detail) {
+        return Problem.of(503, CauseCode.IMPORTING.toString(), detail, Outcome.NOT_APPLIED, CauseCode.IMPORTING.next());
+    }
+
     private void report(String url, ArchiveProgress step, Consumer<Problem> waiting) {
         String detail = "importing the snapshot of " + url + ": " + step.text();
-        waiting.accept(Problem.of(503, CauseCode.IMPORTING.toString(), detail, Outcome.NOT_APPLIED, CauseCode.IMPORTING.next()));
+        waiting.accept(importing(detail));
         if (System.nanoTime() - loggedNanos >= LOG_NANOS) {
             loggedNanos = System.nanoTime();
             LOG.info("{}", detail);

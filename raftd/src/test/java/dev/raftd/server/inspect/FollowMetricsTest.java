@@ -25,11 +25,13 @@ class FollowMetricsTest {
     void onlyTheLeaderExportsTheLag() throws IOException {
         assertThat(samples(FollowStatus.STANDBY, true, null)).containsExactly("raftd_follow_failing 0.0", "raftd_follow_lag_revisions 2.0",
                 "raftd_follow_lag_seconds 1.5", "raftd_follow_stopped 0.0");
-        assertThat(samples(FollowStatus.STANDBY, false, "no answer")).containsExactly("raftd_follow_failing 1.0", "raftd_follow_stopped 0.0");
+        assertThat(samples(FollowStatus.STANDBY, false, "no answer")).containsExactly("raftd_follow_failing 1.0",
+                "raftd_follow_stopped 0.0");
     }
 
     @Test
     void aStoppedCopyDoesNotAlsoFail() throws IOException {
-        assertThat(samples(FollowStatus.STOPPED, false, "restored")).containsExactly("raftd_follow_failing 0.0", "raftd_follow_stopped 1.0");
+        assertThat(samples(FollowStatus.STOPPED, false, "restored")).containsExactly("raftd_follow_failing 0.0",
+                "raftd_follow_stopped 1.0");
     }
 }

@@ -25,7 +25,8 @@ final class FormatLevelTest {
     private final StoreDriver driver = new StoreDriver();
 
     @ParameterizedTest
-    @CsvSource({"0, 1, command format 0", "7, 1, command format 7", "5, 26, command kind 26 in format 5", "3, 22, command kind 22 in format 3", "255, 1, command format 255",
+    @CsvSource({"0, 1, command format 0", "7, 1, command format 7", "5, 26, command kind 26 in format 5",
+            "3, 22, command kind 22 in format 3", "255, 1, command format 255",
             "1, 4, command kind 4 in format 1",
             "2, 0, command kind 0 in format 2", "2, 9, command kind 9 in format 2", "3, 200, command kind 200 in format 3"})
     void anUnknownFormatOrKindIsNeverSkipped(int format, int kind, String description) {

@@ -264,7 +264,8 @@ class FiringAlertsTest {
 
     private static void follow(Site site, String state, long lagMillis, @Nullable String problem) {
         FollowStatus.SourceStatus source = new FollowStatus.SourceStatus(List.of("http://source"), "c2", null, 9, 0);
-        FollowMetrics.register(() -> new FollowStatus(state, source, true, 7, 2, lagMillis, problem, false, null, List.of()), site.registry);
+        FollowMetrics.register(() -> new FollowStatus(state, source, true, 7, 2, lagMillis, problem, false, null, List.of()),
+                site.registry);
     }
 
     private static void raise(Site site, String code) {
