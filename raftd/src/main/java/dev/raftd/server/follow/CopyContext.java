@@ -23,12 +23,12 @@ record CopyContext(CopySettings settings, CopyHost host, SourceMember.Dialer dia
         private final @Nullable StoreRefusal refusal;
 
         private NotApplied(Failure failure, @Nullable StoreRefusal refusal) {
-            super("the copy cannot store a change: " + failure.detail() + "; " + next(failure, refusal));
+            super("the copy cannot store a change: " + failure.detail() + "; " + next(refusal));
             this.refusal = refusal;
         }
 
         /// The usual advice is to delete keys, which only the source can do.
-        private static String next(Failure failure, @Nullable StoreRefusal refusal) {
+        private static String next(@Nullable StoreRefusal refusal) {
             if (refusal == StoreRefusal.STORE_FULL || refusal == StoreRefusal.SPACE_ALARM) {
                 return "restart each member of the copy with a larger --quota, before the source compacts the missing revisions";
             }
