@@ -86,7 +86,7 @@ public final class Member implements AutoCloseable {
     }
 
     /// Sends the following requests as this user.
-    void logIn(String user, String password) {
+    public void logIn(String user, String password) {
         authorization = "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
     }
 

@@ -12,7 +12,7 @@ import java.util.Map;
 /// Converts messages so that the responses of raftd and etcd can be compared.
 /// A repeated sequence starts at a higher revision of the store. Its steps therefore contain revisions relative to the current one, and
 /// responses are compared as if each sequence began at revision [#START].
-final class ComparableForm {
+public final class ComparableForm {
     static final long START = 100;
     /// The current revision of the store in a step. 1 is the next one, which does not exist yet, and larger numbers are older revisions.
     static final long CURRENT = 2;
@@ -26,7 +26,7 @@ final class ComparableForm {
     }
 
     /// Converts the relative revisions of a request to real ones.
-    static Message absolute(Message request, long current) {
+    public static Message absolute(Message request, long current) {
         return map(request, (field, value) -> isRevision(field, value) ? (Object) Math.max(1, current + CURRENT - (Long) value) : value);
     }
 

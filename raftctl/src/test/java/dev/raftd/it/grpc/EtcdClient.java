@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A client for one server, with grpc-java.
-final class EtcdClient implements AutoCloseable {
+public final class EtcdClient implements AutoCloseable {
     private static final MethodDescriptor<EtcdApi.WatchRequest, EtcdApi.WatchResponse> WATCH = MethodDescriptor.<EtcdApi.WatchRequest, EtcdApi.WatchResponse>newBuilder()
             .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
             .setFullMethodName("etcdserverpb.Watch/Watch")
@@ -40,7 +40,7 @@ final class EtcdClient implements AutoCloseable {
     private final ManagedChannel channel;
 
     /// The result of a call: a response, or the code and message of an error.
-    sealed interface Answer {
+    public sealed interface Answer {
         record Response(Message message) implements Answer {}
 
         record Error(String codeAndText) implements Answer {}
@@ -58,9 +58,32 @@ final class EtcdClient implements AutoCloseable {
     }
 
     private EtcdClient(String name, int port, Metadata headers) {
+        this(name, builder(port, headers));
+    }
+
+    private EtcdClient(String name, NettyChannelBuilder builder) {
         this.name = name;
-        channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().directExecutor()
-                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers)).build();
+        channel = builder.build();
+    }
+
+    private static NettyChannelBuilder builder(int port, Metadata headers) {
+        return NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().directExecutor()
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    /// A client that accepts responses of any size, as etcd's own does.
+    ///
+    /// @param token for all calls and watches; null for none
+    public static EtcdClient unlimited(String name, int port, @Nullable String token) {
+        return new EtcdClient(name, builder(port, tokenHeader(token)).maxInboundMessageSize(Integer.MAX_VALUE));
+    }
+
+    private static Metadata tokenHeader(@Nullable String token) {
+        Metadata headers = new Metadata();
+        if (token != null) {
+            headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+        }
+        return headers;
     }
 
     /// A client whose calls fail if the server has no leader.
@@ -74,21 +97,17 @@ final class EtcdClient implements AutoCloseable {
         return headers;
     }
 
-    Future<Message> start(Method method, Message request) {
+    public Future<Message> start(Method method, Message request) {
         return start(method, request, null);
     }
 
     Future<Message> start(Method method, Message request, @Nullable String token) {
-        Metadata headers = new Metadata();
-        if (token != null) {
-            headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
-        }
-        Channel withToken = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+        Channel withToken = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(tokenHeader(token)));
         return ClientCalls.futureUnaryCall(
                 withToken.newCall(method.descriptor, CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)), request);
     }
 
-    Answer await(Future<Message> call) throws InterruptedException {
+    public Answer await(Future<Message> call) throws InterruptedException {
         try {
             return new Answer.Response(call.get());
         } catch (ExecutionException e) {
@@ -100,14 +119,14 @@ final class EtcdClient implements AutoCloseable {
     }
 
     /// Makes a call that must succeed.
-    <T extends Message> T call(Method method, Message request, Class<T> type) throws InterruptedException {
+    public <T extends Message> T call(Method method, Message request, Class<T> type) throws InterruptedException {
         return switch (await(start(method, request))) {
             case Answer.Response response -> type.cast(response.message);
             case Answer.Error error -> throw new AssertionError(name + " refused " + method + ": " + error.codeAndText);
         };
     }
 
-    StreamObserver<EtcdApi.WatchRequest> watch(StreamObserver<EtcdApi.WatchResponse> responses) {
+    public StreamObserver<EtcdApi.WatchRequest> watch(StreamObserver<EtcdApi.WatchResponse> responses) {
         return ClientCalls.asyncBidiStreamingCall(channel.newCall(WATCH, CallOptions.DEFAULT), responses);
     }
 

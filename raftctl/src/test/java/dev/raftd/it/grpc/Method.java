@@ -8,7 +8,7 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /// Methods of etcd's API that answer one request with one response.
-enum Method {
+public enum Method {
     RANGE("KV/Range", EtcdApi.RangeRequest.getDefaultInstance(), EtcdApi.RangeResponse.getDefaultInstance()),
     PUT("KV/Put", EtcdApi.PutRequest.getDefaultInstance(), EtcdApi.PutResponse.getDefaultInstance()),
     DELETE("KV/DeleteRange", EtcdApi.DeleteRangeRequest.getDefaultInstance(), EtcdApi.DeleteRangeResponse.getDefaultInstance()),
@@ -23,6 +23,7 @@ enum Method {
             EtcdApi.LeaseTimeToLiveResponse.getDefaultInstance()),
     LEASES("Lease/LeaseLeases", EtcdApi.LeaseLeasesRequest.getDefaultInstance(), EtcdApi.LeaseLeasesResponse.getDefaultInstance()),
     HASH_KV("Maintenance/HashKV", EtcdApi.HashKVRequest.getDefaultInstance(), EtcdApi.HashKVResponse.getDefaultInstance()),
+    STATUS("Maintenance/Status", EtcdApi.StatusRequest.getDefaultInstance(), EtcdApi.StatusResponse.getDefaultInstance()),
     ALARM("Maintenance/Alarm", EtcdApi.AlarmRequest.getDefaultInstance(), EtcdApi.AlarmResponse.getDefaultInstance()),
     MOVE_LEADER("Maintenance/MoveLeader", EtcdApi.MoveLeaderRequest.getDefaultInstance(), EtcdApi.MoveLeaderResponse.getDefaultInstance()),
     AUTHENTICATE("Auth/Authenticate", EtcdApi.AuthenticateRequest.getDefaultInstance(), EtcdApi.AuthenticateResponse.getDefaultInstance()),
@@ -65,7 +66,7 @@ enum Method {
 
     private static final Set<Method> READS = EnumSet.of(RANGE, KEEP_ALIVE, TIME_TO_LIVE, LEASES, HASH_KV, MISSING);
 
-    final MethodDescriptor<Message, Message> descriptor;
+    public final MethodDescriptor<Message, Message> descriptor;
 
     Method(String path, Message request, Message response) {
         descriptor = MethodDescriptor.<Message, Message>newBuilder()

@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import dev.raftd.server.etcd.EtcdApi;
 
 /// One step of a sequence. Revisions in its request are relative, see [ComparableForm#CURRENT].
-sealed interface Step {
+public sealed interface Step {
     String NO_USER = "";
 
     Message request();

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /// Generates random steps with all options of all requests, including invalid ones. It uses only a few keys and leases, so that steps
 /// affect each other. It leaves out requests that would show a [KnownDifference].
-final class StepGenerator {
+public final class StepGenerator {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
     /// At most 12 keys, including the one that [Comparison] writes first; see [KnownDifference#ORDER_OF_TIES].
     private static final List<ByteString> KEYS = Stream.concat(
@@ -37,7 +37,7 @@ final class StepGenerator {
         compacts = random.nextBoolean();
     }
 
-    static List<Step> sequence(long seed, int length) {
+    public static List<Step> sequence(long seed, int length) {
         StepGenerator generator = new StepGenerator(seed);
         List<Step> steps = new ArrayList<>();
         while (steps.size() < length) {
