@@ -60,6 +60,11 @@ final class StartChecks {
         if (RealDisk.isDirectory(dir) && DataDirRewrite.pendingReplacement(RealDisk.openReadOnly(dir)) != null) {
             logNewCluster(SingleMemberCluster.finish(RealDisk.open(dir), NewClusterOptions.newClusterId(), NewClusterOptions.now()));
         }
+        // the usual advice is to stop etcd and move its data, but this etcd is probably the source
+        if (!config.follow().urls().isEmpty() && !RealDisk.exists(dir.resolve("identity")) && EtcdDataDir.find(dir, null) != null) {
+            throw RecoveryException.etcdData("--follow: " + dir + " holds data of etcd; nothing was changed; a copy needs its own "
+                    + "directory, so use an empty --data-dir", List.of());
+        }
         EtcdDataDir.refuse(dir, walDir, restoreOptions(config));
         EtcdDataDir.refuseIfNewer(dir);
         if (config.foundsCopy() && RealDisk.isDirectory(dir)) {
