@@ -64,7 +64,7 @@ record SourceErrors(String url, boolean hasCertificate, boolean hasLogin) {
         }
         return failure(SourceFault.BROKEN, "does not complete a gRPC call (" + message + ")",
                 CLIENT_URLS + (url.startsWith("https:")
-                        ? ", and that they use TLS; " + certificateAdvice()
+                        ? ", with http:// if it does not use TLS; " + certificateAdvice()
                         : ", with https:// if it uses TLS"));
     }
 
