@@ -1,0 +1,174 @@
+package dev.raftd.it.follow;
+
+import static dev.raftd.it.follow.StoreProcess.keyOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.raftd.api.Paths;
+import dev.raftd.it.grpc.EtcdClient.Answer;
+import dev.raftd.it.grpc.Method;
+import dev.raftd.server.etcd.EtcdApi;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The users of the source on its copy, and the copy's own login at the source.
+@Tag("full")
+@Tag("soak-etcd")
+final class CopyUsersIT {
+    private static final String DENIED = "PERMISSION_DENIED: etcdserver: permission denied";
+    private static final String AS_ROOT = "--user=root:secret ";
+
+    private final CopySite site;
+
+    CopyUsersIT(@TempDir Path dir) {
+        site = new CopySite(dir);
+    }
+
+    @BeforeEach
+    void requireEtcd() {
+        CopySite.assumeEtcd();
+    }
+
+    @AfterEach
+    void stop() {
+        site.close();
+    }
+
+    private static void change(StoreProcess source, String... commands) throws IOException, InterruptedException {
+        for (String words : commands) {
+            source.etcdctl(words.split(" ", -1));
+        }
+    }
+
+    private static void enableAuth(StoreProcess source) throws IOException, InterruptedException {
+        change(source, "user add root:secret", "user grant-role root root", "auth enable");
+    }
+
+    private static void awaitLogin(StoreProcess copy, String user, String password) {
+        copy.await("the password of " + user, () -> copy.authenticate(user, password) instanceof Answer.Response);
+    }
+
+    private StoreProcess copyAsRoot(StoreProcess source) throws IOException {
+        return site.copyOf(source, CopySite.flags(site.login("root", "secret")));
+    }
+
+    @Test
+    @Tag("gate")
+    void passwordsAndPermissionsAreImportedAndLaterChangesFollow() throws Exception {
+        StoreProcess etcd = site.etcd();
+        etcd.put("app/a", "1");
+        etcd.put("other", "2");
+        change(etcd, "user add alice:first", "user add bob:first", "role add app", "role grant-permission app --prefix read app/",
+                "user grant-role alice app");
+        enableAuth(etcd);
+        StoreProcess copy = copyAsRoot(etcd);
+        assertThat(copy.send(Method.RANGE, keyOf("app/a")).text()).isEqualTo(etcd.send(Method.RANGE, keyOf("app/a")).text())
+                .endsWith("user name is empty");
+        copy.logIn("alice", "first");
+        assertThat(copy.get("app/a")).isEqualTo("1");
+        assertThat(copy.send(Method.RANGE, keyOf("other")).text()).isEqualTo(DENIED);
+        assertThat(copy.member().post(Paths.FOLLOW_VERIFY, "").statusCode()).isEqualTo(403);
+        assertThat(copy.member().post(Paths.FOLLOW_PROMOTE, "").statusCode()).isEqualTo(403);
+
+        // as on etcd, alice keeps her token
+        change(etcd, AS_ROOT + "role grant-permission app read other", AS_ROOT + "user delete bob", AS_ROOT + "user add carol:first");
+        awaitLogin(copy, "carol", "first");
+        assertThat(copy.get("other")).isEqualTo("2");
+        assertThat(copy.authenticate("bob", "first").text()).contains("authentication failed");
+
+        etcd.logIn("root", "secret");
+        etcd.client().call(Method.USER_CHANGE_PASSWORD,
+                EtcdApi.AuthUserChangePasswordRequest.newBuilder().setName("alice").setPassword("second").build(),
+                EtcdApi.AuthUserChangePasswordResponse.class);
+        awaitLogin(copy, "alice", "second");
+        assertThat(copy.send(Method.RANGE, keyOf("app/a")).text()).isEqualTo("UNAUTHENTICATED: etcdserver: invalid auth token");
+        assertThat(copy.authenticate("alice", "first").text()).contains("authentication failed");
+        copy.logIn("root", "secret");
+        copy.assertBecomesVerifiedCopyOf(etcd);
+        assertThat(copy.etcdctl("--user=root:secret", "auth", "status")).isEqualTo(etcd.etcdctl("--user=root:secret", "auth", "status"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theCopyFollowsWhileAuthenticationIsEnabledAndDisabled(boolean isSourceRaftd) throws Exception {
+        StoreProcess source = isSourceRaftd ? site.raftd() : site.etcd();
+        StoreProcess copy = copyAsRoot(source);
+        source.put("a", "1");
+        assertThat(copy.get("a")).isEqualTo("1");
+
+        enableAuth(source);
+        source.logIn("root", "secret");
+        source.put("a", "2", source.grant(3_600));
+        awaitLogin(copy, "root", "secret");
+        copy.logIn("root", "secret");
+        copy.assertBecomesVerifiedCopyOf(source);
+
+        change(source, AS_ROOT + "auth disable", "put a 3");
+        copy.await("the end of authentication", () -> copy.authenticate("root", "secret").text().contains("is not enabled"));
+        assertThat(copy.etcdctl("get", "a")).isEqualTo("a\n3\n");
+    }
+
+    @Test
+    void aCopyWithoutALoginReportsThatTheSourceNowNeedsOne() throws Exception {
+        StoreProcess etcd = site.etcd();
+        StoreProcess copy = site.copyOf(etcd);
+        enableAuth(etcd);
+        copy.awaitFollow("the report", status -> String.valueOf(status.problem()).startsWith(etcd.url() + " needs a login; "));
+        assertThat(copy.member().post(Paths.FOLLOW_PROMOTE, "").body()).contains("source_running", "the source may still run");
+
+        etcd.logIn("root", "secret");
+        etcd.put("a", "1");
+        copy.kill();
+        copy.start(CopySite.flags(site.login("root", "secret"), CopySite.follow(etcd)));
+        awaitLogin(copy, "root", "secret");
+        copy.logIn("root", "secret");
+        copy.assertBecomesVerifiedCopyOf(etcd);
+    }
+
+    @Test
+    void theCopyLogsInAgainAfterItsTokensExpire() throws Exception {
+        // unlike a simple token, a JWT also expires while it is used
+        Path key = Files.writeString(site.newPath("jwt"), "a key for this test only");
+        StoreProcess etcd = site.etcd("--auth-token=jwt,sign-method=HS256,ttl=5s,priv-key=" + key);
+        StoreProcess copy = copyAsRoot(etcd);
+        enableAuth(etcd);
+        awaitLogin(copy, "root", "secret");
+        copy.logIn("root", "secret");
+        assertThat(copy.get("a")).isNull();
+
+        etcd.logIn("root", "secret");
+        etcd.await("a later token to expire", () -> etcd.send(Method.RANGE, keyOf("a")).text().endsWith("invalid auth token"));
+        change(etcd, AS_ROOT + "put a 1", AS_ROOT + "user add alice:first");
+        assertThat(copy.get("a")).isEqualTo("1");
+        awaitLogin(copy, "alice", "first");
+        assertThat(copy.verify().verdict()).isEqualTo("equal");
+    }
+
+    @Test
+    void theCopyReadsAChangedPasswordFileWithoutARestart() throws Exception {
+        StoreProcess etcd = site.etcd();
+        enableAuth(etcd);
+        Path file = Files.writeString(site.newPath("password"), "secret");
+        StoreProcess copy = site.copyOf(etcd, "--follow-user=root", "--follow-password-file=" + file);
+        copy.logIn("root", "secret");
+        etcd.logIn("root", "secret");
+        etcd.client().call(Method.USER_CHANGE_PASSWORD,
+                EtcdApi.AuthUserChangePasswordRequest.newBuilder().setName("root").setPassword("changed").build(),
+                EtcdApi.AuthUserChangePasswordResponse.class);
+        copy.await("the report", () -> copy.member().output().contains("rejects the user or the password"));
+
+        Files.writeString(file, "changed");
+        awaitLogin(copy, "root", "changed");
+        etcd.logIn("root", "changed");
+        copy.logIn("root", "changed");
+        etcd.put("a", "1");
+        copy.assertBecomesVerifiedCopyOf(etcd);
+    }
+}
