@@ -82,6 +82,7 @@ public final class Raftd {
         MemberTls tls = given.security().openTls();
         PeerDialer dialer = new PeerDialer(tls.peer());
         CopyStart copy = new CopyStart(given, tls);
+        copy.requireNoOtherData();
         copy.importIfEmpty();
         ClusterConfig.RepairSettings settings = given.cluster().repair();
         SelfRepairStart repair = settings == null ? null : new SelfRepairStart(given, settings, tls, dialer, copy);

@@ -88,7 +88,7 @@ final class CopyFailuresIT {
         StoreProcess.KeysHash kept = etcd.hash();
         etcd.restore(backup);
         etcd.start();
-        String reason = "the source is at revision 2, but the copy has 3, so the source was restored";
+        String reason = "the source is at revision 2, but the copy has 3, so the source was restored or its members differ";
         assertStops(copy, kept, reason);
 
         etcd.put("a", "2");

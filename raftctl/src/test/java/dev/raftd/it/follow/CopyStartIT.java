@@ -213,16 +213,17 @@ final class CopyStartIT {
         return lines;
     }
 
-    /// The member must replay its data to find out, so it logs that, and records its start and its exit.
     @Test
     void theDataOfAnotherClusterIsRefusedAndKept() throws Exception {
         StoreProcess raftd = site.raftd();
         raftd.put("own", "1");
         StoreProcess.KeysHash hash = raftd.hash();
         raftd.member().stop();
+        List<String> before = listing(raftd.dataDir());
         assertThat(failedStart(raftd, OTHER_IDENTITY, CopySite.flags(root, CopySite.follow(etcd))).lines()
                 .filter(CopyStartIT::isNoInfo))
                 .containsExactly("raftd: other_members: --follow: " + raftd.dataDir() + NOT_A_COPY);
+        assertThat(listing(raftd.dataDir())).isEqualTo(before);
         assertThat(raftd.start().hash()).isEqualTo(hash);
         raftd.put("own", "2");
         raftd.kill();

@@ -107,7 +107,7 @@ final class EventCopier {
                     throw e;
                 }
                 context.stop(term, pipeline.failedRevision() - 1, "revision " + pipeline.failedRevision()
-                        + " of the source does not follow from the copy's keys, so the source was restored or is damaged");
+                        + " of the source does not follow from the copy's keys, so the source was restored or its members differ");
             }
         }
     }
@@ -205,7 +205,7 @@ final class EventCopier {
         }
 
         private String otherEvents() {
-            return "the source has other events at revision " + first + " than the copy, so it was restored";
+            return "the source has other events at revision " + first + " than the copy, so it was restored or its members differ";
         }
 
         private void noteProgress() {

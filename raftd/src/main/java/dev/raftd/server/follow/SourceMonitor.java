@@ -102,7 +102,8 @@ final class SourceMonitor {
         }
         if (revision < copied) {
             context.stop(term, copied,
-                    "the source is at revision " + revision + ", but the copy has " + copied + ", so the source was restored");
+                    "the source is at revision " + revision + ", but the copy has " + copied
+                            + ", so the source was restored or its members differ");
             return;
         }
         TermLag own = measured;

@@ -68,7 +68,7 @@ public record GrpcStatus(GrpcCode code, String message, boolean isUnstarted) {
             this.label = label;
         }
 
-        int wireNumber() {
+        public int wireNumber() {
             return ordinal();
         }
 

@@ -62,7 +62,10 @@ public final class ProcessExit implements FatalHandler {
         if (reason != null) {
             return "the previous process ended at " + reason;
         }
-        return dataDir.isNew() || dataDir.isUnstarted()
+        if (dataDir.isUnstarted()) {
+            return "the data directory was just created from a snapshot";
+        }
+        return dataDir.isNew()
                 ? "the data directory is new"
                 : "the previous process left no exit reason: it was killed, or the machine stopped";
     }

@@ -5,17 +5,23 @@ import dev.raftd.api.ArchiveProgress;
 import dev.raftd.server.bolt.BoltException;
 import dev.raftd.server.bolt.BoltReader;
 import dev.raftd.server.kv.FollowState;
+import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.ImportedUsers;
 import dev.raftd.server.kv.KvStore;
+import dev.raftd.server.kv.SnapshotHead;
 import dev.raftd.server.recovery.RecoveryException.RecoveryFault;
+import dev.raftd.server.storage.DataDir;
+import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.SourceFile;
+import dev.raftd.server.storage.StoppedMember;
 import dev.raftd.server.storage.StorageException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Reads a snapshot that was downloaded from the source of a copy.
+/// Reads the snapshots that a copy downloads from its source, and creates its first data directory.
 public final class CopyImport {
     private CopyImport() {}
 
@@ -50,6 +56,26 @@ public final class CopyImport {
         }
         return new RecoveryException(RecoveryFault.CORRUPT,
                 "the snapshot of " + url + " cannot be read: " + e.getMessage() + "; check that member, or remove it from --follow");
+    }
+
+    /// Whether a data directory certainly holds a cluster that never was a copy. Changes nothing, and reads the data only if the directory's
+    /// version is too low for a copy: a joining member raises it a moment after it has received its first snapshot.
+    public static boolean holdsOrdinaryCluster(Disk root) {
+        int version = DataDir.versionOf(root);
+        if (version == 0 || version >= FormatLevel.directoryVersion(FormatLevel.FOLLOW)) {
+            return false;
+        }
+        try (StoppedMember member = StoppedMember.open(root)) {
+            List<byte[]> start = new ArrayList<>();
+            if (member.snapshot().index() > 0) {
+                member.snapshotContent(piece -> start.addAll(start.isEmpty() ? List.of(piece) : List.of()));
+            }
+            SnapshotHead head = start.isEmpty() ? null : SnapshotHead.read(start.getFirst());
+            return member.lastIndex() > 0 && (head == null || head.level() < FormatLevel.FOLLOW);
+        } catch (StorageException | IOException e) {
+            // the start reports or repairs the damage, and then checks the store itself
+            return false;
+        }
     }
 
     /// Creates the data directory of a copy's first member.

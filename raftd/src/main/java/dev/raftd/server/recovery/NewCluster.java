@@ -2,6 +2,7 @@ package dev.raftd.server.recovery;
 
 import dev.raftd.raftpb.HardState;
 import dev.raftd.raftpb.SnapshotMetadata;
+import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.SnapshotEncoder;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.storage.DataDir;
@@ -91,6 +92,9 @@ final class NewCluster {
             log.installSnapshot(metadata);
             log.append(new HardState(seed.term(), 0, metadata.index()), List.of());
             log.sync();
+        }
+        if (seed.state().level() >= FormatLevel.FOLLOW) {
+            data.raiseVersion(FormatLevel.directoryVersion(seed.state().level()));
         }
     }
 }

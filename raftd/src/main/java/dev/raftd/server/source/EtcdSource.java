@@ -173,7 +173,7 @@ public final class EtcdSource implements SourceMember {
             requireCluster(status.getHeader());
             return new AuthVersion(status.getEnabled(), Math.max(1, status.getAuthRevision()));
         } catch (IOException e) {
-            if (e instanceof StatusException status && status.code() == GrpcCode.UNIMPLEMENTED.ordinal()) {
+            if (e instanceof StatusException status && status.code() == GrpcCode.UNIMPLEMENTED.wireNumber()) {
                 return null;
             }
             throw channel.errors().explain(e);
@@ -259,7 +259,7 @@ public final class EtcdSource implements SourceMember {
         EtcdApi.WatchResponse response = responses.require();
         requireCluster(response.getHeader());
         if (response.getCanceled() && response.getCompactRevision() == 0) {
-            throw new StatusException(GrpcCode.CANCELLED.ordinal(), response.getCancelReason());
+            throw new StatusException(GrpcCode.CANCELLED.wireNumber(), response.getCancelReason());
         }
         return new Response(response.getEventsList().stream().map(EtcdSource::event).toList(), response.getFragment(),
                 response.getCompactRevision());

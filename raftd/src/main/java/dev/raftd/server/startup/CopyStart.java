@@ -192,11 +192,23 @@ public final class CopyStart {
         }
     }
 
-    /// Call it before the replica runs. A member of a copy has its state in its first snapshot, or has no entries yet.
+    /// Refuses the usual mistake before anything in the data directory changes.
+    public void requireNoOtherData() throws RecoveryException {
+        Path dir = config.storage().dataDir();
+        if (!config.follow().urls().isEmpty() && RealDisk.isDirectory(dir) && CopyImport.holdsOrdinaryCluster(RealDisk.openReadOnly(dir))) {
+            throw notACopy();
+        }
+    }
+
+    /// Refuses the rest, such as the restore of a copy. A member of a copy has its state in its first snapshot, or has no entries yet.
     public void requireCopy(StoreState store, long lastIndex) throws RecoveryException {
         if (!config.follow().urls().isEmpty() && store.follow() == null && lastIndex > 0) {
-            throw RecoveryException.otherMembers("--follow: " + config.storage().dataDir() + " holds the data of a cluster that is not "
-                    + "a copy; remove --follow to run that cluster, or use an empty --data-dir for the copy");
+            throw notACopy();
         }
+    }
+
+    private RecoveryException notACopy() {
+        return RecoveryException.otherMembers("--follow: " + config.storage().dataDir() + " holds the data of a cluster that is not "
+                + "a copy; remove --follow to run that cluster, or use an empty --data-dir for the copy");
     }
 }
