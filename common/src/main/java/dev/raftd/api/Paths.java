@@ -49,7 +49,7 @@ package dev.raftd.api;
 ///     GET    /v1/backup/revision        ArchiveFrames that end with a revision     ?time=MILLIS, since 1970
 ///     GET    /v1/backup/keys            ArchiveFrames with keys                    ?prefix=P&revision=R
 ///     POST   /v1/follow/verify                                -> FollowStatus.VerifyRequested
-///     POST   /v1/follow/promote                               -> RevisionResponse  ?dryRun=true, ?bumpRevision=N
+///     POST   /v1/follow/promote                               -> RevisionResponse  ?dryRun=true, ?force=true, ?bumpRevision=N
 ///     GET    /v1/record                 application/octet-stream: the flight recording, a file for `raftctl replay`
 ///     GET    /health                    {"health":"true","reason":""} if it serves reads and writes, else 503 with "false"
 ///     GET    /livez, /readyz            text/plain: ok, else 503 with the checks that failed; ?verbose lists all checks

@@ -2,8 +2,11 @@ package dev.raftd.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.raftd.api.Paths;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,6 +44,7 @@ class FollowCommandsIT {
                 expect(copy, read, 1, "raftctl: source_unavailable: ", "--serializable");
                 expect(copy, read + " --serializable", 0, "red");
             }
+            assertThat(copy.post(Paths.TXN, "{\"then\":[{\"get\":\"colour\"}]}").body()).contains("source_unavailable");
             expect(copy, "du", 0, "colour");
 
             Files.move(sourceDir.resolve("node-1"), sourceDir.resolve("lost"));
@@ -50,9 +54,24 @@ class FollowCommandsIT {
             assertThat(copy.metric("raftd_follow_stopped")).isEqualTo(1);
 
             source.kill();
-            expect(copy, "follow promote --yes --bump-revision 100", 0, "is at revision 102");
+            HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), source.clientPort()), 0);
+            proxy.start();
+            try {
+                expect(copy, "follow promote --yes", 1, "raftctl: source_running: ", "--force");
+                expect(copy, "follow promote --yes --force --bump-revision 100", 0, "is at revision 102");
+            } finally {
+                proxy.stop(0);
+            }
             expect(copy, "put colour blue", 0);
             assertThat(copy.get(Paths.METRICS).body()).doesNotContain("raftd_follow_");
+
+            copy.stop();
+            try (Member other = copy.withCommand(
+                    words -> words.stream().map(word -> word.equals(source.clientUrl) ? "http://127.0.0.1:1" : word).toList(), Map.of())) {
+                other.start();
+                RealCluster.await("the refusal", () -> !other.isRunning(), other::output);
+                assertThat(other.output()).contains("holds a promoted cluster; remove --follow");
+            }
         }
     }
 

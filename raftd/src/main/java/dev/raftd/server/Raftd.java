@@ -175,11 +175,11 @@ public final class Raftd {
         replica.recovered().thenRunAsync(() -> {
             try {
                 entry.requireNoSecondCluster(identity, replica.view().store());
+                copy.checkIfPromoted(replica.view().store());
             } catch (RecoveryException | InterruptedException e) {
                 exit.halt(e);
             }
             entry.warnAboutList(replica.view().store());
-            copy.warnIfPromoted(replica.view().store());
             clients.accept();
             LOG.info("serving client traffic");
             checks.reportStatus();

@@ -24,20 +24,23 @@ public final class FollowClient {
     }
 
     /// Fails as [#promote] would, and otherwise returns the copy's revision.
-    public long checkPromotion(@Nullable Long bumpRevision) throws RequestException {
-        String target = promotion(bumpRevision).parameter(Paths.DRY_RUN, true).toString();
+    public long checkPromotion(@Nullable Long bumpRevision, boolean force) throws RequestException {
+        String target = promotion(bumpRevision, force).parameter(Paths.DRY_RUN, true).toString();
         return cluster.send(new ApiRequest<>("POST", target, null, RevisionResponse.class, Safety.READ, null)).revision();
     }
 
     /// Returns the new revision.
     ///
     /// @param bumpRevision null for the member's default
-    public long promote(@Nullable Long bumpRevision) throws RequestException {
-        return cluster.send(cluster.unrepeatableWrite("POST", promotion(bumpRevision).toString(), null, RevisionResponse.class)).revision();
+    public long promote(@Nullable Long bumpRevision, boolean force) throws RequestException {
+        return cluster.send(cluster.unrepeatableWrite("POST", promotion(bumpRevision, force).toString(), null, RevisionResponse.class))
+                .revision();
     }
 
-    private static RequestTarget promotion(@Nullable Long bumpRevision) {
-        RequestTarget target = new RequestTarget(Paths.FOLLOW_PROMOTE);
+    private static RequestTarget promotion(@Nullable Long bumpRevision, boolean force) {
+        RequestTarget target = force
+                ? new RequestTarget(Paths.FOLLOW_PROMOTE).parameter(Paths.FORCE, true)
+                : new RequestTarget(Paths.FOLLOW_PROMOTE);
         return bumpRevision == null ? target : target.parameter(Paths.BUMP_REVISION, bumpRevision);
     }
 }

@@ -24,6 +24,10 @@ final class FollowPromoteCommand implements Callable<Integer> {
     @Option(names = {"-y", "--yes"}, description = "Do not ask for confirmation.")
     private boolean yes;
 
+    @Option(names = "--force", description = "Promote although something answers at a URL of the source, such as a load balancer. "
+            + "The source itself must still not answer.")
+    private boolean force;
+
     @Option(names = "--bump-revision", paramLabel = "N", description = "Advance the revision by N beyond the last known one of the source "
             + "(default: 1000000). N must exceed the number of writes that the source accepted after the last contact.")
     private @Nullable Long bumpRevision;
@@ -43,7 +47,7 @@ final class FollowPromoteCommand implements Callable<Integer> {
             throw CommandException.usage("usage", "--bump-revision must be 1 or more", "see 'raftctl follow promote --help'");
         }
         FollowClient client = new FollowClient(invocation.cluster());
-        long copied = client.checkPromotion(bumpRevision);
+        long copied = client.checkPromotion(bumpRevision, force);
         SourceStatus source = FollowSourceCommand.survey(invocation.cluster()).source();
         if (source == null) {
             throw new CommandException(ExitCode.REFUSED, ErrorCode.NOT_FOLLOWING.toString(),
@@ -71,7 +75,7 @@ final class FollowPromoteCommand implements Callable<Integer> {
 
     private long promote(FollowClient client) throws CommandException, RequestException {
         try {
-            return client.promote(bumpRevision);
+            return client.promote(bumpRevision, force);
         } catch (RequestException e) {
             boolean isUnknown = e.kind() == RequestException.RequestFailure.OUTCOME_UNKNOWN;
             CopyReport promoted = isUnknown ? awaitPromotion() : null;

@@ -43,7 +43,8 @@ public final class CopyDriver {
 
     public List<CopyTask> tasks() {
         return List.of(new CopyTask("follow-events", copier::run, false), new CopyTask("follow-monitor", monitor::run, false),
-                new CopyTask("follow-polls", polls::run, false), new CopyTask("follow-reads", reads::run, true));
+                new CopyTask("follow-polls", polls::run, false), new CopyTask("follow-users", polls::runUsers, false),
+                new CopyTask("follow-reads", reads::run, true));
     }
 
     /// Sets the listener for new reads, which must not block.
@@ -61,12 +62,17 @@ public final class CopyDriver {
         return context.urls();
     }
 
-    /// Why this URL shows that the source still runs; null if it does not. Blocks.
-    public @Nullable String objectionToPromotion(String url) {
+    /// Why this URL suggests that the source still runs; null if it does not. Blocks.
+    ///
+    /// @param isForced whether only an answer of the source itself counts, and not that of a proxy or of an unknown server
+    public @Nullable String objectionToPromotion(String url, boolean isForced) {
         try (SourceMember _ = context.connect(url)) {
             return "the source still answers at " + url;
         } catch (SourceException e) {
-            return e.fault() == SourceException.SourceFault.REFUSED ? "the source may still run, because " + e.detail() : null;
+            boolean isGone = e.fault() == SourceException.SourceFault.UNREACHABLE || e.fault() == SourceException.SourceFault.OTHER_CLUSTER;
+            return isGone || isForced
+                    ? null
+                    : "the source may still run (" + e.detail() + "); if that is only a proxy in front of the stopped source, add --force";
         }
     }
 

@@ -7,6 +7,7 @@ import dev.raftd.server.kv.FollowState.Verdict;
 import dev.raftd.server.kv.FollowState.Verification;
 import dev.raftd.server.kv.StoreView;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,11 @@ import org.jspecify.annotations.Nullable;
 record CopyVerifier(CopyContext context, long term, long request) {
     private static final long CATCH_UP_MILLIS = 60_000;
 
-    private record Candidate(String url, SourceMember member) {}
+    private record Candidate(String url, SourceMember member) {
+        boolean leads() {
+            return member.facts().isLeader();
+        }
+    }
 
     /// The hashes of both sides.
     private record HashPair(SourceMember.KeysHash source, int copy) {
@@ -24,49 +29,41 @@ record CopyVerifier(CopyContext context, long term, long request) {
         }
     }
 
-    void run() throws NotApplied {
+    Verification run() {
         List<Candidate> reached = new ArrayList<>();
-        Verification result;
+        List<SourceException> failures = new ArrayList<>();
         try {
-            connect(reached);
-            // a hash blocks the writes through its member, and all writes pass the leader
-            List<Candidate> followers = reached.stream().filter(candidate -> !candidate.member.facts().isLeader()).toList();
-            result = compare(followers.isEmpty() ? reached : followers);
+            for (String url : context.urls()) {
+                try {
+                    reached.add(new Candidate(url, context.connect(url)));
+                } catch (SourceException e) {
+                    failures.add(e);
+                }
+            }
+            reached.sort(Comparator.comparing(Candidate::leads));
+            return compare(reached, failures);
         } catch (SourceException | NotApplied e) {
-            result = result(Verdict.UNKNOWN, 0, String.valueOf(e.getMessage()));
+            return result(Verdict.UNKNOWN, 0, String.valueOf(e.getMessage()));
         } finally {
             reached.forEach(candidate -> candidate.member.close());
         }
-        context.commit(new FollowCommand.NoteVerification(term, result));
-        if (result.verdict() == Verdict.DIFFERENT) {
-            CopyContext.logStop(result.detail());
-        }
     }
 
-    private void connect(List<Candidate> reached) throws SourceException {
-        SourceException failure = null;
-        for (String url : context.urls()) {
-            try {
-                reached.add(new Candidate(url, context.connect(url)));
-            } catch (SourceException e) {
-                failure = e;
-            }
-        }
-        if (failure != null && reached.isEmpty()) {
-            throw failure;
-        }
-    }
-
-    /// Asks the next member after a difference, because one damaged member of the source must not end the copy.
-    private Verification compare(List<Candidate> candidates) throws SourceException, NotApplied {
+    /// A difference counts only if all members show it, because one damaged member of the source must not end the copy.
+    ///
+    /// @param candidates the followers first
+    private Verification compare(List<Candidate> candidates, List<SourceException> failures) throws SourceException, NotApplied {
         Verification difference = null;
-        SourceException failure = null;
         for (Candidate candidate : candidates) {
+            // a hash blocks the writes through its member, and all writes pass the leader
+            if (candidate.leads() && difference == null && !candidates.getFirst().leads()) {
+                break;
+            }
             HashPair hashes;
             try {
                 hashes = hashes(candidate.member);
             } catch (SourceException e) {
-                failure = e;
+                failures.add(e);
                 continue;
             }
             if (hashes.copy == hashes.source.hash()) {
@@ -74,10 +71,10 @@ record CopyVerifier(CopyContext context, long term, long request) {
             }
             difference = result(Verdict.DIFFERENT, hashes.source.revision(), hashes.text(candidate.url));
         }
-        if (difference != null) {
+        if (difference != null && failures.isEmpty()) {
             return difference;
         }
-        throw failure != null ? failure : new SourceException(SourceFault.UNREACHABLE, "the source has no URL");
+        return result(Verdict.UNKNOWN, 0, (difference == null ? "" : difference.detail() + ", and ") + failures.getFirst().detail());
     }
 
     private HashPair hashes(SourceMember member) throws SourceException, NotApplied {

@@ -2,6 +2,7 @@ package dev.raftd.server.follow;
 
 import dev.raftd.api.KeyValue;
 import dev.raftd.server.follow.CopyContext.NotApplied;
+import dev.raftd.server.follow.SourceException.SourceFault;
 import dev.raftd.server.kv.StoreRefusal;
 import dev.raftd.server.kv.StoreView;
 import org.jspecify.annotations.Nullable;
@@ -20,12 +21,16 @@ final class EventCopier {
     /// @param received the last revision that the watch has delivered
     private record Wait(SourceMember.EventStream stream, long term, long received, long sinceMillis) {}
 
+    /// Why a member's history does not continue after a revision of the copy.
+    private record Finding(long revision, String text) {}
+
     private final CopyContext context;
     private final SourceLink link;
     private final TaskTrouble trouble;
     private volatile long pauseMillis = IDLE_MILLIS;
     /// The copy's revision at the last failure. A new watch alone does not end the trouble, because it may fail at the same event.
     private long failedRevision;
+    private @Nullable Finding finding;
     private volatile @Nullable Wait wait;
     /// Doubles after each silent watch, because etcd reads a long backlog before it sends the first event.
     private volatile long silenceMillisMax = SILENCE_MILLIS_MIN;
@@ -90,60 +95,89 @@ final class EventCopier {
         }
     }
 
+    /// Stops the copy only if no member that answers continues its history, because the members of one etcd can differ.
     private void copy(long term) throws SourceException, NotApplied {
-        SourceMember member = link.upToDate();
-        long first;
-        RevisionOverlap overlap;
-        try (StoreView view = context.host().store()) {
-            first = view.revision();
-            overlap = new RevisionOverlap(view);
-        }
-        try (SourceMember.EventStream stream = member.watch(first)) {
-            EventPipeline pipeline = new EventPipeline(context, term, stream::cancel);
-            try {
-                new OneWatch(term, first, overlap, pipeline).read(member, stream);
-            } catch (NotApplied e) {
-                if (e.refusal() != StoreRefusal.OTHER_HISTORY) {
-                    throw e;
-                }
-                context.stop(term, pipeline.failedRevision() - 1, "revision " + pipeline.failedRevision()
-                        + " of the source does not follow from the copy's keys, so the source was restored or its members differ");
+        Exception end;
+        try {
+            end = link.call(member -> watch(term, member));
+        } catch (SourceException e) {
+            Finding found = finding;
+            if (e.fault() == SourceFault.OTHER_HISTORY && found != null) {
+                context.stop(term, found.revision, found.text);
+                return;
             }
+            throw e;
+        }
+        if (end instanceof NotApplied failed) {
+            throw failed;
+        }
+        throw (SourceException) end;
+    }
+
+    /// Returns the failure that has ended the watch.
+    ///
+    /// @throws SourceException if the member does not answer, or has another history
+    private Exception watch(long term, SourceMember member) throws SourceException {
+        var _ = member.revision();
+        Finding found;
+        try (OneWatch watch = open(term, member)) {
+            found = watch.read(member);
+        } catch (SourceException | NotApplied e) {
+            return e;
+        }
+        finding = found;
+        throw new SourceException(SourceFault.OTHER_HISTORY, found.text);
+    }
+
+    private OneWatch open(long term, SourceMember member) throws SourceException {
+        try (StoreView view = context.host().store()) {
+            return new OneWatch(term, view, member.watch(view.revision()));
         }
     }
 
     /// The progress of one watch.
-    private final class OneWatch {
+    private final class OneWatch implements AutoCloseable {
         private final long term;
+        private final SourceMember.EventStream stream;
         private final long first;
         private final EventPipeline pipeline;
         /// Null once it is compared.
         private @Nullable RevisionOverlap overlap;
         private long received;
 
-        OneWatch(long term, long first, RevisionOverlap overlap, EventPipeline pipeline) {
+        OneWatch(long term, StoreView copy, SourceMember.EventStream stream) {
             this.term = term;
-            this.first = first;
-            this.overlap = overlap;
-            this.pipeline = pipeline;
+            this.stream = stream;
+            first = copy.revision();
+            overlap = new RevisionOverlap(copy);
+            pipeline = new EventPipeline(context, term, stream::cancel);
             received = first;
         }
 
-        /// Returns if the copy has stopped, or if a new watch must decide.
-        void read(SourceMember member, SourceMember.EventStream stream) throws SourceException, NotApplied {
+        Finding read(SourceMember member) throws SourceException, NotApplied {
+            try {
+                return readResponses(member);
+            } catch (NotApplied e) {
+                if (e.refusal() != StoreRefusal.OTHER_HISTORY) {
+                    throw e;
+                }
+                return new Finding(pipeline.failedRevision() - 1, "revision " + pipeline.failedRevision()
+                        + " of the source does not follow from the copy's keys, so the source was restored or its members differ");
+            }
+        }
+
+        private Finding readResponses(SourceMember member) throws SourceException, NotApplied {
             long complete = first;
             while (true) {
-                SourceMember.Response response = next(stream, complete);
+                SourceMember.Response response = next(complete);
                 if (response.compacted() != 0) {
                     pipeline.drain();
-                    stopIfCompacted(member, complete);
-                    return;
+                    return compaction(member, complete);
                 }
-                String finding = add(response);
-                if (finding != null) {
+                String text = add(response);
+                if (text != null) {
                     pipeline.drain();
-                    context.stop(term, received, finding);
-                    return;
+                    return new Finding(received, text);
                 }
                 complete = response.isFragment() ? Math.max(first, received - 1) : received;
                 noteProgress();
@@ -151,18 +185,17 @@ final class EventCopier {
         }
 
         /// Asks again, because raftd also ends a watch in this way if one revision is too large for its memory.
-        private void stopIfCompacted(SourceMember member, long copied) throws SourceException, NotApplied {
+        private static Finding compaction(SourceMember member, long copied) throws SourceException {
             long compacted = member.compactedAbove(copied);
-            if (compacted != 0) {
-                context.stop(term, copied,
-                        "the source has compacted its history up to revision " + compacted + ", but the copy is at " + copied);
-            } else if (copied == first) {
-                throw new SourceException(SourceException.SourceFault.REFUSED, "the source ends the watch after revision " + copied
+            if (compacted == 0) {
+                throw new SourceException(SourceFault.REFUSED, "the source ends the watch after revision " + copied
                         + ", although it has not compacted it; check the source's log and memory");
             }
+            return new Finding(copied,
+                    "the source has compacted its history up to revision " + compacted + ", but the copy is at " + copied);
         }
 
-        private SourceMember.Response next(SourceMember.EventStream stream, long complete) throws SourceException, NotApplied {
+        private SourceMember.Response next(long complete) throws SourceException, NotApplied {
             wait = new Wait(stream, term, complete, context.clock().now());
             try {
                 return stream.next();
@@ -206,6 +239,11 @@ final class EventCopier {
 
         private String otherEvents() {
             return "the source has other events at revision " + first + " than the copy, so it was restored or its members differ";
+        }
+
+        @Override
+        public void close() {
+            stream.close();
         }
 
         private void noteProgress() {

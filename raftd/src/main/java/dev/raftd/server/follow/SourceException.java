@@ -6,13 +6,15 @@ public final class SourceException extends Exception {
 
     /// In the order of how much they tell an operator.
     public enum SourceFault {
-        /// No connection, no answer in time, or a member without a leader.
+        /// No connection, or no answer in time.
         UNREACHABLE,
-        /// Something accepts the connection, but the call breaks.
+        /// Something accepts the connection, but the call breaks or is not served.
         BROKEN,
         /// A running server refuses this client, or is not supported.
         REFUSED,
-        OTHER_CLUSTER
+        OTHER_CLUSTER,
+        /// The member's history does not continue that of the copy.
+        OTHER_HISTORY
     }
 
     private final SourceFault fault;

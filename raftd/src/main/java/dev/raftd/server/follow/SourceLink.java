@@ -16,6 +16,7 @@ final class SourceLink {
     private final CopyContext context;
     private @Nullable SourceMember current;
     private int next;
+    private volatile @Nullable String version;
 
     SourceLink(CopyContext context) {
         this.context = context;
@@ -41,7 +42,9 @@ final class SourceLink {
         SourceException best = ofUrls.stream().max(Comparator.comparing(SourceException::fault)).orElseThrow();
         boolean isMixed = best.fault() == SourceFault.OTHER_CLUSTER && ofUrls.stream().anyMatch(e -> e.fault() != best.fault());
         throw new SourceException(isMixed ? SourceFault.REFUSED : best.fault(),
-                best.detail() + (urls.size() == 1 ? "" : "; no other URL of the source works either"));
+                best.detail() + (urls.size() == 1 || best.fault() == SourceFault.OTHER_HISTORY
+                        ? ""
+                        : "; no other URL of the source works either"));
     }
 
     /// A connection to a member that has a leader and has applied everything that was complete before this call.
@@ -50,6 +53,28 @@ final class SourceLink {
             var _ = member.revision();
             return member;
         });
+    }
+
+    /// The source's revision, from a member that has reached that of the copy.
+    ///
+    /// @param copied the copy's revision before this call
+    long revision(long copied) throws SourceException {
+        return call(member -> {
+            long revision = member.revision();
+            version = member.facts().version();
+            if (revision < copied) {
+                throw new SourceException(SourceFault.OTHER_HISTORY,
+                        "the source is at revision " + revision + ", but the copy has " + copied
+                                + ", so the source was restored or its members differ");
+            }
+            return revision;
+        });
+    }
+
+    /// Of the member that has last reported its revision. Any thread.
+    @Nullable
+    String version() {
+        return version;
     }
 
     void close() {

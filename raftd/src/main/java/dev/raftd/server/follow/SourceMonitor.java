@@ -20,7 +20,6 @@ final class SourceMonitor {
     private final SourceLink link;
     private final TaskTrouble trouble;
     private volatile @Nullable TermLag measured;
-    private volatile @Nullable String version;
     private long polledMillis;
     private long storedMillis;
     /// Whether the store lacks a contact that this member has had.
@@ -40,7 +39,7 @@ final class SourceMonitor {
 
     @Nullable
     String version() {
-        return version;
+        return link.version();
     }
 
     /// The measurements of this member's term, or else what the store says.
@@ -87,10 +86,7 @@ final class SourceMonitor {
         polledMillis = context.clock().now();
         long revision;
         try {
-            revision = link.call(member -> {
-                version = member.facts().version();
-                return member.revision();
-            });
+            revision = link.revision(copied);
         } catch (SourceException e) {
             if (term != 0) {
                 lostContact(term, copied, e);
@@ -98,12 +94,6 @@ final class SourceMonitor {
             throw e;
         }
         if (term == 0) {
-            return;
-        }
-        if (revision < copied) {
-            context.stop(term, copied,
-                    "the source is at revision " + revision + ", but the copy has " + copied
-                            + ", so the source was restored or its members differ");
             return;
         }
         TermLag own = measured;
@@ -122,6 +112,9 @@ final class SourceMonitor {
     private void lostContact(long term, long copied, SourceException failure) throws NotApplied {
         if (hasNews) {
             store(term);
+        }
+        if (failure.fault() == SourceException.SourceFault.OTHER_HISTORY) {
+            context.stop(term, copied, failure.detail());
         }
         boolean areUrlsProven = context.urls().equals(context.follow().contact().urls());
         if (failure.fault() == SourceException.SourceFault.OTHER_CLUSTER && areUrlsProven) {

@@ -1,85 +1,42 @@
 package dev.raftd.server.follow;
 
 import dev.raftd.server.follow.CopyContext.NotApplied;
+import dev.raftd.server.follow.SourcePoll.Rest;
+import dev.raftd.server.kv.FollowCommand;
 import dev.raftd.server.kv.FollowState;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// The leader's periodic calls of the source, and its verifications. Confined to one thread, except for [#troubles] and [#warnings].
+/// The leader's polls and verifications. [#run] and [#runUsers] are each confined to one thread.
 final class SourcePolls {
     private static final long TICK_MILLIS = 100;
-    private static final long FAST_MILLIS = 1_000;
-    /// Each poll of the users adds an entry to etcd's log.
-    private static final long SLOW_MILLIS = 5_000;
-    /// A poll takes at most about 1/REST_FACTOR of the time, however many leases or bytes the source has.
-    private static final int REST_FACTOR = 10;
-    /// A poll that was slow because of an election must not delay the next one for long. Only a download may need a longer rest.
-    private static final long REST_MILLIS_MAX = 10_000;
-    private static final long DOWNLOAD_REST_MILLIS_MAX = 600_000;
-
-    @FunctionalInterface
-    private interface PollBody {
-        void run(UnwatchedState state) throws SourceException, NotApplied;
-    }
-
-    private final class Poll {
-        private final TaskTrouble trouble;
-        private final long periodMillis;
-        private final long restMillisMax;
-        private final PollBody body;
-        private long dueMillis;
-
-        Poll(String task, long periodMillis, long restMillisMax, PollBody body) {
-            this.restMillisMax = restMillisMax;
-            this.periodMillis = periodMillis;
-            this.body = body;
-            trouble = new TaskTrouble(task, context.clock());
-            dueMillis = context.clock().now();
-        }
-
-        void runIfDue(long term) {
-            if (context.clock().now() < dueMillis) {
-                return;
-            }
-            SourceMember member;
-            try {
-                member = link.upToDate();
-            } catch (SourceException e) {
-                // the monitor reports this
-                dueMillis = context.clock().now() + periodMillis;
-                return;
-            }
-            long startMillis = context.clock().now();
-            try {
-                body.run(new UnwatchedState(context, term, member));
-                trouble.succeeded();
-            } catch (SourceException | NotApplied e) {
-                link.close();
-                trouble.failed(e);
-            }
-            long endMillis = context.clock().now();
-            dueMillis = endMillis + Math.clamp(REST_FACTOR * (endMillis - startMillis), periodMillis, restMillisMax);
-        }
-    }
+    /// A poll that was slow because of an election must not delay the next one for long.
+    private static final Rest FAST = new Rest(1_000, 10_000);
+    private static final Rest SLOW = new Rest(5_000, 10_000);
+    /// Each poll of the users adds an entry to etcd's log, and a change needs a download.
+    private static final Rest USERS = new Rest(5_000, 600_000);
 
     private final CopyContext context;
-    private final SourceLink link;
-    private final List<Poll> polls;
+    private final List<SourcePoll> polls;
+    private final SourcePoll users;
     private final TaskTrouble verifying;
+    /// Kept, so that a failed commit does not hash the source again.
+    private FollowState.@Nullable Verification last;
     private volatile List<String> warnings = List.of();
 
     SourcePolls(CopyContext context) {
         this.context = context;
-        link = new SourceLink(context);
+        SourceLink link = new SourceLink(context);
+        polls = List.of(new SourcePoll(context, link, "checking the source", SLOW, state -> check(state.member())),
+                new SourcePoll(context, link, "copying the compactions", FAST, UnwatchedState::copyCompaction),
+                new SourcePoll(context, link, "copying the leases", FAST, state -> state.copyLeases(false)));
+        users = new SourcePoll(context, new SourceLink(context), "copying the users", USERS, state -> state.copyUsers(false));
         verifying = new TaskTrouble("the verification", context.clock());
-        polls = List.of(new Poll("checking the source", SLOW_MILLIS, REST_MILLIS_MAX, state -> check(state.member())),
-                new Poll("copying the compactions", FAST_MILLIS, REST_MILLIS_MAX, UnwatchedState::copyCompaction),
-                new Poll("copying the leases", FAST_MILLIS, REST_MILLIS_MAX, state -> state.copyLeases(false)),
-                new Poll("copying the users", SLOW_MILLIS, DOWNLOAD_REST_MILLIS_MAX, state -> state.copyUsers(false)));
     }
 
     Stream<TaskTrouble> troubles() {
-        return Stream.concat(polls.stream().map(poll -> poll.trouble), Stream.of(verifying));
+        return Stream.concat(polls.stream().map(SourcePoll::trouble), Stream.of(users.trouble(), verifying));
     }
 
     /// What the source's facts say about a switch.
@@ -89,24 +46,39 @@ final class SourcePolls {
 
     /// Returns the pause before the next call.
     long run() {
+        polls.forEach(SourcePoll::runIfDue);
         long term = context.term();
-        if (term == 0) {
-            link.close();
-            troubles().forEach(TaskTrouble::forget);
-            return TICK_MILLIS;
-        }
         FollowState follow = context.follow();
-        if (follow.isVerifying()) {
-            try {
-                new CopyVerifier(context, term, follow.verifyRequested()).run();
-                verifying.succeeded();
-            } catch (NotApplied e) {
-                verifying.failed(e);
-                return SLOW_MILLIS;
+        try {
+            if (term != 0 && follow.isVerifying()) {
+                verify(term, follow.verifyRequested());
             }
+            verifying.succeeded();
+            return TICK_MILLIS;
+        } catch (NotApplied e) {
+            verifying.failed(e);
+            return FAST.millisMin();
         }
-        polls.forEach(poll -> poll.runIfDue(term));
+    }
+
+    /// Returns the pause before the next call.
+    long runUsers() {
+        users.runIfDue();
         return TICK_MILLIS;
+    }
+
+    private void verify(long term, long request) throws NotApplied {
+        FollowState.Verification result = last;
+        if (result == null || result.request() != request) {
+            // stands if the comparison throws
+            last = new FollowState.Verification(request, context.clock().wall(), FollowState.Verdict.UNKNOWN, 0, TaskTrouble.CRASHED);
+            result = new CopyVerifier(context, term, request).run();
+            last = result;
+        }
+        context.commit(new FollowCommand.NoteVerification(term, result));
+        if (result.verdict() == FollowState.Verdict.DIFFERENT) {
+            CopyContext.logStop(result.detail());
+        }
     }
 
     private void check(SourceMember member) throws SourceException {

@@ -42,7 +42,7 @@ final class SourceReads {
         if (batch.isEmpty()) {
             return IDLE_MILLIS;
         }
-        String obstacle = "an internal error occurred; see the member's log";
+        String obstacle = TaskTrouble.CRASHED;
         try {
             obstacle = context.follow().phase() == FollowState.Phase.STANDBY ? catchUp() : null;
         } finally {
@@ -53,15 +53,11 @@ final class SourceReads {
 
     /// Returns why the copy may lack a write that the source has completed; null if it has all.
     private @Nullable String catchUp() {
-        long copied = context.host().state().revision();
         long revision;
         try {
-            revision = link.call(SourceMember::revision);
+            revision = link.revision(context.host().state().revision());
         } catch (SourceException e) {
             return e.detail();
-        }
-        if (revision < copied) {
-            return "the source is at revision " + revision + ", but the copy has " + copied;
         }
         return context.awaitRevision(revision, CATCH_UP_MILLIS)
                 ? null

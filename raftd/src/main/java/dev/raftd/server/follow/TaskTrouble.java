@@ -6,6 +6,7 @@ import org.slf4j.LoggerFactory;
 
 /// The lasting failure of one task. Thread-safe.
 final class TaskTrouble {
+    static final String CRASHED = "an internal error occurred; see the member's log, and report the bug";
     private static final Logger LOG = LoggerFactory.getLogger(CopyDriver.class);
     /// An election on either side ends sooner, and is no news.
     private static final long LASTING_MILLIS = 2_000;
@@ -32,6 +33,11 @@ final class TaskTrouble {
             }
             reported = cause.getMessage();
         }
+    }
+
+    /// The task's thread logs the exception.
+    void crashed() {
+        reported = CRASHED;
     }
 
     synchronized void succeeded() {

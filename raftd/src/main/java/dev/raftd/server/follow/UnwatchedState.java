@@ -10,8 +10,8 @@ import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.mvcc.Position;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// Copies what a watch does not report, from a member that is [up to date][SourceLink#upToDate].
 record UnwatchedState(CopyContext context, long term, SourceMember member) {
@@ -29,30 +29,34 @@ record UnwatchedState(CopyContext context, long term, SourceMember member) {
     /// @param rereads whether to read the time to live of known leases, too: a client may have granted an id again between two polls
     /// @return the number of the source's leases
     int copyLeases(boolean rereads) throws SourceException, NotApplied {
-        // the view comes first, so that it has no lease that is too new for the list
-        try (StoreView before = context.host().store()) {
-            var _ = member.revision();
-            Set<Long> listed = new TreeSet<>(member.leases());
-            List<GrantLease> granted = new ArrayList<>();
-            List<Long> ended = new ArrayList<>();
-            for (long id : listed) {
-                Lease known = before.lease(id);
-                boolean isUnknown = known == null || known.isPlaceholder();
-                long seconds = isUnknown || rereads ? member.leaseSeconds(id) : 0;
-                if (seconds > 0 && (known == null || known.isPlaceholder() || known.ttlSeconds() != seconds)) {
-                    granted.add(new GrantLease(id, seconds));
-                }
-                commitIf(granted.size() == LEASES_PER_ENTRY, granted, ended);
-            }
-            for (Lease lease : before.leases()) {
-                if (!listed.contains(lease.id()) && before.leaseKeys(lease.id()).isEmpty()) {
-                    ended.add(lease.id());
-                }
-                commitIf(ended.size() == LEASES_PER_ENTRY, granted, ended);
-            }
-            commitIf(!granted.isEmpty() || !ended.isEmpty(), granted, ended);
-            return listed.size();
+        // read first, so that it has no lease that is too new for the list
+        Map<Long, Lease> known = new TreeMap<>();
+        try (StoreView view = context.host().store()) {
+            view.leases().forEach(lease -> known.put(lease.id(), lease));
         }
+        var _ = member.revision();
+        List<Long> listed = member.leases();
+        List<GrantLease> granted = new ArrayList<>();
+        List<Long> ended = new ArrayList<>();
+        for (long id : listed) {
+            Lease lease = known.remove(id);
+            long knownSeconds = lease == null || lease.isPlaceholder() ? 0 : lease.ttlSeconds();
+            long seconds = knownSeconds == 0 || rereads ? member.leaseSeconds(id) : 0;
+            if (seconds > 0 && seconds != knownSeconds) {
+                granted.add(new GrantLease(id, seconds));
+            }
+            commitIf(granted.size() == LEASES_PER_ENTRY, granted, ended);
+        }
+        for (long id : known.keySet()) {
+            try (StoreView view = context.host().store()) {
+                if (view.leaseKeys(id).isEmpty()) {
+                    ended.add(id);
+                }
+            }
+            commitIf(ended.size() == LEASES_PER_ENTRY, granted, ended);
+        }
+        commitIf(!granted.isEmpty() || !ended.isEmpty(), granted, ended);
+        return listed.size();
     }
 
     private void commitIf(boolean isDue, List<GrantLease> granted, List<Long> ended) throws NotApplied {

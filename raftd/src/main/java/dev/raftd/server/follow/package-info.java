@@ -10,11 +10,11 @@
 ///            ── its revision, once per batch ───> SourceReads: linearizable reads, on every member
 ///
 /// 1. At each of its revisions, the copy has the keys that the source had at that revision. It never skips one.
-/// 2. A copy stops, for good, only on proof that the source no longer continues its history. It retries after every other failure.
+/// 2. A copy stops, for good, only on proof that no member of the source that answers continues its history. It retries after every other failure.
 /// 3. A linearizable read returns nothing older than the source had when the read began, or it fails.
 /// 4. Leases, users and compactions make no event, so they follow within a poll. Only events delete keys.
 /// 5. The reported lag is 0 only while the source answers.
-/// 6. A copy is promoted only by an operator, and not while its source answers.
+/// 6. A copy is promoted only by an operator, and not while its source answers. Any other answer needs a second decision.
 ///
 /// This package has no sockets, files, threads or clocks of its own, so the simulation runs it unchanged.
 ///

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// The commands for a cluster that is a copy. Any member accepts them. Thread-safe.
+/// The commands for a cluster that is a copy. Thread-safe.
 public final class FollowGate {
     /// Below the time for which clients wait by default.
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
@@ -39,11 +39,12 @@ public final class FollowGate {
                         AuthGate.applied(audited, done -> new FollowStatus.VerifyRequested(done.index())))));
     }
 
-    /// Answers with the revision after the promotion; for a dry run, with the current one.
-    public void promote(Caller caller, FollowCommand.Promote command, boolean isDryRun, Reply<RevisionResponse> reply) {
-        guard.administer(caller, Action.Administration.PROMOTE_COPY, isDryRun ? "dry run" : null, reply,
+    /// Answers with the revision after the promotion; for a dry run, with the current one. Call it on the leader, which may still reach
+    /// a source that other members do not.
+    public void promote(Caller caller, FollowCommand.Promote command, boolean isDryRun, boolean isForced, Reply<RevisionResponse> reply) {
+        guard.administer(caller, Action.Administration.PROMOTE_COPY, isDryRun ? "dry run" : isForced ? "forced" : null, reply,
                 (_, audited) -> ifCopy(audited, true, driver -> Thread.startVirtualThread(() -> {
-                    Optional<String> objection = objection(driver);
+                    Optional<String> objection = objection(driver, isForced);
                     if (objection.isPresent()) {
                         audited.failed(Failure.notApplied(ErrorCode.SOURCE_RUNNING, objection.get()));
                     } else if (isDryRun) {
@@ -57,9 +58,9 @@ public final class FollowGate {
                 })));
     }
 
-    private static Optional<String> objection(CopyDriver driver) {
+    private static Optional<String> objection(CopyDriver driver, boolean isForced) {
         try {
-            return FanOut.ask(driver.urls(), PROBE_TIMEOUT, driver::objectionToPromotion).stream()
+            return FanOut.ask(driver.urls(), PROBE_TIMEOUT, url -> driver.objectionToPromotion(url, isForced)).stream()
                     .flatMap(answer -> Stream.ofNullable(answer.value())).findFirst();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -56,6 +56,10 @@ final class Guard {
         return copy;
     }
 
+    boolean isCopy() {
+        return requests.isCopy();
+    }
+
     Limiter limiter() {
         return limiter;
     }

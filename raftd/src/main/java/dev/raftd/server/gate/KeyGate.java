@@ -153,6 +153,11 @@ public final class KeyGate {
     /// @param requestId a write repeated with the same id takes effect once; null if the caller does not repeat it
     /// @param loop      opens a large result
     public void write(Caller caller, Write write, @Nullable RequestId requestId, Executor loop, Reply<Answer> unmetered) {
+        if (guard.isCopy() && write.isReadOnly()) {
+            // the log of a copy does not make a read linearizable
+            read(caller, write, false, loop, unmetered);
+            return;
+        }
         MeteredCall call = guard.meter().write(caller, write);
         Reply<Answer> reply = call.until(unmetered, KeyGate::endIfSmall);
         if (isRefused(limits.checkForLog(write), reply)) {

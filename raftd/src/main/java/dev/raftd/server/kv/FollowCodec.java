@@ -28,6 +28,7 @@ import java.util.function.ObjIntConsumer;
 ///     table          row id            value
 ///     FOLLOW         empty             phase stopReason contact peakBytes peakPuts verifyRequested [verification]
 ///     STAGED_EVENTS  end(8 bytes)      as kind 26; end = offset + the number of its events
+@SuppressWarnings("EnumOrdinal") // the order of these constants is part of the format
 final class FollowCodec {
     private static final int EVENTS = 26;
     private static final int USERS = AuthEntries.COPIED_KIND;

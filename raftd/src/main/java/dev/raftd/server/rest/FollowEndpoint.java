@@ -9,6 +9,7 @@ import dev.raftd.server.http.BadRequestException;
 import dev.raftd.server.http.ClientRequest;
 import dev.raftd.server.http.Exchange;
 import dev.raftd.server.http.JsonBodies;
+import dev.raftd.server.http.LeaderProxy;
 import dev.raftd.server.http.Query;
 import dev.raftd.server.kv.FollowCommand.Promote;
 
@@ -28,8 +29,11 @@ final class FollowEndpoint {
     }
 
     void promote(ClientRequest request, Exchange exchange) throws BadRequestException {
-        Query query = request.query(Paths.DRY_RUN, Paths.BUMP_REVISION);
+        Query query = request.query(Paths.DRY_RUN, Paths.FORCE, Paths.BUMP_REVISION);
         Promote command = new Promote(query.number(Paths.BUMP_REVISION, Promote.REVISIONS_DEFAULT, 1, Promote.REVISIONS_MAX));
-        gate.follow().promote(exchange.caller(), command, query.flag(Paths.DRY_RUN), exchange.reply(revision));
+        boolean isDryRun = query.flag(Paths.DRY_RUN);
+        boolean isForced = query.flag(Paths.FORCE);
+        LeaderProxy.atLeader(gate, request, exchange,
+                () -> gate.follow().promote(exchange.caller(), command, isDryRun, isForced, exchange.reply(revision)));
     }
 }

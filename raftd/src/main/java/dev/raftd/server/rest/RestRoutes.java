@@ -45,7 +45,7 @@ public final class RestRoutes {
                 forwarded(new Route(HttpMethod.PUT, Paths.LIMITS, "limit_set", Access.ROOT, Route.BodyKind.JSON, clientLimits::set)),
                 Route.delete(Paths.LIMITS, "limit_remove", Access.ROOT, clientLimits::remove),
                 Route.post(Paths.FOLLOW_VERIFY, "follow_verify", Access.ROOT, false, follow::verify),
-                Route.post(Paths.FOLLOW_PROMOTE, "follow_promote", Access.ROOT, false, follow::promote),
+                forwarded(Route.post(Paths.FOLLOW_PROMOTE, "follow_promote", Access.ROOT, false, follow::promote)),
                 Route.get(Paths.MEMBERS, "members", Access.CREDENTIAL, members::list),
                 forwarded(Route.post(Paths.MEMBERS, "member_add", Access.ROOT, true, members::add)),
                 forwarded(Route.delete(MEMBER, "member_remove", Access.ROOT, members::remove)),

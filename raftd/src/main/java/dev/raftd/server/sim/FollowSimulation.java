@@ -226,7 +226,7 @@ public final class FollowSimulation {
         RepairMember member = random.pick(world.running());
         long before = world.running().stream().mapToLong(each -> each.turns.store().appliedIndex()).max().orElseThrow();
         propose(member, new FollowCommand.RequestVerification());
-        await("CATCHES_UP", () -> status(member).verification() instanceof FollowStatus.VerifyResult last && last.request() > before);
+        await("CATCHES_UP", () -> Stream.ofNullable(status(member).verification()).anyMatch(last -> last.request() > before));
         FollowStatus.VerifyResult result = Objects.requireNonNull(status(member).verification());
         world.coverage.hit("verdict: " + result.verdict());
         return result;
@@ -310,7 +310,7 @@ public final class FollowSimulation {
 
     private long objections() {
         RepairMember member = random.pick(world.running());
-        return SimSource.URLS.stream().filter(url -> member.driver().objectionToPromotion(url) != null).count();
+        return SimSource.URLS.stream().filter(url -> member.driver().objectionToPromotion(url, false) != null).count();
     }
 
     // time

@@ -77,7 +77,7 @@ record SourceErrors(String url, boolean hasCertificate, boolean hasLogin) {
             return refused("denies access to " + (hasLogin ? "--follow-user" : "the common name of --follow-cert-file"),
                     "a copy reads everything, so grant that user the role root: etcdctl user grant-role USER root");
         } else if (status.code() == GrpcCode.UNAVAILABLE.wireNumber() || status.code() == GrpcCode.DEADLINE_EXCEEDED.wireNumber()) {
-            return failure(SourceFault.UNREACHABLE, "is unavailable (" + message + ")", "check the health of the source");
+            return failure(SourceFault.BROKEN, "is unavailable (" + message + ")", "check the health of the source");
         } else if (status.code() == GrpcCode.UNIMPLEMENTED.wireNumber()) {
             return failure(SourceFault.BROKEN, "does not serve etcd's API (" + message + ")", CLIENT_URLS);
         }

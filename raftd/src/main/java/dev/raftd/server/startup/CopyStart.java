@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -186,10 +187,17 @@ public final class CopyStart {
         }
     }
 
-    public void warnIfPromoted(StoreState store) {
-        if (!config.follow().urls().isEmpty() && store.follow() != null && !store.isCopy()) {
-            LOG.warn("--follow has no effect, because this cluster was promoted; remove it from the settings of all members");
+    /// A promoted member must be able to restart with its old settings, but must not pass for a copy of another source.
+    public void checkIfPromoted(StoreState store) throws RecoveryException {
+        FollowState follow = store.follow();
+        if (config.follow().urls().isEmpty() || follow == null || store.isCopy()) {
+            return;
         }
+        String next = "remove --follow from the settings of all members; a new copy needs empty data directories";
+        if (Collections.disjoint(config.follow().urls(), follow.contact().urls())) {
+            throw RecoveryException.otherMembers("--follow: " + config.storage().dataDir() + " holds a promoted cluster; " + next);
+        }
+        LOG.warn("--follow has no effect, because this cluster was promoted and accepts writes; {}", next);
     }
 
     /// Refuses the usual mistake before anything in the data directory changes.

@@ -1,8 +1,10 @@
 package dev.raftd.server.follow;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.FollowStatus;
 import dev.raftd.api.KeyValue;
 import dev.raftd.raftpb.Entry;
@@ -27,6 +29,7 @@ import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.mvcc.ValueFiles;
 import dev.raftd.server.replica.KeyWriteReply;
+import dev.raftd.server.reply.Failure;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +51,11 @@ final class CopyDriverTest {
     private String version = "3.5.30";
     private ImportedUsers users = ImportedUsers.NONE;
     private SourceException refusal;
+    /// The URL of a member that stays at revision 1, skips a revision in its watch, and has another hash.
+    private String damaged = "";
+    private String down = "";
+    private boolean isDiskFull;
+    private boolean hasBug;
     private CopyDriver driver;
 
     CopyDriverTest() {
@@ -60,6 +68,9 @@ final class CopyDriverTest {
                 new LocalHost(), (url, _) -> {
                     if (refusal != null) {
                         throw refusal;
+                    }
+                    if (url.equals(down)) {
+                        throw new SourceException(SourceFault.UNREACHABLE, "down");
                     }
                     return new ScriptedMember(url);
                 }, new CopyClock() {
@@ -155,11 +166,59 @@ final class CopyDriverTest {
     }
 
     @Test
-    void aSourceThatRefusesThisMemberStillPreventsThePromotion() {
-        refusal = new SourceException(SourceFault.REFUSED, "it rejects the password");
-        assertThat(driver.objectionToPromotion(URLS.getFirst())).contains("may still run", "rejects the password");
+    void anyAnswerPreventsThePromotionAndOnlyAnUnclearOneCanBeOverridden() {
+        assertThat(driver.objectionToPromotion(URLS.getFirst(), true)).contains("still answers");
+        for (SourceFault fault : List.of(SourceFault.REFUSED, SourceFault.BROKEN)) {
+            refusal = new SourceException(fault, "its reason");
+            assertThat(driver.objectionToPromotion(URLS.getFirst(), false)).contains("may still run", "its reason", "--force");
+            assertThat(driver.objectionToPromotion(URLS.getFirst(), true)).isNull();
+        }
         refusal = new SourceException(SourceFault.UNREACHABLE, "down");
-        assertThat(driver.objectionToPromotion(URLS.getFirst())).isNull();
+        assertThat(driver.objectionToPromotion(URLS.getFirst(), false)).isNull();
+    }
+
+    @Test
+    void oneMemberWithAnotherHistoryDoesNotStopTheCopy() {
+        damaged = URLS.getFirst();
+        send(List.of(created("a", 2, 1), created("b", 3, 1)));
+        assertThat(run("events").revision()).isEqualTo(3);
+        FollowStatus status = run("monitor");
+        assertThat(status.state()).isEqualTo(FollowStatus.STANDBY);
+        assertThat(status.source().revision()).isEqualTo(3);
+    }
+
+    @Test
+    void aFollowerWithAnotherHashCountsOnlyIfAllMembersAgreeWithIt() {
+        damaged = URLS.getLast();
+        apply(new FollowCommand.RequestVerification());
+        assertThat(run("polls").verification().detail()).contains("the copy and https://leader", "because at revision 1, https://follower");
+        down = URLS.getFirst();
+        apply(new FollowCommand.RequestVerification());
+        FollowStatus status = run("polls");
+        assertThat(status.verification().verdict()).isEqualTo("unknown");
+        assertThat(status.state()).isEqualTo(FollowStatus.STANDBY);
+    }
+
+    @Test
+    void aResultThatCannotBeStoredDoesNotHashTheSourceAgain() {
+        run("polls");
+        apply(new FollowCommand.RequestVerification());
+        isDiskFull = true;
+        assertThat(run("polls").problem()).contains("disk is full");
+        isDiskFull = false;
+        assertThat(run("polls").verification().verdict()).isEqualTo("equal");
+        assertThat(calls).hasSize(1);
+    }
+
+    @Test
+    void aBugInAPollOrAVerificationIsReportedAndNotRepeatedAtOnce() {
+        hasBug = true;
+        assertThatThrownBy(() -> run("users")).isInstanceOf(IllegalStateException.class);
+        assertThat(driver.status().problem()).contains("internal error");
+        apply(new FollowCommand.RequestVerification());
+        assertThatThrownBy(() -> run("polls")).isInstanceOf(IllegalStateException.class);
+        assertThat(run("polls").verification().verdict()).isEqualTo("unknown");
+        assertThat(calls).hasSize(1);
     }
 
     @Test
@@ -190,6 +249,7 @@ final class CopyDriverTest {
         version = "3.4.37";
         users = new ImportedUsers(false, 4, List.of(), List.of());
         assertThat(run("polls").warnings()).anyMatch(warning -> warning.contains("etcd 3.4 does not report changes of users"));
+        run("users");
         assertThat(store.auth().revision()).isEqualTo(1);
         apply(new FollowCommand.RequestVerification());
         run("polls");
@@ -234,6 +294,9 @@ final class CopyDriverTest {
 
         @Override
         public CompletableFuture<Outcome> propose(FollowCommand command) {
+            if (isDiskFull) {
+                return CompletableFuture.completedFuture(new Outcome(Failure.notApplied(ErrorCode.NO_SPACE, "the disk is full"), null));
+            }
             WriteResult result = ((ApplyResult.AppliedWrite) apply(command)).result();
             // like a commit, it completes only while the driver waits
             CompletableFuture<Outcome> outcome = new CompletableFuture<>();
@@ -276,7 +339,7 @@ final class CopyDriverTest {
 
         @Override
         public long revision() {
-            return sourceRevision;
+            return url.equals(damaged) ? 1 : sourceRevision;
         }
 
         @Override
@@ -296,6 +359,9 @@ final class CopyDriverTest {
 
         @Override
         public AuthVersion authVersion() {
+            if (hasBug) {
+                throw new IllegalStateException("a bug");
+            }
             return version.startsWith("3.4") ? null : new AuthVersion(users.isEnabled(), users.revision());
         }
 
@@ -307,12 +373,13 @@ final class CopyDriverTest {
         @Override
         public KeysHash hash() {
             calls.add("hash " + url);
-            return new KeysHash(42, sourceRevision, 0);
+            return new KeysHash(url.equals(damaged) ? 43 : 42, sourceRevision, 0);
         }
 
         @Override
         public EventStream watch(long firstRevision) {
-            ArrayDeque<Response> left = new ArrayDeque<>(watch);
+            ArrayDeque<Response> left = new ArrayDeque<>(
+                    url.equals(damaged) ? List.of(new Response(List.of(created("x", 9, 1)), false, 0)) : watch);
             return new EventStream() {
                 @Override
                 public Response next() throws SourceException {
