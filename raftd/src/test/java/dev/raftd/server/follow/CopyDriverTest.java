@@ -94,7 +94,7 @@ final class CopyDriverTest {
     /// Runs a task twice, so that a failure counts as lasting.
     private FollowStatus run(String name) {
         for (int i = 0; i < 2; i++) {
-            driver.tasks().stream().filter(task -> task.name().equals("follow-" + name)).findFirst().orElseThrow().run().getAsLong();
+            var _ = driver.tasks().stream().filter(task -> task.name().equals("follow-" + name)).findFirst().orElseThrow().run().getAsLong();
             nowMillis += 6_000;
         }
         return driver.status();
