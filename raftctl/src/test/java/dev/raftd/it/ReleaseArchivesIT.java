@@ -185,6 +185,33 @@ final class ReleaseArchivesIT extends ArchivedMembers {
         assertKeysAndAlarm(member, "new", "no alarm");
     }
 
+    @Test
+    void aCopyIsKeptByItsDirectoriesItsArchiveAndBothBackups() throws Exception {
+        Path data = unpack("level-6");
+        run("raftd", "backup", "verify", data.resolve("archive").toString());
+        for (String backup : List.of("backup.snap", "backup-etcd.db")) {
+            Member restored = createCluster("restore", data.resolve(backup).toString(), "--bump-revision", "0");
+            assertThat(hash(restored)).isEqualTo(63_665_366);
+            assertThat(restored.status().follow()).isNull();
+            restored.kill();
+        }
+        start(1, data.resolve("stopped"), 23_810, 23_811);
+        Member copy = members.getLast();
+        awaitHealthy(copy);
+        assertThat(hash(copy)).isEqualTo(3_380_305_620L);
+        assertThat(copy.status().follow().problem()).startsWith("the source is at revision 2");
+        assertThat(copy.status().follow().verification().verdict()).isEqualTo("equal");
+        assertThat(copy.put("new", "refused", "new").body()).contains("read_only_copy");
+        copy.kill();
+        start(1, data.resolve("m1"), 23_810, 23_811);
+        assertThat(keys(read(members.getLast()))).extracting(kv -> kv.key().asUtf8()).containsExactly("imported", "last", "leased",
+                "promoted");
+    }
+
+    private static long hash(Member member) throws IOException, InterruptedException {
+        return Member.JSON.readTree(member.post("/v3/maintenance/hashkv", "{}").body()).get("hash").asLong();
+    }
+
     private static void assertKeysAndAlarm(Member member, String key, String alarm) throws IOException, InterruptedException {
         assertThat(keys(read(member))).extracting(kv -> kv.key().asUtf8()).containsExactly(key, "shared");
         assertThat(run("raftctl", "-e", member.clientUrl, "--timeout", "2m", "backup", "clear-alarm")).contains(alarm);
