@@ -27,7 +27,7 @@ public record FollowStatus(String state, SourceStatus source, boolean leading, l
 
     /// @param clusterId     16 hex digits
     /// @param version       the version of etcd that it reports; null unless this member has reached it
-    /// @param revision      its revision at the last contact
+    /// @param revision      its highest known revision
     /// @param contactMillis the time of the last contact, since 1970; up to ten seconds too early unless this member leads
     public record SourceStatus(List<String> urls, String clusterId, @Nullable String version, long revision, long contactMillis) {}
 

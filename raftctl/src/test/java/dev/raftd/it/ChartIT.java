@@ -302,7 +302,8 @@ final class ChartIT {
         assertThat(shell(raftctl(0) + "get key").strip()).isEqualTo("promoted");
         shell(raftctl(2) + "put key ordinary");
 
-        assertThat(failure("kubectl -n db exec raftd-0 -- env " + ROOT + " raftctl --timeout 60s chart pre-follow")).contains("was promoted");
+        assertThat(failure("kubectl -n db exec raftd-0 -- env " + ROOT + " raftctl --timeout 60s chart pre-follow"))
+                .contains("was promoted");
         assertThat(failure("kubectl -n db exec raftd-0 -- raftctl --timeout 60s chart pre-follow")).contains("cannot tell");
     }
 

@@ -35,6 +35,8 @@ class FollowCommandsIT {
             expect(copy, "follow verify", 0, "equal: ");
             expect(copy, "put colour blue", 1, "raftctl: read_only_copy: ");
             expect(copy, "del a z", 1, "raftctl: read_only_copy: ");
+            expect(copy, "revert --prefix colour --to 1 --yes", 1, "raftctl: read_only_copy: ", "revert on the source");
+            expect(copy, "members add 2=http://127.0.0.1:1 --dry-run", 0, "add the --follow flags");
             expect(copy, "follow promote --yes", 1, "raftctl: source_running: ");
 
             source.kill();
@@ -58,7 +60,7 @@ class FollowCommandsIT {
             proxy.start();
             try {
                 expect(copy, "follow promote --yes", 1, "raftctl: source_running: ", "--force");
-                expect(copy, "follow promote --yes --force --bump-revision 100", 0, "is at revision 102");
+                expect(copy, "follow promote --yes --force --bump-revision 100", 0, "stopped at revision 2", "is at revision 102");
             } finally {
                 proxy.stop(0);
             }

@@ -48,21 +48,22 @@ final class FollowPromoteCommand implements Callable<Integer> {
         }
         FollowClient client = new FollowClient(invocation.cluster());
         long copied = client.checkPromotion(bumpRevision, force);
-        SourceStatus source = FollowSourceCommand.survey(invocation.cluster()).source();
+        CopyReport copy = FollowSourceCommand.survey(invocation.cluster());
+        SourceStatus source = copy.source();
         if (source == null) {
             throw new CommandException(ExitCode.REFUSED, ErrorCode.NOT_FOLLOWING.toString(),
                     "some of the endpoints are not members of a copy",
                     "list only the copy's members in -e");
         }
-        confirm(source, copied);
+        confirm(source, copied, copy.state().equals(FollowStatus.STOPPED));
         return invocation.show(new PromotedCopy(promote(client), copied, Math.max(0, source.revision() - copied), source),
                 FollowPromoteCommand::print);
     }
 
-    private void confirm(SourceStatus source, long copied) throws CommandException {
+    private void confirm(SourceStatus source, long copied, boolean isStopped) throws CommandException {
         Session session = invocation.session();
         if (!invocation.isJson() || (session.isTerminal() && !yes)) {
-            CopyView.loss(source, copied, System.currentTimeMillis(), invocation.isJson() ? session.err() : session.out());
+            CopyView.loss(source, copied, isStopped, System.currentTimeMillis(), invocation.isJson() ? session.err() : session.out());
         }
         if (!yes && !session.isTerminal()) {
             throw new CommandException(ExitCode.REFUSED, "not_confirmed", "nothing was changed, because there is no terminal to ask on",

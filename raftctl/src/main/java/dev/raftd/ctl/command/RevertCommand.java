@@ -111,6 +111,9 @@ final class RevertCommand implements Callable<Integer> {
         try (TerminationNotice _ = new TerminationNotice(invocation, () -> terminated(command))) {
             return revert(time == null ? Long.parseLong(to) : resolve(time, now));
         } catch (RequestException e) {
+            if (e.is(ErrorCode.READ_ONLY_COPY)) {
+                throw e.reworded(e.problem().detail(), "revert on the source if it is a raftd; for etcd, see 'raftd backup export --help'");
+            }
             if (!hasPreviewed && BAD_TARGET.stream().anyMatch(e::is)) {
                 throw e;
             }

@@ -98,11 +98,13 @@ public final class CopyView {
     }
 
     /// What a promotion at this revision of the copy would lose.
-    public static void loss(SourceStatus source, long revision, long nowMillis, LineOutput out) {
+    public static void loss(SourceStatus source, long revision, boolean isStopped, long nowMillis, LineOutput out) {
         long lost = source.revision() - revision;
         row(Style.PLAIN, "source", String.join(", ", source.urls()), out);
         row(Style.PLAIN, "last contact", contact(source, nowMillis), out);
-        row(Style.PLAIN, "copy", "revision " + revision, out);
+        row(isStopped ? Style.BAD : Style.PLAIN, "copy", isStopped
+                ? "stopped at revision " + revision + "; the source may have run on, so choose --bump-revision with care"
+                : "revision " + revision, out);
         row(lost > 0 ? Style.BAD : Style.PLAIN, "lost", lost > 0
                 ? revisions(lost) + " after revision " + revision + ", and any write after the last contact"
                 : "no known revision, but any later write that the source accepted", out);

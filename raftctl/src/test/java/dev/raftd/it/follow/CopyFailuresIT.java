@@ -138,6 +138,7 @@ final class CopyFailuresIT {
         etcd.compact(etcd.put("a", "3"));
         copy.restart();
         assertStops(copy, kept, "the source has compacted its history up to revision 4, but the copy is at 2");
+        copy.awaitFollow("the source's last revision", status -> status.source().revision() == 4);
 
         etcd.kill();
         assertThat(copy.member().post(Paths.FOLLOW_PROMOTE, "").statusCode()).isEqualTo(200);

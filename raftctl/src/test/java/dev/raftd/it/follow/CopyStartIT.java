@@ -134,6 +134,7 @@ final class CopyStartIT {
         String otherCa = new SourceCertificates(site.newPath("other")).trust();
         for (List<String> trust : List.of(List.<String>of(), List.of(otherCa))) {
             assertThat(refusal(UNAVAILABLE, CopySite.flags(trust, "--follow=" + tlsUrl))).contains(tlsUrl + " cannot be trusted: ")
+                    .containsOnlyOnce("; ")
                     .endsWith("; name the source's CA with --follow-trusted-ca-file");
         }
     }

@@ -128,7 +128,8 @@ final class ArchiveCommand {
             String restore = PrintedCommand.join("etcdutl", "snapshot", "restore", file, "--bump-revision", Long.toString(bumpRevision),
                     "--mark-compacted");
             return Stream.concat(details.stream(), Stream.of("wrote " + file + ": revision " + revision + ", " + keys + " keys",
-                    "next: stop etcd; then, on each member and with its --name, --data-dir and --initial-cluster flags: " + restore))
+                    "next: stop etcd, and move its data directories aside; then, on each member and with its --name, --data-dir, "
+                            + "--initial-cluster and --initial-advertise-peer-urls flags: " + restore))
                     .toList();
         }
     }

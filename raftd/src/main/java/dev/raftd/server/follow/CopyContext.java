@@ -71,6 +71,12 @@ record CopyContext(CopySettings settings, CopyHost host, SourceMember.Dialer dia
         }
     }
 
+    /// Times are since 1970.
+    void noteContact(long term, long timeMillis, long revision, long currentMillis) throws NotApplied {
+        commit(new FollowCommand.NoteContact(term,
+                new FollowState.Contact(follow().contact().clusterId(), urls(), timeMillis, revision, currentMillis)));
+    }
+
     /// @param revision the copy's revision on which the finding rests
     void stop(long term, long revision, String finding) throws NotApplied {
         commit(new FollowCommand.StopCopying(term, revision, finding));

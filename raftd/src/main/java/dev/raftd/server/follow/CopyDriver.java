@@ -87,10 +87,12 @@ public final class CopyDriver {
         long now = context.clock().now();
         CopyLag.Reading lag = monitor.lag().read(now, store.revision());
         boolean measures = leads && follow.isReadOnly();
+        long sourceRevision = Math.max(Math.max(lag.sourceRevision(), follow.contact().revision()),
+                follow.isReadOnly() ? store.revision() : 0);
         FollowStatus.SourceStatus source = new FollowStatus.SourceStatus(follow.isReadOnly() ? urls() : follow.contact().urls(),
-                HexFormat.of().toHexDigits(follow.contact().clusterId()), monitor.version(), lag.sourceRevision(), monitor.contactMillis());
+                HexFormat.of().toHexDigits(follow.contact().clusterId()), monitor.version(), sourceRevision, monitor.contactMillis());
         return new FollowStatus(lowerCase(follow.phase()), source, leads, store.revision(),
-                measures ? Math.max(0, lag.sourceRevision() - store.revision()) : 0, measures ? lag.lagMillis() : 0, problem(follow),
+                measures ? sourceRevision - store.revision() : 0, measures ? lag.lagMillis() : 0, problem(follow),
                 follow.isVerifying(), result(follow.verification()), measures ? warnings(store, follow) : List.of());
     }
 

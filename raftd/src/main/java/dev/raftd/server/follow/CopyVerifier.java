@@ -104,7 +104,7 @@ record CopyVerifier(CopyContext context, long term, long request) {
         rest.copyUsers(true);
         return result(Verdict.EQUAL, hash.revision(),
                 "the copy and " + candidate.url + " have the hash " + Integer.toUnsignedString(hash.hash()) + " at revision "
-                        + hash.revision() + ", the same " + (leases == 1 ? "lease" : leases + " leases") + ", and auth revision "
+                        + hash.revision() + ", " + leases + (leases == 1 ? " lease" : " leases") + ", and auth revision "
                         + context.host().state().auth().revision()
                         + (other == null ? "" : "; check the source's members, because " + other.detail()));
     }

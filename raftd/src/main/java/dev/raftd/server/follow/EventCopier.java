@@ -31,6 +31,8 @@ final class EventCopier {
     /// The copy's revision at the last failure. A new watch alone does not end the trouble, because it may fail at the same event.
     private long failedRevision;
     private @Nullable Finding finding;
+    /// The highest revision of a member with a finding.
+    private long sourceRevision;
     private volatile @Nullable Wait wait;
     /// Doubles after each silent watch, because etcd reads a long backlog before it sends the first event.
     private volatile long silenceMillisMax = SILENCE_MILLIS_MIN;
@@ -76,21 +78,21 @@ final class EventCopier {
 
     /// Ends a watch that belongs to an earlier term, or that stays silent although the source has more. Any thread.
     ///
-    /// @param sourceRevision a revision that the source has and the copy lacks; 0 if none is known
-    /// @param knownMillis    since when that is known
-    void supervise(long sourceRevision, long knownMillis) {
+    /// @param missing     a revision that the source has and the copy lacks; 0 if none is known
+    /// @param knownMillis since when that is known
+    void supervise(long missing, long knownMillis) {
         Wait current = wait;
         if (current == null) {
             return;
         }
-        boolean isSilent = sourceRevision > current.received
+        boolean isSilent = missing > current.received
                 && context.clock().now() - Math.max(current.sinceMillis, knownMillis) > silenceMillisMax;
         if (isSilent) {
             silenceMillisMax = Math.min(2 * silenceMillisMax, SILENCE_MILLIS_MAX);
         }
         if (isSilent || current.term != context.term()) {
             current.stream.cancel();
-        } else if (sourceRevision == 0) {
+        } else if (missing == 0) {
             works();
         }
     }
@@ -103,6 +105,8 @@ final class EventCopier {
         } catch (SourceException e) {
             Finding found = finding;
             if (e.fault() == SourceFault.OTHER_HISTORY && found != null) {
+                // a promotion reports the loss from this revision, and advances beyond it
+                context.noteContact(term, context.clock().wall(), sourceRevision, context.follow().contact().currentMillis());
                 context.stop(term, found.revision, found.text);
                 return;
             }
@@ -125,6 +129,7 @@ final class EventCopier {
         } catch (SourceException | NotApplied e) {
             return e;
         }
+        sourceRevision = Math.max(sourceRevision, member.revision());
         finding = found;
         throw new SourceException(SourceFault.OTHER_HISTORY, found.text);
     }
@@ -191,8 +196,8 @@ final class EventCopier {
                 throw new SourceException(SourceFault.REFUSED, "the source ends the watch after revision " + copied
                         + ", although it has not compacted it; check the source's log and memory");
             }
-            return new Finding(copied,
-                    "the source has compacted its history up to revision " + compacted + ", but the copy is at " + copied);
+            return new Finding(copied, "the source has compacted its history up to revision " + compacted + ", but the copy is at " + copied
+                    + ", so the copy was behind for too long or the source was restored");
         }
 
         private SourceMember.Response next(long complete) throws SourceException, NotApplied {

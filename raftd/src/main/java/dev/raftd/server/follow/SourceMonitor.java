@@ -1,7 +1,6 @@
 package dev.raftd.server.follow;
 
 import dev.raftd.server.follow.CopyContext.NotApplied;
-import dev.raftd.server.kv.FollowCommand;
 import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.FollowState.Contact;
 import org.jspecify.annotations.Nullable;
@@ -125,8 +124,7 @@ final class SourceMonitor {
     private void store(long term) throws NotApplied {
         CopyLag.Reading reading = lag().read(context.clock().now(), context.host().state().revision());
         long offset = context.clock().wall() - context.clock().now();
-        context.commit(new FollowCommand.NoteContact(term, new Contact(context.follow().contact().clusterId(), context.urls(),
-                reading.contactMillis() + offset, reading.sourceRevision(), reading.currentMillis() + offset)));
+        context.noteContact(term, reading.contactMillis() + offset, reading.sourceRevision(), reading.currentMillis() + offset);
         storedMillis = polledMillis;
         hasNews = false;
     }

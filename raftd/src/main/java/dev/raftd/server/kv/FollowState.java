@@ -22,7 +22,7 @@ public record FollowState(Phase phase, String stopReason, Contact contact, Peaks
 
     /// The last contact with the source that a leader has stored. Times are since 1970.
     ///
-    /// @param revision      the source's revision at that contact
+    /// @param revision      the source's revision at that contact, or a higher one that it had before
     /// @param currentMillis the last time at which the copy is known to have had all changes of the source
     public record Contact(long clusterId, List<String> urls, long timeMillis, long revision, long currentMillis) {
         public Contact {
@@ -66,7 +66,9 @@ public record FollowState(Phase phase, String stopReason, Contact contact, Peaks
     }
 
     FollowState with(Contact next) {
-        return new FollowState(phase, stopReason, next, peaks, verifyRequested, verification);
+        Contact merged = new Contact(next.clusterId, next.urls, next.timeMillis, Math.max(contact.revision, next.revision),
+                next.currentMillis);
+        return new FollowState(phase, stopReason, merged, peaks, verifyRequested, verification);
     }
 
     FollowState with(Peaks next) {

@@ -19,7 +19,9 @@ public final class PeerUrlCheck {
     public static ChangeAssessment apply(ChangeAssessment a, MemberToAdd newMember, ProbeResult result, String clusterId, MemberView view) {
         String url = newMember.peerUrl();
         return switch (result) {
-            case ProbeResult.NoResponse n -> a.withNote("the member is not running yet; start it with: raftd start --id "
+            case ProbeResult.NoResponse n -> a.withNote("the member is not running yet; "
+                    + (view.store().isCopy() ? "add the --follow flags and any --backup-to of the other members, and " : "")
+                    + "start it with: raftd start --id "
                     + Long.toUnsignedString(newMember.id()) + " --join " + joinUrl(view) + " --listen-peer " + url
                     + " --listen-client "
                     + clientUrl(url, view.store().members().values()));

@@ -39,8 +39,9 @@ record SourceErrors(String url, boolean hasCertificate, boolean hasLogin) {
         return failure(SourceFault.REFUSED, finding, next);
     }
 
+    /// A diagnosis finds the next step after the first semicolon.
     SourceException failure(SourceFault fault, String finding, String next) {
-        return new SourceException(fault, url + " " + finding + "; " + next);
+        return new SourceException(fault, url + " " + finding.replace("; ", ", ") + "; " + next);
     }
 
     SourceException explain(IOException e) {

@@ -94,7 +94,8 @@ final class CopyDriverTest {
     /// Runs a task twice, so that a failure counts as lasting.
     private FollowStatus run(String name) {
         for (int i = 0; i < 2; i++) {
-            var _ = driver.tasks().stream().filter(task -> task.name().equals("follow-" + name)).findFirst().orElseThrow().run().getAsLong();
+            var _ = driver.tasks().stream().filter(task -> task.name().equals("follow-" + name)).findFirst().orElseThrow().run()
+                    .getAsLong();
             nowMillis += 6_000;
         }
         return driver.status();
@@ -134,6 +135,23 @@ final class CopyDriverTest {
         assertThat(status.state()).isEqualTo(FollowStatus.STOPPED);
         assertThat(status.revision()).isEqualTo(2);
         assertThat(status.problem()).contains("revision 4 after 2", "start a new copy");
+    }
+
+    @Test
+    void aStopKeepsTheRevisionOfTheSourceSoThatAPromotionEndsBeyondIt() {
+        send(List.of(created("a", 2, 1), created("b", 1_000_009, 1)));
+        FollowStatus status = run("events");
+        assertThat(status.state()).isEqualTo(FollowStatus.STOPPED);
+        assertThat(status.source().revision()).isEqualTo(1_000_009);
+        apply(new FollowCommand.Promote(1_000_000));
+        assertThat(store.revision()).isEqualTo(2_000_009);
+    }
+
+    @Test
+    void anEarlierContactDoesNotLowerTheKnownRevisionOfTheSource() {
+        apply(new FollowCommand.NoteContact(1, new FollowState.Contact(7, URLS, nowMillis, 50, nowMillis)));
+        apply(new FollowCommand.NoteContact(1, new FollowState.Contact(7, URLS, nowMillis, 3, nowMillis)));
+        assertThat(driver.status().source().revision()).isEqualTo(50);
     }
 
     @Test
