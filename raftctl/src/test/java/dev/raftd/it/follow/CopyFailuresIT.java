@@ -146,6 +146,20 @@ final class CopyFailuresIT {
         assertThat(copy.get("a")).isEqualTo("promoted");
     }
 
+    /// The second and third batch each exceed the window of an HTTP/2 connection, so an unread watch must not block the others.
+    @Test
+    void aBacklogOfSeveralBatchesIsCopiedWhole() throws Exception {
+        StoreProcess copy = site.copyOf(etcd);
+        copy.kill();
+        String large = "v".repeat(20_000);
+        for (int i = 0; i < 5_500; i++) {
+            etcd.put("k" + i % 700, i >= 1_000 && i < 3_000 ? large : "small");
+        }
+        copy.restart();
+        copy.assertBecomesVerifiedCopyOf(etcd);
+        assertThat(copy.member().output()).doesNotContain("copying the keys fails");
+    }
+
     @Test
     void aCompactionAtTheRevisionOfTheCopyDoesNotStopIt() throws Exception {
         StoreProcess copy = site.copyOf(etcd);

@@ -127,7 +127,7 @@ public final class EtcdSource implements SourceMember {
                     SourceSession.CALL_TIMEOUT)) {
                 long compacted = 0;
                 while (compacted == 0) {
-                    compacted = next(responses).compacted();
+                    compacted = translate(responses.require()).compacted();
                 }
                 return compacted;
             }
@@ -225,21 +225,33 @@ public final class EtcdSource implements SourceMember {
 
     @Override
     public EventStream watch(long firstRevision) {
+        return new ReadAheadWatch(firstRevision, this::singleWatch);
+    }
+
+    private ReadAheadWatch.SingleWatch singleWatch(long firstRevision) {
         Responses<EtcdApi.WatchResponse> responses = openWatch(
                 EtcdApi.WatchCreateRequest.newBuilder().setRangeEnd(FIRST_KEY).setStartRevision(firstRevision).setFragment(true),
                 Duration.ZERO);
-        return new EventStream() {
+        return new ReadAheadWatch.SingleWatch() {
             private volatile boolean isCancelled;
+            private long sourceRevision;
 
             @Override
             public Response next() throws SourceException {
                 try {
-                    return EtcdSource.this.next(responses);
+                    EtcdApi.WatchResponse response = responses.require();
+                    sourceRevision = response.getHeader().getRevision();
+                    return translate(response);
                 } catch (IOException e) {
                     throw isCancelled
                             ? channel.errors().failure(SourceFault.UNREACHABLE, "sends no events", "check the source and the network")
                             : channel.errors().explain(e);
                 }
+            }
+
+            @Override
+            public long sourceRevision() {
+                return sourceRevision;
             }
 
             @Override
@@ -255,8 +267,7 @@ public final class EtcdSource implements SourceMember {
         };
     }
 
-    private Response next(Responses<EtcdApi.WatchResponse> responses) throws IOException, SourceException {
-        EtcdApi.WatchResponse response = responses.require();
+    private Response translate(EtcdApi.WatchResponse response) throws IOException, SourceException {
         requireCluster(response.getHeader());
         if (response.getCanceled() && response.getCompactRevision() == 0) {
             throw new StatusException(GrpcCode.CANCELLED.wireNumber(), response.getCancelReason());
