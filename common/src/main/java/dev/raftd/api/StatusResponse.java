@@ -1,6 +1,5 @@
 package dev.raftd.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 /// @param format   null if the member runs a release without format levels
 /// @param capacity null if the member runs a release that keeps its whole store in memory
 /// @param backup   null without `--backup-to`
-/// @param follow   null, and not in the JSON, unless the cluster is or was a copy
+/// @param follow   null unless the cluster is or was a copy
 public record StatusResponse(@JsonUnwrapped MemberIdentity self, @JsonUnwrapped RaftState raft, RaftLogStatus log, ConfigStatus config,
         List<PeerStatus> peers, StoreStatus store, DiskStatus disk, List<Alarm> alarms, long readySeq, long uptimeMillis,
         ActivityStatus activity, @Nullable FormatStatus format, @Nullable Capacity capacity, @Nullable BackupStatus backup,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FollowStatus follow) {
+        @Nullable FollowStatus follow) {
     /// A status of a cluster that is not a copy.
     public StatusResponse(MemberIdentity self, RaftState raft, RaftLogStatus log, ConfigStatus config, List<PeerStatus> peers,
             StoreStatus store, DiskStatus disk, List<Alarm> alarms, long readySeq, long uptimeMillis, ActivityStatus activity,

@@ -99,7 +99,7 @@ class FollowSourceCommandTest {
         answer(2, 1, null);
         assertThat(ctl.run("follow", "status")).isEqualTo(new Run(0, "this cluster is not a copy: it was not started with --follow\n", ""));
         assertThat(ctl.run("status").out()).doesNotContain("copy");
-        assertThat(ctl.run("status", "-o", "json").out()).doesNotContain("\"follow\"");
+        assertThat(ctl.run("status", "-o", "json").out()).contains("\"follow\":null");
     }
 
     @Test

@@ -49,6 +49,8 @@ final class BothCommandsTest {
             audit-writes true --audit-log=a
             backup-retention 1.5d --backup-to=a
             record-events 1000
+            follow-user b --follow-user=a --follow-password-file=a
+            follow-password-file b --follow-user=a --follow-password-file=a
             """.replace("PEERS", PEERS).lines().map(line -> line.split(" ", 2)).collect(Collectors.toMap(w -> "--" + w[0], w -> w[1]));
     /// These are not part of the configuration, or only work together; other tests cover them.
     private static final String ELSEWHERE = "--(help|version|config-file|force-new-cluster|wal-dir|i-accept-plaintext|log-.*|"

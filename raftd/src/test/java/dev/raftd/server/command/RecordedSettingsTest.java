@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -142,6 +143,8 @@ final class RecordedSettingsTest {
         parts.put("audit", config.security().audit());
         parts.put("tls", config.security().tls());
         parts.put("backup", backup == null ? null : List.of(backup.target().location(), backup.retention()));
+        var follow = config.follow();
+        parts.put("follow", Arrays.asList(follow.urls(), follow.tls().verification().authorities(), follow.login()));
         parts.put("recording", config.recording());
         parts.put("process", config.process());
         return parts;

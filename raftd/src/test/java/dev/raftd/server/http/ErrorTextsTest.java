@@ -33,7 +33,7 @@ final class ErrorTextsTest extends ServerTest {
 
     private static List<String> sources() throws IOException {
         List<String> sources = new ArrayList<>();
-        for (String name : List.of("http", "net", "gate", "rest", "admin", "replica", "membership", "reply", "inspect")) {
+        for (String name : List.of("http", "net", "gate", "rest", "admin", "replica", "membership", "reply", "inspect", "follow")) {
             try (Stream<Path> files = Files.list(SOURCES.resolve(name))) {
                 for (Path file : files.filter(f -> f.toString().endsWith(".java")).toList()) {
                     sources.add(Files.readString(file));
