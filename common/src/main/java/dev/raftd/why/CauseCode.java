@@ -67,7 +67,7 @@ public enum CauseCode {
     ALARM("follow the next step of the alarm"),
 
     // a copy of another cluster
-    COPY_STOPPED("start a new copy in empty data directories, or run 'raftctl follow promote' if the source is lost"),
+    COPY_STOPPED("keep its data, and start a new copy in other directories; or run 'raftctl follow promote' if the source is lost"),
     COPY_BEHIND("check the source, the network to it and the member's --follow options; the copy retries and catches up by itself"),
 
     // clients
