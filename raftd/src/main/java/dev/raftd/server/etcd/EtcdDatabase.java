@@ -66,7 +66,7 @@ public final class EtcdDatabase {
         return file;
     }
 
-    /// Passes on the pages in chunks, and then the SHA-256 that etcd's tools verify.
+    /// Sends the pages in chunks, and then the SHA-256 that etcd's tools verify.
     ///
     /// @param pace   called before each chunk is copied, because a large value makes a large page
     /// @param chunks also receives the size of the pages that follow

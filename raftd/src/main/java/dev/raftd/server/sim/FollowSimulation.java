@@ -294,7 +294,7 @@ public final class FollowSimulation {
             world.loseMessages(0);
             healCopy();
         }
-        // a driver that went on would find its source again
+        // a driver that continued would find its source again
         healSource();
         Bytes key = Bytes.utf8("promoted");
         await("PROMOTION", () -> {

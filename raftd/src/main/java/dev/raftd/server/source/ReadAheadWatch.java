@@ -48,7 +48,7 @@ final class ReadAheadWatch implements EventStream {
             long last = response.events().getLast().modRevision();
             backlogEnd = last - delivered == BATCH_REVISIONS ? current.sourceRevision() : 0;
             delivered = last;
-            handOver();
+            switchWatch();
         }
         return response;
     }
@@ -67,7 +67,7 @@ final class ReadAheadWatch implements EventStream {
     }
 
     /// A source with other batches can pass the start of the next watch, which is then useless.
-    private void handOver() {
+    private void switchWatch() {
         while (watches.size() > 1 && watches.get(1).firstRevision <= delivered) {
             watches.remove(1).watch.close();
         }
