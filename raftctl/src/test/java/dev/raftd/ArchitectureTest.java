@@ -204,8 +204,8 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule theDriverOfACopyHasNoIo = onlyDependOn(SERVER + ".follow", SERVER + ".follow", SERVER + ".kv", SERVER + ".mvcc",
-            SERVER + ".reply", "dev.raftd.api", "java.util.concurrent", "org.slf4j")
-            .because("it decides when a copy stops and may be promoted, so the simulation must run it");
+            SERVER + ".lease", SERVER + ".reply", "dev.raftd.api", "java.util.concurrent", "org.slf4j")
+            .because("it decides when a copy stops and takes over, so the simulation must run it");
 
     @ArchTest
     static final ArchRule inspectionDoesNotUseTheReplica = noClasses()

@@ -44,6 +44,7 @@ public enum ErrorCode {
     NO_ARCHIVE(409, "start the members with --backup-to, or read an archive with 'raftd backup list ARCHIVE'"),
     NOT_IN_ARCHIVE(404, "choose a revision or time that 'raftctl backup list' shows"),
     READ_ONLY_COPY(409, "send the change to the source, which 'raftctl follow status' shows"),
+    NOT_REPEATABLE(409, "send the write without a session or an Idempotency-Key, and do not repeat it if its outcome is unknown"),
     NOT_FOLLOWING(409, "see 'raftctl follow status'"),
     SOURCE_RUNNING(409, "stop all members of the source first, because two clusters that accept writes cannot be merged"),
     UNSUPPORTED_MEDIA_TYPE(415, "set Content-Type to application/json, and send the body uncompressed"),

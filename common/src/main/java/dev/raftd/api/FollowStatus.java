@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of a cluster that copies another one, as one member sees it. Only the leader copies; on other members, the lag is 0.
 ///
-/// @param state        [#STANDBY], [#STOPPED] or [#PROMOTED]
+/// @param state        [#STANDBY], [#FORWARDING], [#SWITCHING], [#SWITCHED], [#STOPPED] or [#PROMOTED]
 /// @param leading      whether this member leads
 /// @param revision     the copy's revision
 /// @param lagRevisions the revisions that the source had at the last contact, and that the copy lacks
@@ -14,10 +14,18 @@ import org.jspecify.annotations.Nullable;
 /// @param verifying    whether a verification was requested and has no result yet
 /// @param verification the last result; null for none
 /// @param warnings     what would break if the source's clients used this cluster, each with the next step; only on the leader
+/// @param lastSwitch   the last request for a switch; null for none
 public record FollowStatus(String state, SourceStatus source, boolean leading, long revision, long lagRevisions, long lagMillis,
-        @Nullable String problem, boolean verifying, @Nullable VerifyResult verification, List<String> warnings) {
+        @Nullable String problem, boolean verifying, @Nullable VerifyResult verification, List<String> warnings,
+        @Nullable SwitchStatus lastSwitch) {
     /// The cluster follows its source, and refuses changes by clients.
     public static final String STANDBY = "standby";
+    /// The cluster follows its source, and sends the changes of its clients there.
+    public static final String FORWARDING = "forwarding";
+    /// The cluster fences its source, and the changes of its clients wait.
+    public static final String SWITCHING = "switching";
+    /// The cluster accepts writes, and its leader still observes the fenced source.
+    public static final String SWITCHED = "switched";
     /// The cluster keeps its data and refuses changes by clients, but can never follow its source again.
     public static final String STOPPED = "stopped";
     /// The cluster has been a copy, and accepts writes.
@@ -42,9 +50,51 @@ public record FollowStatus(String state, SourceStatus source, boolean leading, l
     /// The response to a request for a verification. A [VerifyResult] with this or a later request answers it.
     public record VerifyRequested(long request) {}
 
-    /// Whether the cluster is still a copy, which refuses changes by clients.
+    /// A request for a switch, and how far it has come.
+    ///
+    /// @param request       the log index of the request
+    /// @param step          [#CHECKING], then [#READY], [#REFUSED] or [#PAUSING], then [#DONE], or [#UNDOING] and [#UNDONE]
+    /// @param detail        what was checked, or why the switch was refused or undone, with the next step after the first semicolon
+    /// @param fence         the member id of its CORRUPT alarm on the source, in decimal as etcdctl prints it
+    /// @param revision      the source's last revision; 0 unless [#DONE]
+    /// @param pauseMillis   how long writes have waited, without the last commit; 0 unless [#DONE]
+    /// @param strayRevision the source's highest known revision if it has accepted writes after the switch; otherwise 0
+    /// @param strayKeys     the first keys of these writes, quoted; empty for a caller who may not read every key
+    public record SwitchStatus(long request, String step, String detail, String fence, long revision, long pauseMillis, long strayRevision,
+            String strayKeys) {
+        public static final String CHECKING = "checking";
+        /// A dry run has passed.
+        public static final String READY = "ready";
+        /// A check has failed, and nothing was changed.
+        public static final String REFUSED = "refused";
+        public static final String PAUSING = "pausing";
+        /// The switch has failed, and the source may still be fenced.
+        public static final String UNDOING = "undoing";
+        public static final String UNDONE = "undone";
+        public static final String DONE = "done";
+
+        public boolean inProgress() {
+            return step.equals(CHECKING) || step.equals(PAUSING) || step.equals(UNDOING);
+        }
+    }
+
+    /// The response to a request for a switch. The [SwitchStatus] with this request answers it.
+    public record SwitchRequested(long request) {}
+
+    /// Without a switch.
+    public FollowStatus(String state, SourceStatus source, boolean leading, long revision, long lagRevisions, long lagMillis,
+            @Nullable String problem, boolean verifying, @Nullable VerifyResult verification, List<String> warnings) {
+        this(state, source, leading, revision, lagRevisions, lagMillis, problem, verifying, verification, warnings, null);
+    }
+
+    /// Whether the cluster is still a copy, which applies no change of a client by itself.
     public boolean refusesWrites() {
-        return !state.equals(PROMOTED);
+        return !state.equals(PROMOTED) && !state.equals(SWITCHED);
+    }
+
+    /// Whether the cluster applies the changes of its source.
+    public boolean followsSource() {
+        return refusesWrites() && !state.equals(STOPPED);
     }
 
     /// Whether the copy has stopped, fails or lags.

@@ -50,6 +50,9 @@ package dev.raftd.api;
 ///     GET    /v1/backup/keys            ArchiveFrames with keys                    ?prefix=P&revision=R
 ///     POST   /v1/follow/verify                                -> FollowStatus.VerifyRequested
 ///     POST   /v1/follow/promote                               -> RevisionResponse  ?dryRun=true, ?force=true, ?bumpRevision=N
+///     POST   /v1/follow/forward                               -> RevisionResponse  ?off=true
+///     POST   /v1/follow/switch                                -> FollowStatus.SwitchRequested  ?dryRun=true, ?skipClientCheck=true, ?pauseMillis=N
+///     POST   /v1/follow/finish                                -> RevisionResponse  ?dryRun=true, ?force=true
 ///     GET    /v1/record                 application/octet-stream: the flight recording, a file for `raftctl replay`
 ///     GET    /health                    {"health":"true","reason":""} if it serves reads and writes, else 503 with "false"
 ///     GET    /livez, /readyz            text/plain: ok, else 503 with the checks that failed; ?verbose lists all checks
@@ -115,6 +118,15 @@ public final class Paths {
     public static final String FOLLOW_PROMOTE = "/v1/follow/promote";
     /// Query parameter of [#FOLLOW_PROMOTE]: how far to advance the revision.
     public static final String BUMP_REVISION = "bumpRevision";
+    public static final String FOLLOW_FORWARD = "/v1/follow/forward";
+    /// Query parameter of [#FOLLOW_FORWARD]: refuse changes again.
+    public static final String OFF = "off";
+    public static final String FOLLOW_SWITCH = "/v1/follow/switch";
+    /// Query parameter of [#FOLLOW_SWITCH]: switch although the source may have other clients.
+    public static final String SKIP_CLIENT_CHECK = "skipClientCheck";
+    /// Query parameter of [#FOLLOW_SWITCH]: the time after which a switch that has paused the writes is undone.
+    public static final String PAUSE_MILLIS = "pauseMillis";
+    public static final String FOLLOW_FINISH = "/v1/follow/finish";
     public static final String RECORD = "/v1/record";
     public static final String HEALTH = "/health";
     public static final String VERSION = "/version";

@@ -100,7 +100,9 @@ final class MemberParts {
         replica.onStateDiffers(gate.watches()::checkPermits);
         replica.beforeCompactions(etcd::compacting);
 
-        copy = new CopyDriver(configs.copy(), new FollowingReplica(replica, CompletableFuture::join), source, CopyThreads.CLOCK);
+        FollowingReplica following = new FollowingReplica(replica, CompletableFuture::join);
+        copy = new CopyDriver(configs.copy(), following, source, CopyThreads.CLOCK);
+        following.forwardThrough(copy.forwarder(), Thread::startVirtualThread);
         gate.follow().attach(copy);
         replica.inspection().reportFollow(copy::status);
 

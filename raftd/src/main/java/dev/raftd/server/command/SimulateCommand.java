@@ -12,6 +12,7 @@ import dev.raftd.server.sim.SimOptions;
 import dev.raftd.server.sim.Simulation;
 import dev.raftd.server.sim.SimulationResult.Violation;
 import dev.raftd.server.sim.SimulationResult;
+import dev.raftd.server.sim.SwitchSimulation;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -81,6 +82,9 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--follow", description = "Simulate a copy of another cluster from its import to its promotion, with faults on both sides.")
     private boolean follow;
 
+    @Option(names = "--switch", description = "Simulate the move of clients to a copy and its switch, with faults in every step.")
+    private boolean switches;
+
     @Spec
     private CommandSpec spec;
 
@@ -110,7 +114,7 @@ final class SimulateCommand implements Callable<Integer> {
             clearProgress();
             printSummary(first, summary);
             for (SimulationResult outcome : summary.violations()) {
-                if (selfRepair || backup || follow) {
+                if (selfRepair || backup || follow || switches) {
                     print(outcome.seed(), Objects.requireNonNull(outcome.violation()),
                             "raftd simulate " + scenario() + " --seed " + outcome.seed());
                 } else {
@@ -124,19 +128,22 @@ final class SimulateCommand implements Callable<Integer> {
         }
 
         private SimulationResult run(long next, SimOptions options) {
-            if (follow) {
-                return FollowSimulation.run(next);
+            if (switches || follow) {
+                return switches ? SwitchSimulation.run(next) : FollowSimulation.run(next);
             }
             return backup ? BackupSimulation.run(next) : selfRepair ? RepairSimulation.run(next) : Simulation.run(next, options);
         }
 
         private String scenario() {
-            return follow ? "--follow" : backup ? "--backup" : "--self-repair";
+            if (switches || follow) {
+                return switches ? "--switch" : "--follow";
+            }
+            return backup ? "--backup" : "--self-repair";
         }
 
         private SimOptions options() throws UsageException {
             for (String option : List.of("--members", "--clients", "--without", "--faults", "--trace", "--shrink")) {
-                if ((selfRepair || backup || follow) && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                if ((selfRepair || backup || follow || switches) && spec.commandLine().getParseResult().hasMatchedOption(option)) {
                     throw new UsageException(option + " cannot be used with " + scenario() + "; omit one of them");
                 }
             }

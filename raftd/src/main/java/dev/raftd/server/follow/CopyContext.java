@@ -3,6 +3,8 @@ package dev.raftd.server.follow;
 import dev.raftd.server.kv.FollowCommand;
 import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.StoreRefusal;
+import dev.raftd.server.kv.SwitchAttempt.SwitchStep;
+import dev.raftd.server.kv.SwitchAttempt;
 import dev.raftd.server.reply.Failure;
 import java.util.List;
 import java.util.Objects;
@@ -57,7 +59,7 @@ record CopyContext(CopySettings settings, CopyHost host, SourceMember.Dialer dia
 
     /// The term in which this member copies; 0 if it does not.
     long term() {
-        return follow().phase() == FollowState.Phase.STANDBY ? host.leadingTerm() : 0;
+        return follow().isFollowing() ? host.leadingTerm() : 0;
     }
 
     void commit(FollowCommand command) throws NotApplied {
@@ -69,6 +71,11 @@ record CopyContext(CopySettings settings, CopyHost host, SourceMember.Dialer dia
         if (failure != null) {
             throw new NotApplied(failure, outcome.refusal());
         }
+    }
+
+    /// Moves a switch to a step other than `DONE`.
+    void advance(long term, SwitchAttempt attempt, SwitchStep step, String detail) throws NotApplied {
+        commit(new FollowCommand.AdvanceSwitch(term, attempt.request(), step, detail, 0, 0));
     }
 
     /// Times are since 1970.
@@ -92,7 +99,7 @@ record CopyContext(CopySettings settings, CopyHost host, SourceMember.Dialer dia
     /// @return whether it has the revision
     boolean awaitRevision(long revision, long timeoutMillis) {
         long start = clock.now();
-        while (host.state().revision() < revision && follow().phase() == FollowState.Phase.STANDBY && clock.now() - start < timeoutMillis) {
+        while (host.state().revision() < revision && follow().isFollowing() && clock.now() - start < timeoutMillis) {
             // the usual wait is a commit or two
             clock.sleep(1 + Math.min((clock.now() - start) / 10, 50));
         }

@@ -4,6 +4,7 @@ import dev.raftd.api.FollowStatus;
 import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.kv.SwitchAttempt;
 import dev.raftd.server.reply.Reply;
 import java.util.HexFormat;
 import java.util.List;
@@ -26,14 +27,22 @@ public final class CopyDriver {
     private final SourceMonitor monitor;
     private final SourcePolls polls;
     private final SourceReads reads;
+    private final CopyForwarder forwarder;
+    private final SwitchWatchdog watchdog;
+    private final SourceFence fence;
+    private final InheritedLeases leases;
     private volatile Runnable onRead = () -> {};
 
     public CopyDriver(CopySettings settings, CopyHost host, SourceMember.Dialer dialer, CopyClock clock) {
         context = new CopyContext(settings, host, dialer, clock);
         copier = new EventCopier(context);
         monitor = new SourceMonitor(context, copier);
-        polls = new SourcePolls(context);
+        polls = new SourcePolls(context, copier::watchedMember);
         reads = new SourceReads(context);
+        forwarder = new CopyForwarder(context);
+        watchdog = new SwitchWatchdog(context);
+        fence = new SourceFence(context);
+        leases = new InheritedLeases(context);
     }
 
     /// Whether the tasks may run. A joining member finds out with its first snapshot.
@@ -44,7 +53,17 @@ public final class CopyDriver {
     public List<CopyTask> tasks() {
         return List.of(new CopyTask("follow-events", copier::run, false), new CopyTask("follow-monitor", monitor::run, false),
                 new CopyTask("follow-polls", polls::run, false), new CopyTask("follow-users", polls::runUsers, false),
-                new CopyTask("follow-reads", reads::run, true));
+                new CopyTask("follow-reads", reads::run, true), new CopyTask("follow-watchdog", this::supervise, false),
+                new CopyTask("follow-fence", fence::run, false), new CopyTask("follow-leases", leases::run, false));
+    }
+
+    private long supervise() {
+        forwarder.tidy(context.follow());
+        return watchdog.run();
+    }
+
+    public CopyForwarder forwarder() {
+        return forwarder;
     }
 
     /// Sets the listener for new reads, which must not block.
@@ -69,7 +88,7 @@ public final class CopyDriver {
         try (SourceMember _ = context.connect(url)) {
             return "the source still answers at " + url;
         } catch (SourceException e) {
-            boolean isGone = e.fault() == SourceException.SourceFault.UNREACHABLE || e.fault() == SourceException.SourceFault.OTHER_CLUSTER;
+            boolean isGone = e.fault().isSilence() || e.fault() == SourceException.SourceFault.OTHER_CLUSTER;
             return isGone || isForced
                     ? null
                     : "the source may still run (" + e.detail() + "); if that is only a proxy in front of the stopped source, add --force";
@@ -88,21 +107,54 @@ public final class CopyDriver {
         CopyLag.Reading lag = monitor.lag().read(now, store.revision());
         boolean measures = leads && follow.isReadOnly();
         long sourceRevision = Math.max(Math.max(lag.sourceRevision(), follow.contact().revision()),
-                follow.isReadOnly() ? store.revision() : 0);
-        FollowStatus.SourceStatus source = new FollowStatus.SourceStatus(follow.isReadOnly() ? urls() : follow.contact().urls(),
+                follow.isReadOnly() ? store.revision() : lastRevision(follow.attempt()));
+        FollowStatus.SourceStatus source = new FollowStatus.SourceStatus(
+                follow.phase() == FollowState.Phase.PROMOTED ? follow.contact().urls() : urls(),
                 HexFormat.of().toHexDigits(follow.contact().clusterId()), monitor.version(), sourceRevision, monitor.contactMillis());
         return new FollowStatus(lowerCase(follow.phase()), source, leads, store.revision(),
                 measures ? sourceRevision - store.revision() : 0, measures ? lag.lagMillis() : 0, problem(follow),
-                follow.isVerifying(), result(follow.verification()), measures ? warnings(store, follow) : List.of());
+                follow.isVerifying(), result(follow.verification()), measures ? warnings(store, follow) : List.of(),
+                progress(follow.attempt()));
+    }
+
+    private static long lastRevision(@Nullable SwitchAttempt attempt) {
+        return attempt == null ? 0 : Math.max(attempt.takeover().revision(), attempt.takeover().strayRevision());
+    }
+
+    private static FollowStatus.@Nullable SwitchStatus progress(@Nullable SwitchAttempt attempt) {
+        if (attempt == null) {
+            return null;
+        }
+        SwitchAttempt.Takeover takeover = attempt.takeover();
+        return new FollowStatus.SwitchStatus(attempt.request(), lowerCase(attempt.step()), attempt.detail(),
+                Long.toUnsignedString(attempt.fence()), takeover.revision(), takeover.pauseMillis(), takeover.strayRevision(),
+                takeover.strayKeys());
     }
 
     private @Nullable String problem(FollowState follow) {
         return switch (follow.phase()) {
-            case STANDBY -> Stream.concat(Stream.of(monitor.trouble(), copier.trouble()), polls.troubles()).map(TaskTrouble::reported)
-                    .filter(Objects::nonNull).findFirst().orElse(null);
+            case STANDBY, FORWARDING, SWITCHING ->
+                first(Stream.concat(Stream.of(monitor.trouble(), copier.trouble(), fence.trouble()), polls.troubles()));
+            case SWITCHED -> {
+                String trouble = first(Stream.of(fence.trouble(), leases.trouble()));
+                yield trouble != null ? trouble : strayWrites(Objects.requireNonNull(follow.attempt()).takeover());
+            }
             case STOPPED -> follow.stopReason() + "; " + CopyContext.AFTER_STOP;
             case PROMOTED -> null;
         };
+    }
+
+    private static @Nullable String first(Stream<TaskTrouble> troubles) {
+        return troubles.map(TaskTrouble::reported).filter(Objects::nonNull).findFirst().orElse(null);
+    }
+
+    private static @Nullable String strayWrites(SwitchAttempt.Takeover takeover) {
+        return takeover.strayRevision() == 0
+                ? null
+                : "the source's fence was lifted, and this cluster lacks its writes after revision " + takeover.revision() + ", up to "
+                        + takeover.strayRevision() + "; list them on the source with \"etcdctl watch --prefix '' --rev "
+                        + (takeover.revision() + 1)
+                        + "\", repeat here those that you need, stop the source, and run 'raftctl follow finish'";
     }
 
     private List<String> warnings(StoreState store, FollowState follow) {

@@ -1,10 +1,11 @@
 package dev.raftd.server.follow;
 
 import dev.raftd.server.kv.FollowCommand;
+import dev.raftd.server.kv.StoreRefusal;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.lease.LeaseHolds;
 import dev.raftd.server.reply.Failure;
-import dev.raftd.server.kv.StoreRefusal;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,9 @@ public interface CopyHost {
     StoreView store();
 
     int voters();
+
+    /// The inherited leases that are due on this leader.
+    LeaseHolds heldLeases();
 
     /// The commands of one thread enter the log in the order of the calls.
     CompletableFuture<Outcome> propose(FollowCommand command);

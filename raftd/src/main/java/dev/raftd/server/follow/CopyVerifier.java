@@ -11,8 +11,11 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Answers one request for a verification. It runs on the thread that copies compactions, so the copy's compacted revision stands still.
-record CopyVerifier(CopyContext context, long term, long request) {
+/// Answers one request for a verification. It runs on the thread that copies compactions, so only a forwarded one can interfere.
+///
+/// @param watchedMember is hashed after the other followers, because forwarded writes wait for its events
+record CopyVerifier(CopyContext context, long term, long request, long watchedMember) {
+    private static final int HASHES_MAX = 3;
     private static final long CATCH_UP_MILLIS = 60_000;
 
     private record Candidate(String url, SourceMember member) {
@@ -40,7 +43,7 @@ record CopyVerifier(CopyContext context, long term, long request) {
                     failures.add(e);
                 }
             }
-            reached.sort(Comparator.comparing(Candidate::leads));
+            reached.sort(Comparator.comparing(Candidate::leads).thenComparing(each -> each.member.facts().memberId() == watchedMember));
             return compare(reached, failures);
         } catch (SourceException | NotApplied e) {
             return result(Verdict.UNKNOWN, 0, String.valueOf(e.getMessage()));
@@ -61,7 +64,7 @@ record CopyVerifier(CopyContext context, long term, long request) {
             }
             HashPair hashes;
             try {
-                hashes = hashes(candidate.member);
+                hashes = hashes(candidate.member, 1);
             } catch (SourceException e) {
                 failures.add(e);
                 continue;
@@ -77,7 +80,7 @@ record CopyVerifier(CopyContext context, long term, long request) {
         return result(Verdict.UNKNOWN, 0, (difference == null ? "" : difference.detail() + ", and ") + failures.getFirst().detail());
     }
 
-    private HashPair hashes(SourceMember member) throws SourceException, NotApplied {
+    private HashPair hashes(SourceMember member, int attempt) throws SourceException, NotApplied {
         // a member that lags may lack a compaction that the copy has
         var _ = member.revision();
         SourceMember.KeysHash source = member.hash();
@@ -89,12 +92,16 @@ record CopyVerifier(CopyContext context, long term, long request) {
             context.commit(new FollowCommand.CopyCompaction(term, source.compacted()));
         }
         try (StoreView view = context.host().store()) {
-            if (view.compactedRevision() != source.compacted()) {
-                throw new SourceException(SourceFault.REFUSED, "the source is compacted at revision " + source.compacted()
-                        + ", but the copy at " + view.compactedRevision() + "; if the source was restored, start a new copy");
+            if (view.compactedRevision() == source.compacted()) {
+                return new HashPair(source, context.settings().hasher().hash(view, source.revision()));
             }
-            return new HashPair(source, context.settings().hasher().hash(view, source.revision()));
+            if (attempt == HASHES_MAX || !context.follow().isForwarding()) {
+                throw new SourceException(SourceFault.REFUSED, "the source is compacted at revision " + source.compacted()
+                        + ", but the copy at " + view.compactedRevision()
+                        + "; repeat this, or start a new copy if the source was restored");
+            }
         }
+        return hashes(member, attempt + 1);
     }
 
     private Verification equal(Candidate candidate, SourceMember.KeysHash hash, @Nullable Verification other)

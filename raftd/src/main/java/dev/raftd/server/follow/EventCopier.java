@@ -34,6 +34,7 @@ final class EventCopier {
     /// The highest revision of a member with a finding.
     private long sourceRevision;
     private volatile @Nullable Wait wait;
+    private volatile long watchedMember;
     /// Doubles after each silent watch, because etcd reads a long backlog before it sends the first event.
     private volatile long silenceMillisMax = SILENCE_MILLIS_MIN;
 
@@ -45,6 +46,11 @@ final class EventCopier {
 
     TaskTrouble trouble() {
         return trouble;
+    }
+
+    /// The id of the source's member that has served the last watch. Any thread.
+    long watchedMember() {
+        return watchedMember;
     }
 
     /// Blocks while a watch lasts. Returns the pause before the next call.
@@ -123,6 +129,7 @@ final class EventCopier {
     /// @throws SourceException if the member does not answer, or has another history
     private Exception watch(long term, SourceMember member) throws SourceException {
         var _ = member.revision();
+        watchedMember = member.facts().memberId();
         Finding found;
         try (OneWatch watch = open(term, member)) {
             found = watch.read(member);

@@ -6,7 +6,9 @@ public final class SourceException extends Exception {
 
     /// In the order of how much they tell an operator.
     public enum SourceFault {
-        /// No connection, or no answer in time.
+        /// The machine refuses the connection, so no process serves the URL.
+        CLOSED,
+        /// No connection for another reason, or no answer in time.
         UNREACHABLE,
         /// Something accepts the connection, but the call breaks or is not served.
         BROKEN,
@@ -14,7 +16,12 @@ public final class SourceException extends Exception {
         REFUSED,
         OTHER_CLUSTER,
         /// The member's history does not continue that of the copy.
-        OTHER_HISTORY
+        OTHER_HISTORY;
+
+        /// Whether no member of the source has answered.
+        public boolean isSilence() {
+            return this == CLOSED || this == UNREACHABLE;
+        }
     }
 
     private final SourceFault fault;

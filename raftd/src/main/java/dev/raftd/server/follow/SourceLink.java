@@ -16,6 +16,7 @@ final class SourceLink {
     private final CopyContext context;
     private @Nullable SourceMember current;
     private int next;
+    private boolean isGone;
     private volatile @Nullable String version;
 
     SourceLink(CopyContext context) {
@@ -39,12 +40,18 @@ final class SourceLink {
             }
         }
         List<SourceException> ofUrls = failures.subList(failures.size() - urls.size(), failures.size());
+        isGone = ofUrls.stream().allMatch(e -> e.fault() == SourceFault.CLOSED || e.fault() == SourceFault.OTHER_CLUSTER);
         SourceException best = ofUrls.stream().max(Comparator.comparing(SourceException::fault)).orElseThrow();
         boolean isMixed = best.fault() == SourceFault.OTHER_CLUSTER && ofUrls.stream().anyMatch(e -> e.fault() != best.fault());
         throw new SourceException(isMixed ? SourceFault.REFUSED : best.fault(),
                 best.detail() + (urls.size() == 1 || best.fault() == SourceFault.OTHER_HISTORY
                         ? ""
                         : "; no other URL of the source works either"));
+    }
+
+    /// Whether the last call that has failed proves that no member of the source runs at any URL.
+    boolean isGone() {
+        return isGone;
     }
 
     /// A connection to a member that has a leader and has applied everything that was complete before this call.

@@ -5,8 +5,8 @@ import dev.raftd.server.kv.ImportedUsers;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A connection to one member of the source. Every method blocks, changes no data, and verifies the cluster id of its response. Confined
-/// to one thread.
+/// A connection to one member of the source. Every method blocks, and verifies the cluster id of its response. Only those of
+/// [#changes] change anything. Confined to one thread, except for [#changes], [#lease] and [#revision].
 public interface SourceMember extends AutoCloseable {
     /// Opens connections. Thread-safe.
     @FunctionalInterface
@@ -16,8 +16,24 @@ public interface SourceMember extends AutoCloseable {
     }
 
     /// @param quotaBytes 0 if the version does not report it
-    /// @param alarms     such as `NOSPACE`
-    record Facts(long clusterId, String version, boolean isLeader, long quotaBytes, List<String> alarms) {}
+    /// @param corruptIds the member ids of the CORRUPT alarms
+    record Facts(long clusterId, long memberId, String version, boolean isLeader, long sizeBytes, long quotaBytes, boolean hasSpaceAlarm,
+            List<Long> corruptIds) {}
+
+    /// @param grantedSeconds   0 if the lease does not exist
+    /// @param remainingSeconds rounded towards 0; negative if the lease is overdue or does not exist
+    record SourceLease(long grantedSeconds, long remainingSeconds) {
+        public boolean exists() {
+            return grantedSeconds > 0;
+        }
+    }
+
+    /// What a member's metrics say about its clients.
+    ///
+    /// @param otherCalls the calls since its start that no copy has made
+    /// @param watches    open streams, including those of the copy; likewise the keep-alives
+    /// @param quotaBytes 0 if it is not reported
+    record SourceUse(long otherCalls, long watches, long keepAlives, long quotaBytes) {}
 
     record AuthVersion(boolean isEnabled, long revision) {}
 
@@ -57,8 +73,14 @@ public interface SourceMember extends AutoCloseable {
     /// The ids of the leases on this member.
     List<Long> leases() throws SourceException;
 
-    /// The granted time to live; 0 if the lease does not exist.
-    long leaseSeconds(long id) throws SourceException;
+    SourceLease lease(long id) throws SourceException;
+
+    /// The number of keys by a linearizable read.
+    long keyCount() throws SourceException;
+
+    SourceUse use() throws SourceException;
+
+    SourceChanges changes();
 
     /// Null for etcd 3.4, which does not report it.
     @Nullable
@@ -69,6 +91,9 @@ public interface SourceMember extends AutoCloseable {
 
     /// etcd's `HashKV` at the current revision. It blocks the writes through this member while it runs.
     KeysHash hash() throws SourceException;
+
+    /// The first response of a watch on all keys from a revision that exists; empty if that is compacted.
+    List<KeyValue> firstEvents(long revision) throws SourceException;
 
     /// The member ends the watch if it loses its leader.
     EventStream watch(long firstRevision) throws SourceException;

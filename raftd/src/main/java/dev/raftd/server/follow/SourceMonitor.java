@@ -1,7 +1,6 @@
 package dev.raftd.server.follow;
 
 import dev.raftd.server.follow.CopyContext.NotApplied;
-import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.FollowState.Contact;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +65,7 @@ final class SourceMonitor {
         long term = context.term();
         CopyLag.Missing missing = lag().oldest(context.host().state().revision());
         copier.supervise(missing.revision(), missing.sinceMillis());
-        if (context.follow().phase() != FollowState.Phase.STANDBY) {
+        if (!context.follow().isFollowing()) {
             link.close();
             trouble.forget();
         } else if (term != 0 || trouble.isFailing() || context.clock().now() - polledMillis >= FOLLOWER_POLL_MILLIS) {

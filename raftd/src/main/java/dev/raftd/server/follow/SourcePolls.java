@@ -4,11 +4,14 @@ import dev.raftd.server.follow.CopyContext.NotApplied;
 import dev.raftd.server.follow.SourcePoll.Rest;
 import dev.raftd.server.kv.FollowCommand;
 import dev.raftd.server.kv.FollowState;
+import dev.raftd.server.kv.SwitchAttempt.SwitchStep;
+import dev.raftd.server.kv.SwitchAttempt;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The leader's polls and verifications. [#run] and [#runUsers] are each confined to one thread.
+/// The leader's polls, verifications and switches. [#run] and [#runUsers] are each confined to one thread.
 final class SourcePolls {
     private static final long TICK_MILLIS = 100;
     /// A poll that was slow because of an election must not delay the next one for long.
@@ -21,12 +24,16 @@ final class SourcePolls {
     private final List<SourcePoll> polls;
     private final SourcePoll users;
     private final TaskTrouble verifying;
+    private final LongSupplier watchedMember;
+    /// The last switch that this member has begun. None is begun twice.
+    private long begunRequest;
     /// Kept, so that a failed commit does not hash the source again.
     private FollowState.@Nullable Verification last;
     private volatile List<String> warnings = List.of();
 
-    SourcePolls(CopyContext context) {
+    SourcePolls(CopyContext context, LongSupplier watchedMember) {
         this.context = context;
+        this.watchedMember = watchedMember;
         SourceLink link = new SourceLink(context);
         polls = List.of(new SourcePoll(context, link, "checking the source", SLOW, state -> check(state.member())),
                 new SourcePoll(context, link, "copying the compactions", FAST, UnwatchedState::copyCompaction),
@@ -54,6 +61,7 @@ final class SourcePolls {
                 verify(term, follow.verifyRequested());
             }
             verifying.succeeded();
+            switchIfRequested(term, follow.attempt());
             return TICK_MILLIS;
         } catch (NotApplied e) {
             verifying.failed(e);
@@ -67,18 +75,34 @@ final class SourcePolls {
         return TICK_MILLIS;
     }
 
-    private void verify(long term, long request) throws NotApplied {
+    /// No poll runs beside a switch, so none can commit an older list of leases after it.
+    private void switchIfRequested(long term, @Nullable SwitchAttempt attempt) throws NotApplied {
+        if (attempt == null || attempt.step() != SwitchStep.CHECKING || attempt.term() != term) {
+            return;
+        }
+        if (attempt.request() == begunRequest) {
+            context.advance(term, attempt, SwitchStep.REFUSED, "the checks did not end; see the leader's log, and repeat the switch");
+            return;
+        }
+        begunRequest = attempt.request();
+        try (SwitchChecks checks = new SwitchChecks(context, attempt, () -> verify(term, attempt.request()))) {
+            new SwitchRun(context, attempt).run(checks);
+        }
+    }
+
+    private FollowState.Verification verify(long term, long request) throws NotApplied {
         FollowState.Verification result = last;
         if (result == null || result.request() != request) {
             // stands if the comparison throws
             last = new FollowState.Verification(request, context.clock().wall(), FollowState.Verdict.UNKNOWN, 0, TaskTrouble.CRASHED);
-            result = new CopyVerifier(context, term, request).run();
+            result = new CopyVerifier(context, term, request, watchedMember.getAsLong()).run();
             last = result;
         }
         context.commit(new FollowCommand.NoteVerification(term, result));
         if (result.verdict() == FollowState.Verdict.DIFFERENT) {
             CopyContext.logStop(result.detail());
         }
+        return result;
     }
 
     private void check(SourceMember member) throws SourceException {

@@ -44,7 +44,7 @@ final class SourceReads {
         }
         String obstacle = TaskTrouble.CRASHED;
         try {
-            obstacle = context.follow().phase() == FollowState.Phase.STANDBY ? catchUp() : null;
+            obstacle = context.follow().isFollowing() ? catchUp() : null;
         } finally {
             answer(batch, obstacle);
         }
@@ -67,9 +67,9 @@ final class SourceReads {
     private void answer(List<Reply<StoreView>> batch, @Nullable String obstacle) {
         FollowState follow = context.follow();
         String reason = switch (follow.phase()) {
-            case STANDBY -> obstacle;
+            case STANDBY, FORWARDING, SWITCHING -> obstacle;
             case STOPPED -> "it has stopped: " + follow.stopReason();
-            case PROMOTED -> null;
+            case PROMOTED, SWITCHED -> null;
         };
         for (Reply<StoreView> reply : batch) {
             if (reason == null) {

@@ -3,8 +3,10 @@ package dev.raftd.server.follow;
 import dev.raftd.ByteSizes;
 import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.kv.SwitchAttempt;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What would break if the source's clients used the copy. Each warning ends with the next step.
 final class SwitchWarnings {
@@ -53,10 +55,24 @@ final class SwitchWarnings {
         if (!copy.settings().limits().hasTls() && copy.urls().stream().anyMatch(url -> url.startsWith("https:"))) {
             warnings.add("the source uses TLS, but this member serves its clients without; add --cert-file and --key-file, and use https");
         }
-        facts.alarms().forEach(alarm -> warnings.add("the source has the alarm " + alarm + ", which is not copied; resolve it there"));
+        alarms(facts, copy.follow().attempt())
+                .forEach(alarm -> warnings.add("the source has the alarm " + alarm + ", which is not copied; resolve it there"));
         if (facts.version().startsWith("3.4.")) {
-            warnings.add("etcd 3.4 does not report changes of users and roles; run 'raftctl follow verify' to copy them");
+            warnings.add("etcd 3.4 does not report changes of users and roles; run 'raftctl follow verify' to copy them, "
+                    + "and change none during the switch");
         }
         return warnings;
+    }
+
+    /// The source's alarms, without the fences of this copy.
+    static List<String> alarms(SourceMember.Facts facts, @Nullable SwitchAttempt attempt) {
+        List<String> alarms = new ArrayList<>();
+        if (facts.hasSpaceAlarm()) {
+            alarms.add("NOSPACE");
+        }
+        if (facts.corruptIds().stream().anyMatch(id -> attempt == null || !(id == attempt.fence() || attempt.hasAbandoned(id)))) {
+            alarms.add("CORRUPT");
+        }
+        return alarms;
     }
 }

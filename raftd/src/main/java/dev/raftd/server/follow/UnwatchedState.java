@@ -41,7 +41,7 @@ record UnwatchedState(CopyContext context, long term, SourceMember member) {
         for (long id : listed) {
             Lease lease = known.remove(id);
             long knownSeconds = lease == null || lease.isPlaceholder() ? 0 : lease.ttlSeconds();
-            long seconds = knownSeconds == 0 || rereads ? member.leaseSeconds(id) : 0;
+            long seconds = knownSeconds == 0 || rereads ? member.lease(id).grantedSeconds() : 0;
             if (seconds > 0 && seconds != knownSeconds) {
                 granted.add(new GrantLease(id, seconds));
             }

@@ -53,6 +53,7 @@ sealed interface Action {
                 case LimitCommand _ -> "change_limits";
                 case FollowCommand.RequestVerification _ -> "hash";
                 case FollowCommand.Promote _ -> "promote_copy";
+                case FollowCommand.SetForwarding _,FollowCommand.RequestSwitch _,FollowCommand.FinishSwitch _ -> "switch_copy";
                 case Command.ExpireLease _,Command.CheckpointLeases _,Command.Announce _,TimelineCommand.BeginTenure _,FollowCommand.Update _ ->
                     throw new IllegalArgumentException("only members propose " + command);
             };
@@ -132,6 +133,7 @@ sealed interface Action {
         BACK_UP(Access.ROOT),
         READ_ARCHIVE(Access.ROOT),
         PROMOTE_COPY(Access.ROOT),
+        SWITCH_COPY(Access.ROOT),
         /// The log, Readys, journeys, recordings and the live view, which can show any key.
         INSPECT(Access.ROOT);
 

@@ -1,5 +1,6 @@
 package dev.raftd.server.grpc;
 
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.Outcome;
 import dev.raftd.server.grpc.GrpcStatus.GrpcCode;
 import dev.raftd.server.reply.Failure;
@@ -12,7 +13,8 @@ public final class TransientStatuses {
 
     /// Null if the failure is a final answer to the request.
     public static @Nullable GrpcStatus of(Failure failure) {
-        if (failure.outcome() != Outcome.NOT_APPLIED) {
+        // etcd reports its quota in the same way for a write that it has applied
+        if (failure.outcome() != Outcome.NOT_APPLIED && failure.code() != ErrorCode.STORE_FULL) {
             return ofUnknownOutcome(failure);
         }
         return switch (failure.code()) {

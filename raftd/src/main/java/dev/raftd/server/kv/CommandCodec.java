@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 ///       kind 24 begin tenure timeline(8 bytes) id(8 bytes) term row     an [Ancestry] without tenures           since format 5
 ///       kind 25 clear losses                                                                                    since format 5
 ///       kinds 26 to 34       see [FollowCodec]                                                                  since format 6
+///       kinds 35 to 39       see [FollowCodec]                                                                  since format 7
 ///
 /// The format is a [FormatLevel]. [LegacyCodec] reads format 1.
 ///
@@ -177,7 +178,7 @@ public final class CommandCodec {
             return FormatLevel.TIMELINES;
         }
         if (FollowCodec.isKind(kind)) {
-            return FormatLevel.FOLLOW;
+            return FollowCodec.firstFormat(kind);
         }
         return kind == CHECKPOINT_LEASES ? FormatLevel.LEASE_CHECKPOINTS : Integer.MAX_VALUE;
     }

@@ -8,6 +8,7 @@ import dev.raftd.server.kv.CommandCodec.DecodedEntry;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -81,6 +82,13 @@ public final class CommandText {
             case FollowCommand.StopCopying c -> "stop copying: " + quoted(c.reason());
             case FollowCommand.RequestVerification _ -> "follow verify";
             case FollowCommand.Promote _ -> "follow promote";
+            case FollowCommand.SetForwarding c -> c.isOn() ? "follow forward" : "follow forward --off";
+            case FollowCommand.RequestSwitch c ->
+                "follow switch" + (c.isDryRun() ? " --dry-run" : "") + (c.skipsClients() ? " --skip-client-check" : "");
+            case FollowCommand.AdvanceSwitch c -> "switch " + c.step().name().toLowerCase(Locale.ROOT)
+                    + (c.detail().isEmpty() ? "" : ": " + quoted(c.detail()));
+            case FollowCommand.NoteStrayWrites c -> "the fenced source has moved to revision " + c.revision();
+            case FollowCommand.FinishSwitch _ -> "follow finish";
         };
     }
 
@@ -245,7 +253,7 @@ public final class CommandText {
         return quoted(Bytes.utf8(name));
     }
 
-    private static String quoted(Bytes bytes) {
+    public static String quoted(Bytes bytes) {
         return quoted(bytes.array());
     }
 

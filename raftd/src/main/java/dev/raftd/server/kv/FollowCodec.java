@@ -7,11 +7,13 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
 import dev.raftd.server.kv.FollowState.Contact;
 import dev.raftd.server.kv.FollowState.Verification;
+import dev.raftd.server.kv.SwitchAttempt.SwitchStep;
 import dev.raftd.server.mvcc.View.TableRow;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Encodes the commands and the rows of a copy. Numbers and strings are encoded as in [CommandCodec], and a list starts with its count.
 ///
@@ -24,9 +26,15 @@ import java.util.function.ObjIntConsumer;
 ///     kind 32 stop          term revision reason
 ///     kind 33 request a verification
 ///     kind 34 promote       revisions
+///     kind 35 forward       isOn
+///     kind 36 switch        options                                 options = fence(8 bytes) isDryRun skipsClients pauseMillis
+///     kind 37 switch step   term request step detail revision pauseMillis
+///     kind 38 stray writes  term revision keys
+///     kind 39 finish the switch
 ///
 ///     table          row id            value
 ///     FOLLOW         empty             phase stopReason contact peakBytes peakPuts verifyRequested [verification]
+///     FOLLOW         1(8 bytes)        request term options step wasForwarding detail index revision pauseMillis strayRevision strayKeys
 ///     STAGED_EVENTS  end(8 bytes)      as kind 26; end = offset + the number of its events
 @SuppressWarnings("EnumOrdinal") // the order of these constants is part of the format
 final class FollowCodec {
@@ -39,6 +47,11 @@ final class FollowCodec {
     private static final int STOP = 32;
     private static final int REQUEST_VERIFICATION = 33;
     private static final int PROMOTE = 34;
+    private static final int FORWARD = 35;
+    private static final int REQUEST_SWITCH = 36;
+    private static final int ADVANCE_SWITCH = 37;
+    private static final int STRAY_WRITES = 38;
+    private static final int FINISH_SWITCH = 39;
 
     private interface ItemWriter<T> {
         void write(T item) throws IOException;
@@ -47,7 +60,11 @@ final class FollowCodec {
     private FollowCodec() {}
 
     static boolean isKind(int kind) {
-        return kind >= EVENTS && kind <= PROMOTE;
+        return kind >= EVENTS && kind <= FINISH_SWITCH;
+    }
+
+    static int firstFormat(int kind) {
+        return kind <= PROMOTE ? FormatLevel.FOLLOW : FormatLevel.SWITCH;
     }
 
     static int kind(FollowCommand command) {
@@ -61,6 +78,11 @@ final class FollowCodec {
             case FollowCommand.StopCopying _ -> STOP;
             case FollowCommand.RequestVerification _ -> REQUEST_VERIFICATION;
             case FollowCommand.Promote _ -> PROMOTE;
+            case FollowCommand.SetForwarding _ -> FORWARD;
+            case FollowCommand.RequestSwitch _ -> REQUEST_SWITCH;
+            case FollowCommand.AdvanceSwitch _ -> ADVANCE_SWITCH;
+            case FollowCommand.NoteStrayWrites _ -> STRAY_WRITES;
+            case FollowCommand.FinishSwitch _ -> FINISH_SWITCH;
         };
     }
 
@@ -85,8 +107,15 @@ final class FollowCodec {
                 out.writeUInt64NoTag(c.revision());
                 out.writeStringNoTag(c.reason());
             }
-            case FollowCommand.RequestVerification _ -> {}
+            case FollowCommand.RequestVerification _,FollowCommand.FinishSwitch _ -> {}
             case FollowCommand.Promote c -> out.writeUInt64NoTag(c.revisions());
+            case FollowCommand.SetForwarding c -> out.writeBoolNoTag(c.isOn());
+            case FollowCommand.RequestSwitch c -> write(out, c);
+            case FollowCommand.AdvanceSwitch c -> write(out, c);
+            case FollowCommand.NoteStrayWrites c -> {
+                out.writeUInt64NoTag(c.revision());
+                out.writeStringNoTag(c.keys());
+            }
         }
     }
 
@@ -103,6 +132,12 @@ final class FollowCodec {
             case STOP -> new FollowCommand.StopCopying(in.readUInt64(), in.readUInt64(), in.readStringRequireUtf8());
             case REQUEST_VERIFICATION -> new FollowCommand.RequestVerification();
             case PROMOTE -> new FollowCommand.Promote(in.readUInt64());
+            case FORWARD -> new FollowCommand.SetForwarding(in.readBool());
+            case REQUEST_SWITCH -> options(in);
+            case ADVANCE_SWITCH -> new FollowCommand.AdvanceSwitch(in.readUInt64(), in.readUInt64(), constant(in, SwitchStep.values()),
+                    in.readStringRequireUtf8(), in.readUInt64(), in.readUInt64());
+            case STRAY_WRITES -> new FollowCommand.NoteStrayWrites(in.readUInt64(), in.readUInt64(), in.readStringRequireUtf8());
+            case FINISH_SWITCH -> new FollowCommand.FinishSwitch();
             default -> throw new IllegalArgumentException("kind " + kind);
         };
     }
@@ -122,10 +157,55 @@ final class FollowCodec {
         });
     }
 
-    static FollowState state(Bytes row) {
+    /// @param attempt the row of the last switch; null for none
+    static FollowState state(Bytes row, @Nullable Bytes attempt) {
         return AuthCodec.decodeRow(row,
                 in -> new FollowState(constant(in, FollowState.Phase.values()), in.readStringRequireUtf8(), contact(in),
-                        new FollowState.Peaks(in.readUInt64(), in.readUInt64()), in.readUInt64(), in.isAtEnd() ? null : verification(in)));
+                        new FollowState.Peaks(in.readUInt64(), in.readUInt64()), in.readUInt64(), in.isAtEnd() ? null : verification(in),
+                        attempt == null ? null : attempt(attempt)));
+    }
+
+    static Bytes row(SwitchAttempt attempt) {
+        return AuthCodec.encodeRow(out -> {
+            out.writeUInt64NoTag(attempt.request());
+            out.writeUInt64NoTag(attempt.term());
+            write(out, attempt.options());
+            out.writeUInt32NoTag(attempt.step().ordinal());
+            out.writeBoolNoTag(attempt.wasForwarding());
+            out.writeStringNoTag(attempt.detail());
+            SwitchAttempt.Takeover takeover = attempt.takeover();
+            out.writeUInt64NoTag(takeover.index());
+            out.writeUInt64NoTag(takeover.revision());
+            out.writeUInt64NoTag(takeover.pauseMillis());
+            out.writeUInt64NoTag(takeover.strayRevision());
+            out.writeStringNoTag(takeover.strayKeys());
+        });
+    }
+
+    private static SwitchAttempt attempt(Bytes row) {
+        return AuthCodec.decodeRow(row,
+                in -> new SwitchAttempt(in.readUInt64(), in.readUInt64(), options(in), constant(in, SwitchStep.values()), in.readBool(),
+                        in.readStringRequireUtf8(), new SwitchAttempt.Takeover(in.readUInt64(), in.readUInt64(), in.readUInt64(),
+                                in.readUInt64(), in.readStringRequireUtf8())));
+    }
+
+    private static void write(CodedOutputStream out, FollowCommand.RequestSwitch options) throws IOException {
+        out.writeFixed64NoTag(options.fence());
+        out.writeBoolNoTag(options.isDryRun());
+        out.writeBoolNoTag(options.skipsClients());
+        out.writeUInt64NoTag(options.pauseMillis());
+    }
+
+    private static FollowCommand.RequestSwitch options(CodedInputStream in) throws IOException {
+        return new FollowCommand.RequestSwitch(in.readFixed64(), in.readBool(), in.readBool(), in.readUInt64());
+    }
+
+    private static void write(CodedOutputStream out, FollowCommand.AdvanceSwitch next) throws IOException {
+        out.writeUInt64NoTag(next.request());
+        out.writeUInt32NoTag(next.step().ordinal());
+        out.writeStringNoTag(next.detail());
+        out.writeUInt64NoTag(next.revision());
+        out.writeUInt64NoTag(next.pauseMillis());
     }
 
     static Bytes row(FollowCommand.CopyEvents part) {

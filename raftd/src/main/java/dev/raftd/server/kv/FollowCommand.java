@@ -3,11 +3,15 @@ package dev.raftd.server.kv;
 import dev.raftd.api.KeyValue;
 import java.util.List;
 
-/// A command of a store that copies another cluster. Needs [FormatLevel#FOLLOW].
+/// A command of a store that copies another cluster. Needs [FormatLevel#FOLLOW]; from [SetForwarding] on, [FormatLevel#SWITCH].
 public sealed interface FollowCommand extends Command {
-    /// What a leader has learnt from the source. Refused unless it is committed in that leader's term and in
-    /// [FollowState.Phase#STANDBY], so that old knowledge never replaces newer one.
+    /// What a leader has learnt from the source. Refused unless it is committed in that leader's term and in the state that it expects, so
+    /// that old knowledge never replaces newer one.
     sealed interface Update extends FollowCommand {
+        /// The term with which any member adds the effect of a call that it has forwarded. A late one can undo a newer change until the next
+        /// poll, so it is refused outside [FollowState.Phase#FORWARDING].
+        long FORWARDED = 0;
+
         long term();
     }
 
@@ -62,4 +66,30 @@ public sealed interface FollowCommand extends Command {
             }
         }
     }
+
+    /// Moves between [FollowState.Phase#STANDBY] and [FollowState.Phase#FORWARDING].
+    record SetForwarding(boolean isOn) implements FollowCommand {}
+
+    /// Asks the current leader to begin a [SwitchAttempt]. Refused while another one is open.
+    ///
+    /// @param fence        random and positive; later attempts derive theirs from that of the first one
+    /// @param skipsClients whether the source may have other clients
+    /// @param pauseMillis  the time after which a switch that has paused the writes is undone
+    record RequestSwitch(long fence, boolean isDryRun, boolean skipsClients, long pauseMillis) implements FollowCommand {
+        public static final long PAUSE_MILLIS_DEFAULT = 3_000;
+        public static final long PAUSE_MILLIS_MAX = 60_000;
+    }
+
+    /// @param request  identifies the attempt
+    /// @param detail   empty to keep the previous one
+    /// @param revision the source's last revision, which the store must have; like the pause, only for the step `DONE`
+    record AdvanceSwitch(long term, long request, SwitchAttempt.SwitchStep step, String detail, long revision, long pauseMillis)
+            implements
+                Update {}
+
+    /// The source has accepted writes after the switch, up to this revision.
+    record NoteStrayWrites(long term, long revision, String keys) implements Update {}
+
+    /// Ends the observation of the source after a switch. The inherited leases start again, because a client may have renewed them there.
+    record FinishSwitch() implements FollowCommand {}
 }

@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 /// @param stopReason      why the copy has stopped; empty unless it has
 /// @param verifyRequested the index of the last request for a verification; 0 for none
 /// @param verification    the result of the last verification; null for none
+/// @param attempt         the last request for a switch; null for none
 public record FollowState(Phase phase, String stopReason, Contact contact, Peaks peaks, long verifyRequested,
-        @Nullable Verification verification) {
+        @Nullable Verification verification, @Nullable SwitchAttempt attempt) {
     /// The order is part of the format.
     public enum Phase {
         /// Only changes from the source are applied.
@@ -17,7 +18,13 @@ public record FollowState(Phase phase, String stopReason, Contact contact, Peaks
         /// The source's history no longer continues that of the copy. The keys never change again, unless the copy is promoted.
         STOPPED,
         /// The store is an ordinary one again.
-        PROMOTED
+        PROMOTED,
+        /// Like [#STANDBY], and the changes of clients are sent to the source.
+        FORWARDING,
+        /// Like [#STANDBY], and the changes of clients wait while the source is fenced.
+        SWITCHING,
+        /// The store accepts writes, but the source may still run and renew leases.
+        SWITCHED
     }
 
     /// The last contact with the source that a leader has stored. Times are since 1970.
@@ -54,32 +61,51 @@ public record FollowState(Phase phase, String stopReason, Contact contact, Peaks
     }
 
     public boolean isReadOnly() {
-        return phase != Phase.PROMOTED;
+        return phase != Phase.PROMOTED && phase != Phase.SWITCHED;
+    }
+
+    /// Whether the changes of the source are applied.
+    public boolean isFollowing() {
+        return isReadOnly() && phase != Phase.STOPPED;
+    }
+
+    /// Whether the changes of clients are sent to the source, or wait.
+    public boolean isForwarding() {
+        return phase == Phase.FORWARDING || phase == Phase.SWITCHING;
+    }
+
+    /// Whether a client may still renew this lease on the source.
+    public boolean inherits(Lease lease) {
+        return phase == Phase.SWITCHED && attempt != null && lease.grantIndex() < attempt.takeover().index();
     }
 
     public boolean isVerifying() {
-        return phase == Phase.STANDBY && verifyRequested > (verification == null ? 0 : verification.request);
+        return isFollowing() && verifyRequested > (verification == null ? 0 : verification.request);
     }
 
     FollowState in(Phase next, String reason) {
-        return new FollowState(next, reason, contact, peaks, verifyRequested, verification);
+        return new FollowState(next, reason, contact, peaks, verifyRequested, verification, attempt);
     }
 
     FollowState with(Contact next) {
         Contact merged = new Contact(next.clusterId, next.urls, next.timeMillis, Math.max(contact.revision, next.revision),
                 next.currentMillis);
-        return new FollowState(phase, stopReason, merged, peaks, verifyRequested, verification);
+        return new FollowState(phase, stopReason, merged, peaks, verifyRequested, verification, attempt);
     }
 
     FollowState with(Peaks next) {
-        return new FollowState(phase, stopReason, contact, next, verifyRequested, verification);
+        return new FollowState(phase, stopReason, contact, next, verifyRequested, verification, attempt);
     }
 
     FollowState with(Verification next) {
-        return new FollowState(phase, stopReason, contact, peaks, verifyRequested, next);
+        return new FollowState(phase, stopReason, contact, peaks, verifyRequested, next, attempt);
+    }
+
+    FollowState with(SwitchAttempt next) {
+        return new FollowState(phase, stopReason, contact, peaks, verifyRequested, verification, next);
     }
 
     FollowState withRequest(long index) {
-        return new FollowState(phase, stopReason, contact, peaks, index, verification);
+        return new FollowState(phase, stopReason, contact, peaks, index, verification, attempt);
     }
 }

@@ -13,11 +13,14 @@ import dev.raftd.server.mvcc.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Applies [FollowCommand]s to a store, and keeps the rows that [FollowCodec] describes. Confined to the raft loop.
 final class FollowTable {
+    private static final Bytes ATTEMPT_ROW = Contents.id(1);
+
     private final KvStore store;
     private final Versions versions;
     private final Contents contents;
@@ -28,7 +31,7 @@ final class FollowTable {
         this.versions = versions;
         this.contents = contents;
         Bytes row = contents.row(SystemTable.FOLLOW, Bytes.EMPTY);
-        state = row == null ? null : FollowCodec.state(row);
+        state = row == null ? null : FollowCodec.state(row, contents.row(SystemTable.FOLLOW, ATTEMPT_ROW));
     }
 
     /// Null unless the store is or was a copy.
@@ -46,7 +49,7 @@ final class FollowTable {
                 return true;
             });
         }
-        set(new FollowState(Phase.STANDBY, "", contact, new Peaks(bytesMax[0], 0), 0, null));
+        set(new FollowState(Phase.STANDBY, "", contact, new Peaks(bytesMax[0], 0), 0, null, null));
     }
 
     /// Whether the store is a copy, and the command would make it differ from its source.
@@ -80,17 +83,43 @@ final class FollowTable {
                 store.advanceTo(Math.max(store.revision(), now.contact().revision()) + promote.revisions());
                 set(now.in(Phase.PROMOTED, ""));
             }
+            case FollowCommand.SetForwarding forwarding -> set(now.in(forwarding.isOn() ? Phase.FORWARDING : Phase.STANDBY, ""));
+            case FollowCommand.RequestSwitch request -> set(now, SwitchAttempt.after(now.attempt(), request, index, term));
+            case FollowCommand.AdvanceSwitch next -> set(now, Objects.requireNonNull(now.attempt()).advance(next, now.phase(), index));
+            case FollowCommand.NoteStrayWrites stray -> set(now, Objects.requireNonNull(now.attempt()).with(stray));
+            case FollowCommand.FinishSwitch _ -> finish(now, index);
         }
         return null;
     }
 
     private boolean isExpected(FollowState now, FollowCommand command, long term) {
+        SwitchAttempt attempt = now.attempt();
+        boolean isSteady = now.phase() == Phase.STANDBY || now.phase() == Phase.FORWARDING;
         return switch (command) {
-            case FollowCommand.StopCopying stop when stop.revision() != store.revision() -> false;
-            case FollowCommand.Update update -> now.phase() == Phase.STANDBY && update.term() == term;
-            case FollowCommand.RequestVerification _ -> now.phase() == Phase.STANDBY;
-            case FollowCommand.Promote _ -> now.isReadOnly();
+            case FollowCommand.Update update when update.term() != term ->
+                update.term() == FollowCommand.Update.FORWARDED && now.phase() == Phase.FORWARDING;
+            case FollowCommand.StopCopying stop -> now.isFollowing() && stop.revision() == store.revision();
+            case FollowCommand.AdvanceSwitch next -> attempt != null && attempt.allows(next, now.phase(), store.revision());
+            case FollowCommand.NoteStrayWrites _,FollowCommand.FinishSwitch _ -> now.phase() == Phase.SWITCHED;
+            case FollowCommand.Update _,FollowCommand.RequestVerification _ -> now.isFollowing();
+            case FollowCommand.Promote _ -> isSteady || now.phase() == Phase.STOPPED;
+            case FollowCommand.SetForwarding _ -> isSteady;
+            case FollowCommand.RequestSwitch _ -> isSteady && (attempt == null || !attempt.isOpen());
         };
+    }
+
+    private void set(FollowState now, SwitchAttempt next) {
+        contents.set(SystemTable.FOLLOW, ATTEMPT_ROW, FollowCodec.row(next));
+        set(now.in(next.phaseAfter(now.phase()), now.stopReason()).with(next));
+    }
+
+    private void finish(FollowState now, long index) {
+        List<Lease> leases;
+        try (View view = versions.writerView()) {
+            leases = LeaseTable.all(view);
+        }
+        leases.stream().filter(now::inherits).forEach(lease -> store.restartLease(new Lease(lease.id(), lease.ttlSeconds(), index)));
+        set(now.in(Phase.PROMOTED, ""));
     }
 
     private void set(FollowState next) {

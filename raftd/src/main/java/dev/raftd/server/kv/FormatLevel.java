@@ -29,13 +29,15 @@ public final class FormatLevel {
     public static final int LIMITS = 4;
     /// Release 0.4.0: adds the [Ancestry]. Only a cluster with a continuous backup needs it.
     public static final int TIMELINES = 5;
-    /// Release 0.4.0: adds the [FollowState], and etcd's record of a bumped revision. A store has this level from its import, or never.
+    /// Release 0.4.0: adds the [FollowState], and etcd's record of a bumped revision. A store gets this level only from its import.
     public static final int FOLLOW = 6;
+    /// Release 0.4.0: adds forwarding and the [SwitchAttempt]. A copy reaches it with the first command for either.
+    public static final int SWITCH = 7;
     /// The highest level to which a cluster rises by itself. It reaches a higher one with the first command that needs it, so that a cluster
     /// without such commands can still be rolled back.
     public static final int AUTOMATIC_MAX = LEASE_CHECKPOINTS;
     /// The highest level that this release supports.
-    public static final int NEWEST = FOLLOW;
+    public static final int NEWEST = SWITCH;
 
     private FormatLevel() {}
 

@@ -16,9 +16,7 @@ import dev.raftd.server.mvcc.ValueFiles;
 import dev.raftd.server.mvcc.Versions;
 import dev.raftd.server.mvcc.View;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The store to which committed entries are applied in order. Other threads only see what [#publish] made visible.
@@ -454,7 +452,7 @@ public final class KvStore {
     private WriteResult runAuth(Entry e, AuthCommand command) {
         try (View view = versions.writerView()) {
             long added = AuthTable.addedBytes(command);
-            StoreRefusal full = added == 0 ? null : checkLimits(view, added, 0);
+            StoreRefusal full = added == 0 ? null : space(view).checkLimits(added, 0);
             if (full != null) {
                 return new WriteResult.WriteRefused(revision, full);
             }
@@ -474,8 +472,7 @@ public final class KvStore {
     }
 
     private void readAlarms(View view) {
-        Set<StoreAlarm.AlarmCause> causes = EnumSet.noneOf(StoreAlarm.AlarmCause.class);
-        AlarmTable.all(view).forEach(alarm -> causes.add(alarm.cause()));
+        List<StoreAlarm.AlarmCause> causes = AlarmTable.all(view).stream().map(StoreAlarm::cause).toList();
         hasSpaceAlarm = causes.contains(StoreAlarm.AlarmCause.NO_SPACE);
         hasCorruptAlarm = causes.contains(StoreAlarm.AlarmCause.CORRUPT);
     }
@@ -500,7 +497,7 @@ public final class KvStore {
                     .avoidDisk().atLevel(level);
             StoreRefusal refusal = evaluation.check(write);
             // a short put can keep a large value, so check the space before the values are copied
-            refusal = refusal != null ? refusal : checkSpace(view, evaluation.keptBytes(), evaluation.keptBytes());
+            refusal = refusal != null ? refusal : space(view).check(evaluation.keptBytes(), evaluation.keptBytes());
             if (refusal != null) {
                 return new WriteResult.WriteRefused(revision, refusal);
             }
@@ -511,7 +508,7 @@ public final class KvStore {
             if (quota != null) {
                 return new WriteResult.WriteRefused(revision, StoreRefusal.PREFIX_QUOTA, null, quota);
             }
-            StoreRefusal noSpace = checkSpace(view, addedBytes(evaluation.changes()), addedOnDisk(evaluation.changes()));
+            StoreRefusal noSpace = space(view).check(evaluation.changes());
             if (noSpace != null) {
                 return new WriteResult.WriteRefused(revision, noSpace);
             }
@@ -521,42 +518,8 @@ public final class KvStore {
         }
     }
 
-    private static long addedBytes(List<StoreChange> changes) {
-        long added = 0;
-        for (StoreChange change : changes) {
-            added += change.after().isTombstone() ? 0 : change.after().size() + LeaseTable.addedBytes(change);
-        }
-        return added;
-    }
-
-    private static long addedOnDisk(List<StoreChange> changes) {
-        long added = 0;
-        for (StoreChange change : changes) {
-            added += change.after().diskBytes();
-        }
-        return added;
-    }
-
-    /// Why the store does not accept more data; null if it does.
-    ///
-    /// @param onDisk the part of `added` that does not count towards the index
-    private @Nullable StoreRefusal checkSpace(View view, long added, long onDisk) {
-        if (added == 0) {
-            return null;
-        }
-        if (hasSpaceAlarm) {
-            return StoreRefusal.SPACE_ALARM;
-        }
-        return checkLimits(view, added, onDisk);
-    }
-
-    private @Nullable StoreRefusal checkLimits(View view, long added, long onDisk) {
-        long quota = membership.quotaBytes();
-        if (quota > 0 && view.usage().bytes() + added > quota) {
-            return StoreRefusal.STORE_FULL;
-        }
-        long indexMax = membership.indexBytesMax();
-        return indexMax > 0 && view.usage().indexBytes() + added - onDisk > indexMax ? StoreRefusal.INDEX_FULL : null;
+    private StoreSpace space(View view) {
+        return new StoreSpace(view.usage(), membership, hasSpaceAlarm);
     }
 
     /// Creates the next revision from the changes of a copy's source. The quotas of prefixes do not apply, because a copy cannot skip one.
@@ -564,7 +527,7 @@ public final class KvStore {
     StoreRefusal commitIfItFits(List<StoreChange> changes) {
         StoreRefusal noSpace;
         try (View view = versions.writerView()) {
-            noSpace = checkSpace(view, addedBytes(changes), addedOnDisk(changes));
+            noSpace = space(view).check(changes);
         }
         if (noSpace == null) {
             commit(changes);
@@ -588,7 +551,7 @@ public final class KvStore {
 
     private WriteResult grant(Lease lease) {
         try (View view = versions.writerView()) {
-            StoreRefusal noSpace = checkSpace(view, LeaseTable.row(lease).size(), 0);
+            StoreRefusal noSpace = space(view).check(LeaseTable.row(lease).size(), 0);
             if (noSpace != null) {
                 return new WriteResult.WriteRefused(revision, noSpace);
             }
@@ -607,7 +570,15 @@ public final class KvStore {
         LeaseTable.grant(contents, lease);
     }
 
-    /// Removes a lease that exists and has no keys.
+    /// Replaces a lease with one that has its whole time to live.
+    void restartLease(Lease lease) {
+        removeLease(lease.id());
+        putLease(lease);
+        observer.leaseEnded(lease.id());
+        observer.leaseGranted(lease);
+    }
+
+    /// Removes a lease that exists, but not its keys.
     void removeLease(long lease) {
         LeaseTable.remove(contents, lease);
         leaseCount--;

@@ -22,8 +22,8 @@ public record Proposal(ProposalOrigin origin, Requester requester, @Nullable Req
 
     /// The lowest level that can hold a client's proposal.
     public int levelNeeded() {
-        if (command instanceof FollowCommand) {
-            return FormatLevel.FOLLOW;
+        if (command instanceof FollowCommand follow) {
+            return FollowCodec.firstFormat(FollowCodec.kind(follow));
         }
         if (command instanceof TimelineCommand) {
             return FormatLevel.TIMELINES;

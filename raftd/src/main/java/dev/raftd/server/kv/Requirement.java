@@ -61,7 +61,7 @@ public sealed interface Requirement {
             // only members propose the last five
             case AuthCommand.Login _,Command.ExpireLease _,Command.CheckpointLeases _,Command.Announce _,TimelineCommand.BeginTenure _,FollowCommand.Update _ ->
                 List.of();
-            case Command.Compact _,Command.SetAlarm _,AuthCommand _,LimitCommand _,TimelineCommand.ClearLosses _,FollowCommand.RequestVerification _,FollowCommand.Promote _ ->
+            case Command.Compact _,Command.SetAlarm _,AuthCommand _,LimitCommand _,TimelineCommand.ClearLosses _,FollowCommand _ ->
                 List.of(ROOT);
         };
     }

@@ -199,6 +199,37 @@ public final class StoreView implements AutoCloseable {
         return evaluation.isComplete() ? result : evaluation.deferred(revision(), transaction);
     }
 
+    /// The result of a transaction that the source of this copy has run; null if this store's history does not show that effect.
+    ///
+    /// @param before the source's revision before the transaction
+    /// @param after  its revision afterwards, which this store must have reached
+    public @Nullable WriteResult resultOnSource(Write write, long before, long after, boolean succeeded) {
+        Evaluation evaluation = new Evaluation(view, before, compactedRevision()).limitReads(0).limitBytes(Evaluation.RESULT_BYTES_MAX)
+                .avoidDisk();
+        if (before < compactedRevision() || evaluation.readsCompacted(write)) {
+            return new WriteResult.AppliedBefore(after);
+        }
+        WriteResult.Applied result = evaluation.run(write);
+        if (result.succeeded() != succeeded || result.revision() != after || !haveHappened(evaluation.changes())) {
+            return null;
+        }
+        return evaluation.isComplete() ? result : evaluation.deferred(after, write);
+    }
+
+    /// Compares only the first change, which tells one revision from another.
+    private boolean haveHappened(List<Evaluation.StoreChange> changes) {
+        if (changes.isEmpty()) {
+            return true;
+        }
+        KeyVersion expected = changes.getFirst().after();
+        boolean[] isEqual = {false};
+        view.events(expected.modRevision(), event -> {
+            isEqual[0] = event.key().equals(expected.key()) && event.hash() == expected.hash();
+            return false;
+        });
+        return isEqual[0];
+    }
+
     /// Opens the result of a transaction whose ranges were not read yet; null if a compaction has dropped its data.
     public @Nullable LargeResult open(WriteResult.DeferredRead deferred) {
         boolean isCompacted = deferred.before() < compactedRevision()

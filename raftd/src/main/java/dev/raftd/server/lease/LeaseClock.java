@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The deadlines of all leases while this member is the leader.
@@ -23,6 +24,8 @@ public final class LeaseClock {
 
     /// Maximum number of leases whose expiry is proposed but not applied yet, so that a mass expiry does not delay other writes.
     private static final int EXPIRING_MAX = 1_000;
+    /// The usual time until a held lease is released.
+    private static final int HOLD_TICKS = 3;
     private static final Comparator<Timer> BY_DEADLINE = Comparator.<Timer>comparingLong(t -> t.deadlineTick)
             .thenComparingLong(t -> t.lease.id());
 
@@ -55,6 +58,7 @@ public final class LeaseClock {
     private @Nullable CheckpointSchedule checkpoints;
     private long tick;
     private final ExpiryCounter expiries = new ExpiryCounter();
+    private final LeaseHolds holds = new LeaseHolds();
 
     public LeaseClock(Timing timing) {
         this.timing = timing;
@@ -80,6 +84,7 @@ public final class LeaseClock {
         timers.clear();
         byDeadline.clear();
         retries.clear();
+        holds.clear();
         if (ended != null) {
             ended.failRenewals();
         }
@@ -93,6 +98,11 @@ public final class LeaseClock {
     /// Counts the expiries that the store applies, on followers too. Thread-safe.
     public ExpiryCounter expiries() {
         return expiries;
+    }
+
+    /// Thread-safe.
+    public LeaseHolds holds() {
+        return holds;
     }
 
     public void granted(Lease lease) {
@@ -119,6 +129,7 @@ public final class LeaseClock {
 
     /// Called when the store has deleted the lease.
     public void ended(long lease) {
+        holds.forget(lease);
         Timer timer = timers.remove(lease);
         if (timer != null) {
             (timer.expiring ? retries : byDeadline).remove(timer);
@@ -132,9 +143,19 @@ public final class LeaseClock {
     ///
     /// @return leases that have expired and must now be proposed for deletion
     public List<Lease> ticked(long now) {
+        return ticked(now, _ -> false);
+    }
+
+    /// Like [#ticked(long)], but some leases stay alive and renewable until they are released in [#holds].
+    public List<Lease> ticked(long now, Predicate<Lease> needsRelease) {
         tick = now;
         List<Lease> expired = new ArrayList<>();
         for (Timer timer = pollDue(); timer != null; timer = pollDue()) {
+            if (!timer.expiring && needsRelease.test(timer.lease) && holds.holds(timer.lease.id())) {
+                timer.deadlineTick = tick + HOLD_TICKS;
+                byDeadline.add(timer);
+                continue;
+            }
             expired.add(timer.lease);
             timer.expiring = true;
             timer.deadlineTick = tick + retryTicks;
@@ -160,6 +181,7 @@ public final class LeaseClock {
         if (timer == null || timer.expiring) {
             return false;
         }
+        holds.forget(lease);
         byDeadline.remove(timer);
         timer.deadlineTick = Math.max(timer.deadlineTick, requestTick + ticks(timer.lease));
         byDeadline.add(timer);

@@ -11,9 +11,11 @@ import dev.raftd.raft.RawNode;
 import dev.raftd.server.inspect.Counters;
 import dev.raftd.server.inspect.Inspection;
 import dev.raftd.server.journey.JourneyRecorder;
+import dev.raftd.server.kv.AuthCommand;
 import dev.raftd.server.kv.AuthState;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.CommandCodec;
+import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.MemberInfo;
 import dev.raftd.server.kv.Proposal;
@@ -60,6 +62,7 @@ final class ClientRequests implements Requests {
     private final JourneyRecorder journeys;
     private volatile boolean closing;
     private volatile boolean hasAnnounced;
+    private volatile @Nullable ForwardedCalls forwarded;
 
     ClientRequests(Replica replica, RequestLimiter limiter, SnapshotFiles files, Replica.ReplicaEnvironment environment) {
         this.replica = replica;
@@ -86,15 +89,28 @@ final class ClientRequests implements Requests {
             propose(requester, command, requestId, reply);
             return;
         }
-        // keeps refused commands out of the log; the read covers a promotion that this member has not applied yet
+        // keeps refused commands out of the log; the read covers a change of the phase that this member has not applied yet
         read(false, reply.after((StoreView view) -> {
             view.close();
-            if (isCopy()) {
+            ForwardedCalls calls = command instanceof AuthCommand ? null : forwarding();
+            if (calls != null) {
+                calls.write(requester, command, requestId != null, reply, () -> write(requester, command, requestId, reply));
+            } else if (isCopy()) {
                 reply.failed(KeyWriteReply.READ_ONLY);
             } else {
                 propose(requester, command, requestId, reply);
             }
         }));
+    }
+
+    void forwardThrough(ForwardedCalls calls) {
+        forwarded = calls;
+    }
+
+    /// Null unless the changes of clients go to the source, or wait for a switch.
+    private @Nullable ForwardedCalls forwarding() {
+        FollowState follow = processor.view().store().follow();
+        return follow != null && follow.isForwarding() ? forwarded : null;
     }
 
     @Override
@@ -218,6 +234,18 @@ final class ClientRequests implements Requests {
 
     @Override
     public void lease(long id, boolean renew, Reply<@Nullable LeaseTime> reply) {
+        ForwardedCalls calls = forwarding();
+        if (calls == null) {
+            ownLease(id, renew, reply);
+            return;
+        }
+        read(false, reply.after((StoreView view) -> {
+            view.close();
+            calls.lease(id, renew, reply, () -> ownLease(id, renew, reply));
+        }));
+    }
+
+    private void ownLease(long id, boolean renew, Reply<@Nullable LeaseTime> reply) {
         if (refused(reply)) {
             return;
         }

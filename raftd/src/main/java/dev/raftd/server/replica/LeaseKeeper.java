@@ -2,6 +2,7 @@ package dev.raftd.server.replica;
 
 import dev.raftd.api.ErrorCode;
 import dev.raftd.server.kv.Command;
+import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.FormatLevel;
 import dev.raftd.server.kv.Lease;
 import dev.raftd.server.kv.StoreView;
@@ -10,6 +11,7 @@ import dev.raftd.server.lease.CheckpointSchedule;
 import dev.raftd.server.lease.ExpiryCounter;
 import dev.raftd.server.lease.LeaseClock.LeaseTime;
 import dev.raftd.server.lease.LeaseClock;
+import dev.raftd.server.lease.LeaseHolds;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Reply;
 import dev.raftd.server.reply.Result;
@@ -34,6 +36,11 @@ final class LeaseKeeper {
         return leases.expiries();
     }
 
+    /// Thread-safe.
+    LeaseHolds holds() {
+        return leases.holds();
+    }
+
     /// Queues the expiries that are due. It also runs after each turn, so that a mass expiry is not limited to one batch per tick.
     ///
     /// @return whether the next turn has new expiries to propose
@@ -42,7 +49,8 @@ final class LeaseKeeper {
         if (!processor.isOpen()) {
             return false;
         }
-        List<Lease> expired = leases.ticked(processor.tick());
+        FollowState follow = processor.view().store().follow();
+        List<Lease> expired = follow == null ? leases.ticked(processor.tick()) : leases.ticked(processor.tick(), follow::inherits);
         // the store rejects expiries during a CORRUPT alarm, so they would only fill the log
         if (expired.isEmpty() || processor.view().store().corruptAlarm()) {
             return false;

@@ -89,7 +89,11 @@ final class LevelNegotiation {
     }
 
     static Failure refusal(int needed, String reason) {
-        String feature = needed == FormatLevel.LIMITS ? "the first limit" : "a new timeline";
+        String feature = switch (needed) {
+            case FormatLevel.LIMITS -> "the first limit";
+            case FormatLevel.SWITCH -> "forwarding or a switch";
+            default -> "a new timeline";
+        };
         return Failure.notApplied(ErrorCode.UPGRADE_PENDING, feature + " needs format level " + needed + " on all members, but " + reason);
     }
 

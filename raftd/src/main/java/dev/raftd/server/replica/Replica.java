@@ -109,7 +109,7 @@ public final class Replica implements Transport.MessageReceiver, ObservedMember 
     final LeaderMonitor monitor;
     private final StateComparison comparison;
     private final RequestLimiter limiter;
-    private final ClientRequests requests;
+    final ClientRequests requests;
     private final RepairRequests repairs;
     private volatile Runnable onStateDiffers = () -> {};
     private volatile SpareStore spare = new SpareStore(Long.MAX_VALUE);

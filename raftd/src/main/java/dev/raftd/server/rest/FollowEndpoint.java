@@ -12,10 +12,12 @@ import dev.raftd.server.http.JsonBodies;
 import dev.raftd.server.http.LeaderProxy;
 import dev.raftd.server.http.Query;
 import dev.raftd.server.kv.FollowCommand.Promote;
+import dev.raftd.server.kv.FollowCommand.RequestSwitch;
 
-/// Verifies and promotes a copy.
+/// Verifies, switches and promotes a copy.
 final class FollowEndpoint {
     private final ObjectWriter requested = JsonBodies.writer(FollowStatus.VerifyRequested.class);
+    private final ObjectWriter switching = JsonBodies.writer(FollowStatus.SwitchRequested.class);
     private final ObjectWriter revision = JsonBodies.writer(RevisionResponse.class);
     private final Gate gate;
 
@@ -26,6 +28,29 @@ final class FollowEndpoint {
     void verify(ClientRequest request, Exchange exchange) throws BadRequestException {
         request.query();
         gate.follow().verify(exchange.caller(), exchange.reply(requested));
+    }
+
+    void forward(ClientRequest request, Exchange exchange) throws BadRequestException {
+        boolean isOn = !request.query(Paths.OFF).flag(Paths.OFF);
+        LeaderProxy.atLeaderWithRetry(gate, request, exchange,
+                () -> gate.follow().forward(exchange.caller(), isOn, exchange.reply(revision)));
+    }
+
+    void requestSwitch(ClientRequest request, Exchange exchange) throws BadRequestException {
+        Query query = request.query(Paths.DRY_RUN, Paths.SKIP_CLIENT_CHECK, Paths.PAUSE_MILLIS);
+        boolean isDryRun = query.flag(Paths.DRY_RUN);
+        boolean skipsClients = query.flag(Paths.SKIP_CLIENT_CHECK);
+        long pauseMillis = query.number(Paths.PAUSE_MILLIS, RequestSwitch.PAUSE_MILLIS_DEFAULT, 1, RequestSwitch.PAUSE_MILLIS_MAX);
+        LeaderProxy.atLeader(gate, request, exchange,
+                () -> gate.follow().requestSwitch(exchange.caller(), isDryRun, skipsClients, pauseMillis, exchange.reply(switching)));
+    }
+
+    void finish(ClientRequest request, Exchange exchange) throws BadRequestException {
+        Query query = request.query(Paths.DRY_RUN, Paths.FORCE);
+        boolean isDryRun = query.flag(Paths.DRY_RUN);
+        boolean isForced = query.flag(Paths.FORCE);
+        LeaderProxy.atLeader(gate, request, exchange,
+                () -> gate.follow().finish(exchange.caller(), isDryRun, isForced, exchange.reply(revision)));
     }
 
     void promote(ClientRequest request, Exchange exchange) throws BadRequestException {

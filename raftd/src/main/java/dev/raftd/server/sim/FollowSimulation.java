@@ -1,5 +1,7 @@
 package dev.raftd.server.sim;
 
+import static dev.raftd.server.sim.CopyScene.propose;
+import static dev.raftd.server.sim.CopyScene.status;
 import static dev.raftd.server.sim.RepairWorld.SECOND;
 import static dev.raftd.server.sim.RepairWorld.check;
 
@@ -8,15 +10,12 @@ import dev.raftd.api.FollowStatus;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.FollowCommand;
 import dev.raftd.server.kv.Lease;
-import dev.raftd.server.kv.Requester;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.reply.Result;
 import dev.raftd.server.sim.SimSource.MemberCondition;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Simulates three members with `--follow` and `--self-repair` from their import to their promotion. They crash, lose volumes and change
@@ -35,10 +34,7 @@ import java.util.stream.Stream;
 /// | `ONE_WRITER` | a source that answers prevents the promotion |
 /// | `PROMOTION` | a promoted copy is beyond all revisions of the source, accepts writes, and lets its leases expire |
 public final class FollowSimulation {
-    private static final long RECOVERY_NANOS = 120 * SECOND;
-    /// The silence after which a leader stops trusting its last contact, and a tick.
-    private static final long NOTICE_MILLIS = 3_100;
-
+    private final CopyScene scene;
     private final RepairWorld world;
     private final SimCopy copy;
     private final SimSource source;
@@ -47,36 +43,30 @@ public final class FollowSimulation {
     private boolean isWriting = true;
     private boolean isPromoting;
 
-    private FollowSimulation(RepairWorld world) {
-        this.world = world;
-        copy = new SimCopy(world);
-        world.copy = copy;
-        world.machines.forEach(machine -> machine.plan = machine.plan.following());
-        source = copy.source;
-        random = world.random.fork("episodes");
+    private FollowSimulation(CopyScene scene) {
+        this.scene = scene;
+        world = scene.world;
+        copy = scene.copy;
+        source = scene.source;
+        random = scene.random;
         clients = new SourceClients(world.random.fork("clients"));
     }
 
     public static SimulationResult run(long seed) {
-        SimulationLogging.disable();
-        RepairWorld world = new RepairWorld(seed, List.of(3), 2 << 10);
-        FollowSimulation simulation = new FollowSimulation(world);
-        try (SimFibers _ = simulation.copy.fibers) {
-            return world.run(simulation::play);
-        }
+        return CopyScene.run(seed, scene -> new FollowSimulation(scene)::play);
     }
 
     private void play() {
         write();
-        pass(random.between(0, 5 * SECOND));
+        scene.pass(random.between(0, 5 * SECOND));
         useCopy();
-        disturb();
+        scene.disturb();
         catchUp();
         if (random.percent(50)) {
             world.machines.get(random.percent(50) ? 0 : random.below(3)).replaceVolume(new SimDisk());
             world.coverage.hit("volume lost");
         }
-        disturb();
+        scene.disturb();
         catchUp();
         if (random.percent(75)) {
             loseHistory();
@@ -117,11 +107,6 @@ public final class FollowSimulation {
         world.events.after(random.between(1, SECOND), this::useCopy);
     }
 
-    private static void propose(RepairMember member, Command command) {
-        member.replica.requests().write(Requester.MEMBER, command, null, _ -> {});
-        member.machine.run(member::work);
-    }
-
     private void read(RepairMember member) {
         SourceHistory history = source.history();
         long completed = history.revision();
@@ -140,73 +125,23 @@ public final class FollowSimulation {
         });
     }
 
-    // faults
-
-    private void disturb() {
-        for (int left = 3 + random.below(8); left > 0; left--) {
-            world.machines.forEach(RepairMachine::start);
-            if (random.percent(60)) {
-                disturbCopy();
-            } else {
-                disturbSource();
-            }
-            pass(random.between(0, 7 * SECOND));
-            world.separated.clear();
-            world.loseMessages(0);
-            if (random.percent(60)) {
-                healSource();
-            }
-        }
-    }
-
-    private void disturbCopy() {
-        RepairMachine machine = leaders().findFirst().map(leader -> leader.machine).orElse(random.pick(world.machines));
-        switch (random.below(6)) {
-            case 0, 1 -> machine.restart();
-            case 2 -> world.machines.forEach(RepairMachine::restart);
-            case 3 -> world.separated.add(machine.plan.peerUrl());
-            case 4 -> world.loseMessages(20);
-            default -> machine.disk().crashAt(machine.disk().operations() + random.scaled(1, 60));
-        }
-    }
-
-    private void disturbSource() {
-        switch (random.below(5)) {
-            case 0 -> SimSource.URLS.forEach(url -> source.set(url, MemberCondition.DOWN));
-            case 1 -> SimSource.URLS.forEach(url -> source.set(url, MemberCondition.SILENT));
-            // never the last one, because the copy rightly stops if all URLs belong to another cluster
-            case 2 -> {
-                SimSource.URLS.stream().filter(_ -> random.percent(70)).forEach(url -> source.set(url, MemberCondition.DOWN));
-                source.set(SimSource.URLS.get(random.below(2)), MemberCondition.FOREIGN);
-            }
-            default -> source.set(random.pick(SimSource.URLS), random.percent(50) ? MemberCondition.DOWN : MemberCondition.SILENT);
-        }
-    }
-
-    private void healSource() {
-        SimSource.URLS.forEach(url -> source.set(url, MemberCondition.WELL));
-    }
-
-    private void healCopy() {
-        world.machines.forEach(machine -> machine.disk().crashAt(Long.MAX_VALUE));
-        world.machines.forEach(RepairMachine::start);
-        await("RECOVERY", world::isWhole);
-    }
+    // episodes
 
     private void catchUp() {
-        healSource();
-        healCopy();
+        scene.healSource();
+        scene.healCopy();
         isWriting = false;
-        await("CATCHES_UP", () -> all(this::equalsSource) && leaders().anyMatch(leader -> !status(leader).needsAttention()));
+        scene.await("CATCHES_UP",
+                () -> scene.all(this::equalsSource) && scene.leaders().anyMatch(leader -> !status(leader).needsAttention()));
         isWriting = true;
         // one damaged member of the source must not stop the copy
         if (random.percent(30)) {
-            await("CATCHES_UP", () -> all(member -> !status(member).verifying()));
+            scene.await("CATCHES_UP", () -> scene.all(member -> !status(member).verifying()));
             source.set(SimSource.URLS.get(1), MemberCondition.DAMAGED);
         }
         check(verify().verdict().equals("equal"), "CATCHES_UP", "the verification does not find the copy equal");
-        await("CATCHES_UP", () -> all(member -> !status(member).verifying()));
-        healSource();
+        scene.await("CATCHES_UP", () -> scene.all(member -> !status(member).verifying()));
+        scene.healSource();
     }
 
     private boolean equalsSource(RepairMember member) {
@@ -226,7 +161,7 @@ public final class FollowSimulation {
         RepairMember member = random.pick(world.running());
         long before = world.running().stream().mapToLong(each -> each.turns.store().appliedIndex()).max().orElseThrow();
         propose(member, new FollowCommand.RequestVerification());
-        await("CATCHES_UP", () -> Stream.ofNullable(status(member).verification()).anyMatch(last -> last.request() > before));
+        scene.await("CATCHES_UP", () -> Stream.ofNullable(status(member).verification()).anyMatch(last -> last.request() > before));
         FollowStatus.VerifyResult result = Objects.requireNonNull(status(member).verification());
         world.coverage.hit("verdict: " + result.verdict());
         return result;
@@ -241,17 +176,17 @@ public final class FollowSimulation {
             SimSource.URLS.forEach(url -> source.set(url, MemberCondition.DOWN));
             isWriting = false;
             // the entries on their way are committed or lost by then
-            pass(10 * SECOND);
+            scene.pass(10 * SECOND);
             breakHistory();
-            disturb();
+            scene.disturb();
         }
-        healSource();
-        healCopy();
-        await("STOPS", () -> all(member -> status(member).state().equals(FollowStatus.STOPPED)));
+        scene.healSource();
+        scene.healCopy();
+        scene.await("STOPS", () -> scene.all(member -> status(member).state().equals(FollowStatus.STOPPED)));
         world.coverage.hit("stop: " + Objects.requireNonNull(status(world.running().getFirst()).problem()).replaceAll("\\d+|;.*", ""));
-        disturb();
-        healSource();
-        healCopy();
+        scene.disturb();
+        scene.healSource();
+        scene.healCopy();
     }
 
     private void breakHistory() {
@@ -285,21 +220,20 @@ public final class FollowSimulation {
         SimSource.URLS.forEach(url -> source.set(url, MemberCondition.DOWN));
         check(objections() == 0, "PROMOTION", "a source that is down prevents the promotion");
         isPromoting = true;
-        while (!all(member -> status(member).state().equals(FollowStatus.PROMOTED))) {
+        while (!scene.all(member -> status(member).state().equals(FollowStatus.PROMOTED))) {
             propose(random.pick(world.running()), new FollowCommand.Promote(FollowCommand.Promote.REVISIONS_DEFAULT));
-            pass(random.between(0, SECOND / 5));
-            disturbCopy();
-            pass(random.between(0, 3 * SECOND));
-            world.separated.clear();
-            world.loseMessages(0);
-            healCopy();
+            scene.pass(random.between(0, SECOND / 5));
+            scene.disturbCopy();
+            scene.pass(random.between(0, 3 * SECOND));
+            scene.healNetwork();
+            scene.healCopy();
         }
         // a driver that continued would find its source again
-        healSource();
+        scene.healSource();
         Bytes key = Bytes.utf8("promoted");
-        await("PROMOTION", () -> {
+        scene.await("PROMOTION", () -> {
             world.running().forEach(member -> propose(member, Write.put(key, key)));
-            return all(member -> {
+            return scene.all(member -> {
                 try (StoreView view = member.replica.store()) {
                     return view.get(key) != null && view.compactedRevision() > source.history().revision()
                             && view.leases().stream().allMatch(Lease::isPlaceholder);
@@ -311,47 +245,5 @@ public final class FollowSimulation {
     private long objections() {
         RepairMember member = random.pick(world.running());
         return SimSource.URLS.stream().filter(url -> member.driver().objectionToPromotion(url, false) != null).count();
-    }
-
-    // time
-
-    private boolean all(Predicate<RepairMember> condition) {
-        return world.isWhole() && world.running().stream().allMatch(condition);
-    }
-
-    private static FollowStatus status(RepairMember member) {
-        return Objects.requireNonNull(member.driver().status());
-    }
-
-    private Stream<RepairMember> leaders() {
-        return world.running().stream().filter(member -> member.driver().hasSource() && status(member).leading());
-    }
-
-    private void pass(long nanos) {
-        long endNanos = world.events.nowNanos() + nanos;
-        while (world.events.nowNanos() < endNanos) {
-            world.events.run(Math.min(endNanos, world.events.nowNanos() + random.between(1, SECOND)), () -> true);
-            leaders().forEach(this::checkLag);
-        }
-    }
-
-    private void checkLag(RepairMember leader) {
-        FollowStatus status = status(leader);
-        long copied = Math.max(status.revision(), copy.copiedRevision);
-        if (source.histories.size() == 1 && status.state().equals(FollowStatus.STANDBY) && copied < source.history().revision()) {
-            long realMillis = (world.events.nowNanos() - source.history().moment(copied + 1).nanos()) / RunParameters.MILLIS;
-            check(status.lagMillis() >= realMillis - NOTICE_MILLIS, "TRUE_LAG", "the lag is " + realMillis + " ms, but " + status);
-        }
-    }
-
-    private void await(String invariant, BooleanSupplier condition) {
-        long endNanos = world.events.nowNanos() + RECOVERY_NANOS;
-        while (!condition.getAsBoolean()) {
-            check(world.events.nowNanos() < endNanos, invariant,
-                    "the faults have ended, and the source is at revision " + source.history().revision() + ", but the members report "
-                            + world.running().stream().map(member -> member.driver().status()).toList() + ", or wait for "
-                            + world.machines.stream().map(RepairMachine::waiting).toList());
-            pass(SECOND / 2);
-        }
     }
 }

@@ -18,8 +18,9 @@ import dev.raftd.server.recovery.TargetDirectory;
 import dev.raftd.server.replica.FollowingReplica;
 import dev.raftd.server.storage.DataDirRewrite;
 import dev.raftd.server.storage.Identity;
+import java.util.function.Consumer;
 
-/// The source of a [FollowSimulation], the threads with which each member follows it, and the invariants that hold at every step.
+/// The source of a [FollowSimulation] or a [SwitchSimulation], the threads with which each member follows it, and the invariants that hold at every step.
 final class SimCopy implements CopyClock {
     private static final long ANSWER_NANOS = 10 * RunParameters.MILLIS;
 
@@ -29,6 +30,8 @@ final class SimCopy implements CopyClock {
     long copiedRevision;
     /// Whether the source has done something after which the copy may stop.
     boolean mayStop;
+    /// Sees each state of each member.
+    Consumer<RepairMember> onStep = _ -> {};
     private final RepairWorld world;
     private final CopySettings settings;
 
@@ -78,12 +81,17 @@ final class SimCopy implements CopyClock {
     }
 
     CopyDriver start(RepairMember member) {
-        CopyDriver driver = new CopyDriver(settings, new FollowingReplica(member.replica, answer -> {
+        FollowingReplica host = new FollowingReplica(member.replica, answer -> {
             member.machine.after(0, member::work);
             while (!answer.isDone()) {
                 fibers.sleep(ANSWER_NANOS);
             }
-        }), source, this);
+        });
+        CopyDriver driver = new CopyDriver(settings, host, source, this);
+        host.forwardThrough(driver.forwarder(), call -> fibers.start(member.machine, () -> {
+            call.run();
+            member.machine.after(0, member::work);
+        }));
         for (CopyDriver.CopyTask task : driver.tasks()) {
             fibers.start(member.machine, () -> {
                 while (true) {
@@ -95,6 +103,7 @@ final class SimCopy implements CopyClock {
     }
 
     void observe(RepairMember member) {
+        onStep.accept(member);
         FollowState follow = member.turns.store().follow();
         if (follow == null || !follow.isReadOnly()) {
             return;
@@ -109,6 +118,6 @@ final class SimCopy implements CopyClock {
             check(source.histories.stream().anyMatch(history -> history.compacted() >= view.compactedRevision()), "SAME_HISTORY",
                     "the copy is compacted at " + view.compactedRevision() + ", beyond the source");
         }
-        check(follow.phase() == FollowState.Phase.STANDBY || mayStop, "NEEDLESS_STOP", "the copy has stopped: " + follow.stopReason());
+        check(follow.isFollowing() || mayStop, "NEEDLESS_STOP", "the copy has stopped: " + follow.stopReason());
     }
 }

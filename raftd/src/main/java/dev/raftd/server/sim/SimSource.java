@@ -1,14 +1,18 @@
 package dev.raftd.server.sim;
 
 import dev.raftd.api.Bytes;
+import dev.raftd.api.ErrorCode;
 import dev.raftd.api.KeyValue;
 import dev.raftd.server.etcd.HashKv;
-import dev.raftd.server.follow.SourceException;
+import dev.raftd.server.follow.SourceChanges;
 import dev.raftd.server.follow.SourceException.SourceFault;
+import dev.raftd.server.follow.SourceException;
 import dev.raftd.server.follow.SourceMember;
+import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.ImportedUsers;
 import dev.raftd.server.kv.Lease;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.reply.Failure;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,6 +21,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The three members of a simulated etcd, as a copy sees them. The first one leads.
 final class SimSource implements SourceMember.Dialer {
@@ -32,11 +38,20 @@ final class SimSource implements SourceMember.Dialer {
         /// It has been replaced by a member of another cluster.
         FOREIGN,
         /// Its hash is wrong.
-        DAMAGED
+        DAMAGED,
+        /// It has applied one revision more than the others.
+        AHEAD
     }
 
     /// All histories that the source has had; the last one is current.
     final List<SourceHistory> histories = new ArrayList<>(List.of(new SourceHistory(77)));
+    final SourceRules rules;
+    /// The calls of clients other than the copy, as the metrics count them.
+    long otherCalls;
+    /// How often a call that changes the source loses its answer, and may arrive late.
+    int lossPercent;
+    /// Runs when a fence has been raised.
+    Runnable onFence = () -> {};
     private final Map<String, MemberCondition> conditions = new TreeMap<>();
     /// Changes whenever the watches of a member end or hang.
     private final Map<String, Integer> epochs = new TreeMap<>();
@@ -48,6 +63,7 @@ final class SimSource implements SourceMember.Dialer {
         this.world = world;
         this.sleep = sleep;
         random = world.random.fork("source");
+        rules = new SourceRules(this::history, world.events::nowNanos);
     }
 
     SourceHistory history() {
@@ -77,7 +93,7 @@ final class SimSource implements SourceMember.Dialer {
         return connection;
     }
 
-    private final class Connection implements SourceMember {
+    private final class Connection implements SourceMember, SourceChanges {
         private final String url;
         private final long clusterId;
 
@@ -90,7 +106,8 @@ final class SimSource implements SourceMember.Dialer {
         private <T> T call(Function<StoreView, T> answer) throws SourceException {
             sleep.accept(condition(url) == MemberCondition.SILENT ? TIMEOUT_NANOS : random.scaled(100_000, DELAY_NANOS_MAX));
             if (condition(url) == MemberCondition.DOWN || condition(url) == MemberCondition.SILENT) {
-                throw new SourceException(SourceFault.UNREACHABLE, url + " does not answer");
+                throw new SourceException(condition(url) == MemberCondition.DOWN ? SourceFault.CLOSED : SourceFault.UNREACHABLE,
+                        url + " does not answer");
             }
             if (condition(url) == MemberCondition.FOREIGN || history().clusterId != clusterId) {
                 throw new SourceException(SourceFault.OTHER_CLUSTER, url + " belongs to another cluster");
@@ -105,7 +122,7 @@ final class SimSource implements SourceMember.Dialer {
 
         @Override
         public Facts facts() {
-            return new Facts(clusterId, "3.5.30", url.equals(URLS.getFirst()), 0, List.of());
+            return new Facts(clusterId, URLS.indexOf(url) + 1, "3.5.30", url.equals(URLS.getFirst()), 0, 0, false, rules.alarms());
         }
 
         @Override
@@ -120,7 +137,7 @@ final class SimSource implements SourceMember.Dialer {
 
         @Override
         public long revision() throws SourceException {
-            return call(StoreView::revision);
+            return call(view -> view.revision() + (condition(url) == MemberCondition.AHEAD ? 1 : 0));
         }
 
         @Override
@@ -134,8 +151,66 @@ final class SimSource implements SourceMember.Dialer {
         }
 
         @Override
-        public long leaseSeconds(long id) throws SourceException {
-            return call(view -> view.leases().stream().filter(lease -> lease.id() == id).mapToLong(Lease::ttlSeconds).sum());
+        public SourceLease lease(long id) throws SourceException {
+            return call(_ -> rules.lease(id));
+        }
+
+        @Override
+        public long keyCount() throws SourceException {
+            return call(view -> (long) history().moment(view.revision()).keys().size());
+        }
+
+        @Override
+        public SourceUse use() throws SourceException {
+            return call(_ -> new SourceUse(otherCalls, url.equals(URLS.getFirst()) ? 1 : 0, 0, 0));
+        }
+
+        @Override
+        public List<KeyValue> firstEvents(long revision) throws SourceException {
+            return call(_ -> history().moment(revision).events());
+        }
+
+        @Override
+        public SourceChanges changes() {
+            return this;
+        }
+
+        /// Null if the answer is lost.
+        private <T> @Nullable T change(Supplier<T> effect) throws SourceException {
+            if (!random.percent(lossPercent)) {
+                return call(_ -> effect.get());
+            }
+            world.coverage.hit("answer lost");
+            var _ = refresh();
+            world.events.after(random.scaled(1, 2 * TIMEOUT_NANOS), effect::get);
+            sleep.accept(random.scaled(1, TIMEOUT_NANOS));
+            return null;
+        }
+
+        @Override
+        public SourceAnswer apply(Command command) throws SourceException {
+            SourceAnswer answer = change(() -> rules.apply(command));
+            return answer != null ? answer : new SourceFailure(Failure.unknown(ErrorCode.SOURCE_UNAVAILABLE, url + " does not answer"));
+        }
+
+        @Override
+        public long renew(long lease) throws SourceException {
+            return call(_ -> rules.renew(lease));
+        }
+
+        @Override
+        public void setFence(long id, boolean isRaised) throws SourceException {
+            if (change(() -> setAlarm(id, isRaised)) == null) {
+                throw new SourceException(SourceFault.UNREACHABLE, url + " does not answer");
+            }
+        }
+
+        private long setAlarm(long id, boolean isRaised) {
+            rules.setAlarm(id, isRaised);
+            if (isRaised) {
+                onFence.run();
+            }
+            return id;
         }
 
         @Override

@@ -4,6 +4,7 @@ import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
 import dev.raftd.raftpb.Entry;
 import dev.raftd.raftpb.EntryType;
+import dev.raftd.server.kv.ApplyResult;
 import dev.raftd.server.kv.AuthUser;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.CommandCodec;
@@ -16,6 +17,7 @@ import dev.raftd.server.kv.ProposalOrigin;
 import dev.raftd.server.kv.Requester;
 import dev.raftd.server.kv.StoreImport;
 import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.mvcc.KeyVersion;
 import dev.raftd.server.mvcc.ValueFiles;
 import java.util.ArrayList;
@@ -44,10 +46,10 @@ final class SourceHistory {
         return restored;
     }
 
-    void apply(Command command, long nanos) {
+    WriteResult apply(Command command, long nanos) {
         commands.add(command);
         Proposal proposal = new Proposal(new ProposalOrigin(1, 1, commands.size()), Requester.MEMBER, null, command);
-        store.apply(new Entry(1, commands.size(), EntryType.NORMAL, CommandCodec.encode(proposal, FormatLevel.AUTH)));
+        ApplyResult applied = store.apply(new Entry(1, commands.size(), EntryType.NORMAL, CommandCodec.encode(proposal, FormatLevel.AUTH)));
         if (store.publish().revision() > moments.size()) {
             try (StoreView view = store.view()) {
                 List<KeyValue> events = new ArrayList<>();
@@ -55,6 +57,7 @@ final class SourceHistory {
                 moments.add(new Moment(keys(view), events, commands.size(), nanos));
             }
         }
+        return ((ApplyResult.AppliedWrite) applied).result();
     }
 
     long revision() {

@@ -7,8 +7,9 @@ import dev.raftd.api.ArchiveProgress;
 import dev.raftd.api.Bytes;
 import dev.raftd.api.KeyValue;
 import dev.raftd.server.etcd.EtcdApi;
-import dev.raftd.server.follow.SourceException;
+import dev.raftd.server.follow.SourceChanges;
 import dev.raftd.server.follow.SourceException.SourceFault;
+import dev.raftd.server.follow.SourceException;
 import dev.raftd.server.follow.SourceMember;
 import dev.raftd.server.grpc.GrpcStatus.GrpcCode;
 import dev.raftd.server.kv.ImportedUsers;
@@ -20,16 +21,19 @@ import dev.raftd.server.storage.Disk;
 import dev.raftd.server.storage.Identity;
 import dev.raftd.server.storage.StorageException;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A member of the source, through etcd's gRPC API.
 public final class EtcdSource implements SourceMember {
     private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
+    /// An alarm in the errors of a status. The text leaves out a member id of 0.
+    private static final Pattern CORRUPT = Pattern.compile("(?:memberID:(\\d{1,20}) +)?alarm:CORRUPT");
     /// A hash and the start of a snapshot take time in proportion to the store.
     private static final Duration SCAN_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration SNAPSHOT_SILENCE = Duration.ofMinutes(1);
@@ -39,6 +43,7 @@ public final class EtcdSource implements SourceMember {
     private final Supplier<Disk> scratch;
     private long clusterId;
     private Facts facts;
+    private final EtcdChanges changes;
 
     EtcdSource(SourceChannel channel, SourceAccess.@Nullable SourceLogin login, long clusterId, Supplier<Disk> scratch)
             throws SourceException {
@@ -47,6 +52,7 @@ public final class EtcdSource implements SourceMember {
         this.scratch = scratch;
         session = new SourceSession(channel, login);
         facts = readFacts();
+        changes = new EtcdChanges(session, channel.errors(), facts.clusterId());
     }
 
     private <T> T call(String method, MessageLite request, Parser<T> parser) throws SourceException {
@@ -91,10 +97,29 @@ public final class EtcdSource implements SourceMember {
         if (status.getIsLearner()) {
             throw channel.errors().refused("is a learner", "list only voters in --follow");
         }
-        List<String> alarms = Stream.of("NOSPACE", "CORRUPT")
-                .filter(alarm -> status.getErrorsList().stream().anyMatch(error -> error.contains("alarm:" + alarm))).toList();
-        return new Facts(clusterId, SourceErrors.printable(status.getVersion()), status.getLeader() == status.getHeader().getMemberId(),
-                status.getDbSizeQuota(), alarms);
+        String errors = String.join("\n", status.getErrorsList());
+        List<Long> corruptIds = CORRUPT.matcher(errors).results()
+                .map(alarm -> alarm.group(1) == null ? 0 : new BigInteger(alarm.group(1)).longValue()).toList();
+        long id = status.getHeader().getMemberId();
+        return new Facts(clusterId, id, SourceErrors.printable(status.getVersion()), status.getLeader() == id, status.getDbSize(),
+                status.getDbSizeQuota(), errors.contains("alarm:NOSPACE"), corruptIds);
+    }
+
+    @Override
+    public SourceChanges changes() {
+        return changes;
+    }
+
+    @Override
+    public SourceUse use() throws SourceException {
+        return SourceMetrics.read(channel);
+    }
+
+    @Override
+    public long keyCount() throws SourceException {
+        EtcdApi.RangeResponse all = call("KV/Range", count().setRangeEnd(FIRST_KEY).build(), EtcdApi.RangeResponse.parser());
+        requireCluster(all.getHeader());
+        return all.getCount();
     }
 
     @Override
@@ -158,11 +183,11 @@ public final class EtcdSource implements SourceMember {
     }
 
     @Override
-    public long leaseSeconds(long id) throws SourceException {
+    public SourceLease lease(long id) throws SourceException {
         EtcdApi.LeaseTimeToLiveResponse lease = call("Lease/LeaseTimeToLive", EtcdApi.LeaseTimeToLiveRequest.newBuilder().setID(id).build(),
                 EtcdApi.LeaseTimeToLiveResponse.parser());
         requireCluster(lease.getHeader());
-        return lease.getGrantedTTL();
+        return new SourceLease(lease.getGrantedTTL(), lease.getTTL());
     }
 
     @Override
@@ -224,14 +249,29 @@ public final class EtcdSource implements SourceMember {
     }
 
     @Override
+    public List<KeyValue> firstEvents(long revision) throws SourceException {
+        try (Responses<EtcdApi.WatchResponse> responses = openWatch(allKeysFrom(revision), SourceSession.CALL_TIMEOUT)) {
+            Response response;
+            do {
+                response = translate(responses.require());
+            } while (response.events().isEmpty() && response.compacted() == 0);
+            return response.events();
+        } catch (IOException e) {
+            throw channel.errors().explain(e);
+        }
+    }
+
+    private static EtcdApi.WatchCreateRequest.Builder allKeysFrom(long revision) {
+        return EtcdApi.WatchCreateRequest.newBuilder().setRangeEnd(FIRST_KEY).setStartRevision(revision).setFragment(true);
+    }
+
+    @Override
     public EventStream watch(long firstRevision) {
         return new ReadAheadWatch(firstRevision, this::singleWatch);
     }
 
     private ReadAheadWatch.SingleWatch singleWatch(long firstRevision) {
-        Responses<EtcdApi.WatchResponse> responses = openWatch(
-                EtcdApi.WatchCreateRequest.newBuilder().setRangeEnd(FIRST_KEY).setStartRevision(firstRevision).setFragment(true),
-                Duration.ZERO);
+        Responses<EtcdApi.WatchResponse> responses = openWatch(allKeysFrom(firstRevision), Duration.ZERO);
         return new ReadAheadWatch.SingleWatch() {
             private volatile boolean isCancelled;
             private long sourceRevision;

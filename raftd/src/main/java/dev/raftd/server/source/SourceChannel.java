@@ -10,20 +10,29 @@ import java.net.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import okhttp3.Call;
+import okhttp3.Connection;
 import okhttp3.Headers;
 import okhttp3.HttpUrl;
+import okhttp3.Interceptor;
 import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
+import okio.BufferedSink;
 import okio.BufferedSource;
 import org.jspecify.annotations.Nullable;
 
-/// gRPC calls with one request on one HTTP/2 connection. Confined to one thread, except for [Responses#cancel].
+/// gRPC calls with one request on one HTTP/2 connection. Thread-safe; [Responses] are confined to one thread, except for their `cancel`.
 final class SourceChannel implements AutoCloseable {
+    /// etcd counts calls by this value of the header `client-api-version`, which tells those of a copy from the others.
+    static final String CLIENT_NAME = "raftd-follow";
+    private static final int LINE_BYTES_MAX = 64 << 10;
     private static final MediaType GRPC = MediaType.get("application/grpc");
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final int PREFIX_BYTES = 5;
@@ -47,6 +56,37 @@ final class SourceChannel implements AutoCloseable {
 
         boolean says(String text) {
             return String.valueOf(getMessage()).contains(text);
+        }
+    }
+
+    /// A request that is sent at most once, and only on the connection whose server has proved its cluster id.
+    static final class Change extends RequestBody {
+        private final byte[] frame;
+        private volatile boolean isSent;
+
+        Change(MessageLite message) {
+            frame = frame(message);
+        }
+
+        /// Whether the last call with this request may have reached the server.
+        boolean isSent() {
+            return isSent;
+        }
+
+        @Override
+        public MediaType contentType() {
+            return GRPC;
+        }
+
+        @Override
+        public boolean isOneShot() {
+            return true;
+        }
+
+        @Override
+        public void writeTo(BufferedSink sink) throws IOException {
+            isSent = true;
+            sink.write(frame);
         }
     }
 
@@ -118,6 +158,7 @@ final class SourceChannel implements AutoCloseable {
     private final String url;
     private final SourceErrors errors;
     private final OkHttpClient http;
+    private final AtomicReference<@Nullable Connection> firstConnection = new AtomicReference<>();
 
     SourceChannel(String url, PortTls tls, boolean hasLogin) throws SourceException {
         this.url = url;
@@ -130,7 +171,7 @@ final class SourceChannel implements AutoCloseable {
             builder.protocols(List.of(Protocol.HTTP_2, Protocol.HTTP_1_1))
                     .sslSocketFactory(context.context().getSocketFactory(), context.check()).hostnameVerifier((_, _) -> true);
         }
-        http = builder.build();
+        http = builder.addNetworkInterceptor(this::onConnection).build();
         if (HttpUrl.parse(url) == null) {
             throw errors.explain(new ProtocolException("its host name is not valid"));
         }
@@ -144,13 +185,43 @@ final class SourceChannel implements AutoCloseable {
         return errors;
     }
 
+    private Response onConnection(Interceptor.Chain chain) throws IOException {
+        firstConnection.compareAndSet(null, chain.connection());
+        if (chain.request().body() instanceof Change && !Objects.equals(chain.connection(), firstConnection.get())) {
+            throw new IOException("the connection has ended");
+        }
+        return chain.proceed(chain.request());
+    }
+
+    private static byte[] frame(MessageLite message) {
+        byte[] bytes = message.toByteArray();
+        return ByteBuffer.allocate(PREFIX_BYTES + bytes.length).put((byte) 0).putInt(bytes.length).put(bytes).array();
+    }
+
+    /// A request that may be sent again.
+    static RequestBody repeatable(MessageLite message) {
+        return RequestBody.create(frame(message), GRPC);
+    }
+
+    /// Reads the lines of the member's metrics. Without TLS, etcd serves them only in HTTP/1.1.
+    void readMetrics(Consumer<String> lines, Duration timeout) throws IOException {
+        OkHttpClient plain = http.newBuilder().protocols(List.of(Protocol.HTTP_1_1)).callTimeout(timeout).build();
+        try (Response response = plain.newCall(new Request.Builder().url(url + "/metrics").build()).execute()) {
+            BufferedSource body = response.body().source();
+            while (response.isSuccessful() && !body.exhausted()) {
+                lines.accept(body.readUtf8LineStrict(LINE_BYTES_MAX));
+            }
+        }
+    }
+
     /// @param token   empty for none
     /// @param silence how long the server may send nothing; zero for no limit
-    <T> Responses<T> open(String method, MessageLite message, Parser<T> parser, String token, Duration silence) {
-        byte[] bytes = message.toByteArray();
-        byte[] frame = ByteBuffer.allocate(PREFIX_BYTES + bytes.length).put((byte) 0).putInt(bytes.length).put(bytes).array();
-        Request.Builder request = new Request.Builder().url(url + "/etcdserverpb." + method).post(RequestBody.create(frame, GRPC))
-                .header("te", "trailers").header("user-agent", "raftd-follow").header("accept-encoding", "identity");
+    <T> Responses<T> open(String method, RequestBody body, Parser<T> parser, String token, Duration silence) {
+        Request.Builder request = new Request.Builder().url(url + "/etcdserverpb." + method).post(body).header("te", "trailers")
+                .header("user-agent", CLIENT_NAME).header("client-api-version", CLIENT_NAME).header("accept-encoding", "identity");
+        if (body instanceof Change change) {
+            change.isSent = false;
+        }
         // a member without a leader still reports its status, which shows that it runs
         if (!method.endsWith("/Status")) {
             request.header("hasleader", "true");

@@ -1,7 +1,7 @@
 package dev.raftd.server.source;
 
-import dev.raftd.server.follow.SourceException;
 import dev.raftd.server.follow.SourceException.SourceFault;
+import dev.raftd.server.follow.SourceException;
 import dev.raftd.server.grpc.GrpcStatus.GrpcCode;
 import dev.raftd.server.source.SourceChannel.StatusException;
 import dev.raftd.tls.TlsFault;
@@ -12,6 +12,7 @@ import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Explains a failed call of the source in one line, with the next step.
 record SourceErrors(String url, boolean hasCertificate, boolean hasLogin) {
@@ -57,7 +58,7 @@ record SourceErrors(String url, boolean hasCertificate, boolean hasLogin) {
         } else if (e instanceof UnknownHostException) {
             return failure(SourceFault.UNREACHABLE, "has a host name that cannot be resolved", "correct --follow, or the name server");
         } else if (e instanceof ConnectException || e instanceof NoRouteToHostException || e instanceof InterruptedIOException) {
-            return failure(SourceFault.UNREACHABLE,
+            return failure(isRefusal(e) ? SourceFault.CLOSED : SourceFault.UNREACHABLE,
                     e instanceof InterruptedIOException ? "does not answer in time" : "accepts no connection",
                     CLIENT_URLS + ", and that it runs and can be reached");
         } else if (message.contains("nrecognized SSL message")) {
@@ -67,6 +68,13 @@ record SourceErrors(String url, boolean hasCertificate, boolean hasLogin) {
                 CLIENT_URLS + (url.startsWith("https:")
                         ? ", with http:// if it does not use TLS; " + certificateAdvice()
                         : ", with https:// if it uses TLS"));
+    }
+
+    /// Java has no type for it. OkHttp wraps the system's error, and adds those of the host's other addresses.
+    private static boolean isRefusal(Throwable e) {
+        boolean isRefused = e instanceof ConnectException && (String.valueOf(e.getMessage()).startsWith("Connection refused")
+                || (e.getCause() != null && isRefusal(e.getCause())));
+        return isRefused && Stream.of(e.getSuppressed()).allMatch(SourceErrors::isRefusal);
     }
 
     private SourceException explain(StatusException status, String message) {

@@ -11,46 +11,59 @@ import java.io.IOException;
 import java.net.ProtocolException;
 import java.time.Duration;
 import java.util.stream.Stream;
+import okhttp3.RequestBody;
 import org.jspecify.annotations.Nullable;
 
-/// Adds a token to the calls of a channel, and logs in when the source asks for it. Confined to one thread.
+/// Adds a token to the calls of a channel, and logs in when the source asks for it. Thread-safe.
 final class SourceSession {
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
     private final SourceChannel channel;
     private final @Nullable SourceLogin login;
-    private String token = "";
+    private volatile String token = "";
 
     SourceSession(SourceChannel channel, @Nullable SourceLogin login) throws SourceException {
         this.channel = channel;
         this.login = login;
         try {
-            logIn();
+            logIn("");
         } catch (IOException e) {
             throw channel.errors().explain(e);
         }
     }
 
     <T> Responses<T> open(String method, MessageLite request, Parser<T> parser, Duration silence) {
-        return channel.open(method, request, parser, token, silence);
+        return channel.open(method, SourceChannel.repeatable(request), parser, token, silence);
     }
 
     <T> T call(String method, MessageLite request, Parser<T> parser, Duration silence) throws IOException, SourceException {
+        return call(method, SourceChannel.repeatable(request), parser, silence);
+    }
+
+    /// Repeats the call only after a refusal of its token.
+    ///
+    /// @throws SourceException if the login fails
+    <T> T call(String method, RequestBody request, Parser<T> parser, Duration silence) throws IOException, SourceException {
+        String used = token;
         try {
-            return callOnce(method, request, parser, silence);
+            return callOnce(method, request, parser, used, silence);
         } catch (StatusException e) {
             // etcd's own client logs in again after these; the last one also follows 'auth enable' for a client with a certificate
             if (login == null || Stream.of("invalid auth token", "revision of auth store is old", "user name is empty", "permission denied")
                     .noneMatch(e::says)) {
                 throw e;
             }
-            logIn();
-            return callOnce(method, request, parser, silence);
+            try {
+                logIn(used);
+            } catch (IOException failed) {
+                throw channel.errors().explain(failed);
+            }
+            return callOnce(method, request, parser, token, silence);
         }
     }
 
-    private <T> T callOnce(String method, MessageLite request, Parser<T> parser, Duration silence) throws IOException {
-        try (Responses<T> responses = open(method, request, parser, silence)) {
+    private <T> T callOnce(String method, RequestBody request, Parser<T> parser, String used, Duration silence) throws IOException {
+        try (Responses<T> responses = channel.open(method, request, parser, used, silence)) {
             T response = responses.require();
             if (responses.next() != null) {
                 throw new ProtocolException("it answers a call twice");
@@ -59,8 +72,9 @@ final class SourceSession {
         }
     }
 
-    private void logIn() throws IOException, SourceException {
-        if (login == null) {
+    /// Does nothing if another thread has replaced the refused token.
+    private synchronized void logIn(String refused) throws IOException, SourceException {
+        if (login == null || !token.equals(refused)) {
             return;
         }
         String password;
@@ -69,11 +83,10 @@ final class SourceSession {
         } catch (IOException e) {
             throw new SourceException(SourceException.SourceFault.BROKEN, String.valueOf(e.getMessage()));
         }
-        token = "";
         try {
             String issued = callOnce("Auth/Authenticate",
-                    EtcdApi.AuthenticateRequest.newBuilder().setName(login.user()).setPassword(password).build(),
-                    EtcdApi.AuthenticateResponse.parser(), CALL_TIMEOUT).getToken();
+                    SourceChannel.repeatable(EtcdApi.AuthenticateRequest.newBuilder().setName(login.user()).setPassword(password).build()),
+                    EtcdApi.AuthenticateResponse.parser(), "", CALL_TIMEOUT).getToken();
             if (!issued.matches("[!-~]*")) {
                 throw new ProtocolException("it issues a token that is not ASCII");
             }
@@ -82,6 +95,7 @@ final class SourceSession {
             if (!e.says("authentication is not enabled")) {
                 throw e;
             }
+            token = "";
         }
     }
 }

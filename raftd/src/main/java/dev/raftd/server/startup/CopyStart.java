@@ -190,7 +190,7 @@ public final class CopyStart {
     /// A promoted member must be able to restart with its old settings, but must not pass for a copy of another source.
     public void checkIfPromoted(StoreState store) throws RecoveryException {
         FollowState follow = store.follow();
-        if (config.follow().urls().isEmpty() || follow == null || store.isCopy()) {
+        if (config.follow().urls().isEmpty() || follow == null || follow.phase() != FollowState.Phase.PROMOTED) {
             return;
         }
         String next = "remove --follow from the settings of all members; a new copy needs empty data directories";

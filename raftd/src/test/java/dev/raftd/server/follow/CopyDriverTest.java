@@ -27,6 +27,7 @@ import dev.raftd.server.kv.StoreImport;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.WriteResult;
+import dev.raftd.server.lease.LeaseHolds;
 import dev.raftd.server.mvcc.ValueFiles;
 import dev.raftd.server.replica.KeyWriteReply;
 import dev.raftd.server.reply.Failure;
@@ -311,6 +312,11 @@ final class CopyDriverTest {
         }
 
         @Override
+        public LeaseHolds heldLeases() {
+            return new LeaseHolds();
+        }
+
+        @Override
         public CompletableFuture<Outcome> propose(FollowCommand command) {
             if (isDiskFull) {
                 return CompletableFuture.completedFuture(new Outcome(Failure.notApplied(ErrorCode.NO_SPACE, "the disk is full"), null));
@@ -342,7 +348,7 @@ final class CopyDriverTest {
 
         @Override
         public Facts facts() {
-            return new Facts(7, version, url.equals(URLS.getFirst()), 2L << 30, List.of("NOSPACE"));
+            return new Facts(7, URLS.indexOf(url) + 1, version, url.equals(URLS.getFirst()), 0, 2L << 30, true, List.of());
         }
 
         @Override
@@ -371,8 +377,28 @@ final class CopyDriverTest {
         }
 
         @Override
-        public long leaseSeconds(long id) {
-            return leaseSeconds;
+        public SourceLease lease(long id) {
+            return new SourceLease(leaseSeconds, leaseSeconds);
+        }
+
+        @Override
+        public long keyCount() {
+            throw new AssertionError("only a switch counts the keys");
+        }
+
+        @Override
+        public SourceUse use() {
+            throw new AssertionError("only a switch reads the metrics");
+        }
+
+        @Override
+        public SourceChanges changes() {
+            throw new AssertionError("a standby never changes its source");
+        }
+
+        @Override
+        public List<KeyValue> firstEvents(long revision) {
+            throw new AssertionError("only a switched copy looks for stray writes");
         }
 
         @Override

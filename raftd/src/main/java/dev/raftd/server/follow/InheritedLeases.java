@@ -1,0 +1,106 @@
+package dev.raftd.server.follow;
+
+import dev.raftd.server.follow.SourceException.SourceFault;
+import dev.raftd.server.kv.FollowState;
+import dev.raftd.server.kv.Lease;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.lease.LeaseHolds;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Decides when a lease from before the switch may expire. A fenced source still renews leases, so a client that was forgotten there would
+/// otherwise believe that it holds a lock which this cluster has given to another one. Confined to one thread, except for [#trouble].
+final class InheritedLeases {
+    private static final long TICK_MILLIS = 100;
+    private static final long PROBE_MILLIS = 500;
+
+    private final CopyContext context;
+    private final SourceLink link;
+    private final TaskTrouble trouble;
+    /// Since when no member of the source has run; null if one may run.
+    private @Nullable Long goneMillis;
+    private long dueMillis;
+
+    InheritedLeases(CopyContext context) {
+        this.context = context;
+        link = new SourceLink(context);
+        trouble = new TaskTrouble("expiring the source's leases", context.clock());
+        dueMillis = context.clock().now();
+    }
+
+    TaskTrouble trouble() {
+        return trouble;
+    }
+
+    /// Returns the pause before the next call.
+    long run() {
+        if (context.follow().phase() != FollowState.Phase.SWITCHED || context.host().leadingTerm() == 0) {
+            link.close();
+            trouble.forget();
+            goneMillis = null;
+            return TICK_MILLIS;
+        }
+        LeaseHolds holds = context.host().heldLeases();
+        List<Long> waiting = holds.waiting();
+        if (waiting.isEmpty() && context.clock().now() < dueMillis) {
+            return TICK_MILLIS;
+        }
+        try {
+            release(holds, waiting);
+            trouble.succeeded();
+            return TICK_MILLIS;
+        } catch (SourceException e) {
+            trouble.failed(e);
+            return PROBE_MILLIS;
+        } finally {
+            dueMillis = context.clock().now() + PROBE_MILLIS;
+        }
+    }
+
+    private void release(LeaseHolds holds, List<Long> waiting) throws SourceException {
+        SourceMember member;
+        try {
+            member = link.upToDate();
+        } catch (SourceException e) {
+            releaseWithoutSource(holds, waiting, e);
+            return;
+        }
+        goneMillis = null;
+        long renewed = 0;
+        for (long id : waiting) {
+            SourceMember.SourceLease lease = member.lease(id);
+            if (lease.remainingSeconds() < 0) {
+                holds.release(id);
+            } else if (lease.remainingSeconds() > 0) {
+                renewed = id;
+            }
+        }
+        if (renewed != 0) {
+            throw SwitchChecks.obstacle("lease " + HexFormat.of().toHexDigits(renewed) + " is kept alive on the fenced source, by an "
+                    + "election there or by a client that reads stale data; move that client to this cluster, and stop the source");
+        }
+    }
+
+    /// A lease may have been renewed just before the source stopped, so it waits for its whole time to live.
+    private void releaseWithoutSource(LeaseHolds holds, List<Long> waiting, SourceException failure) throws SourceException {
+        if (!link.isGone()) {
+            goneMillis = null;
+            if (waiting.isEmpty()) {
+                return;
+            }
+            throw new SourceException(SourceFault.UNREACHABLE, "leases from before the switch cannot expire, because the source may still "
+                    + "renew them (" + failure.detail().split("; ", 2)[0] + "); stop all its members, and run 'raftctl follow finish'");
+        }
+        long sinceMillis = goneMillis == null ? context.clock().now() : goneMillis;
+        goneMillis = sinceMillis;
+        try (StoreView view = context.host().store()) {
+            for (long id : waiting) {
+                Lease lease = view.lease(id);
+                if (lease != null && context.clock().now() - sinceMillis > lease.ttlSeconds() * 1_000) {
+                    holds.release(id);
+                }
+            }
+        }
+    }
+}

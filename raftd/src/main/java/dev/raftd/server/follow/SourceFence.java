@@ -1,0 +1,120 @@
+package dev.raftd.server.follow;
+
+import dev.raftd.api.KeyValue;
+import dev.raftd.server.follow.CopyContext.NotApplied;
+import dev.raftd.server.kv.CommandText;
+import dev.raftd.server.kv.FollowCommand;
+import dev.raftd.server.kv.FollowState;
+import dev.raftd.server.kv.FollowState.Phase;
+import dev.raftd.server.kv.SwitchAttempt;
+import dev.raftd.server.kv.SwitchAttempt.SwitchStep;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The leader's care of the source's alarms: clears the fences of undone switches, and keeps that of a finished one standing. Confined to
+/// one thread, except for [#trouble].
+final class SourceFence {
+    private static final Logger LOG = LoggerFactory.getLogger(CopyDriver.class);
+    private static final long IDLE_MILLIS = 100;
+    private static final long TICK_MILLIS = 20;
+    private static final long POLL_MILLIS = 500;
+    private static final int KEYS_MAX = 10;
+
+    private final CopyContext context;
+    private final SourceLink link;
+    private final TaskTrouble trouble;
+    private long dueMillis;
+
+    SourceFence(CopyContext context) {
+        this.context = context;
+        link = new SourceLink(context);
+        trouble = new TaskTrouble("checking the source's fence", context.clock());
+        dueMillis = context.clock().now();
+    }
+
+    TaskTrouble trouble() {
+        return trouble;
+    }
+
+    /// Returns the pause before the next call.
+    long run() {
+        long term = context.host().leadingTerm();
+        FollowState follow = context.follow();
+        SwitchAttempt attempt = follow.attempt();
+        if (term == 0 || attempt == null || follow.phase() == Phase.PROMOTED) {
+            link.close();
+            trouble.forget();
+            return IDLE_MILLIS;
+        }
+        try {
+            if (attempt.step() == SwitchStep.UNDOING) {
+                undo(term, attempt);
+            } else if (context.clock().now() >= dueMillis) {
+                dueMillis = context.clock().now() + POLL_MILLIS;
+                poll(term, attempt);
+            }
+            return attempt.isOpen() ? TICK_MILLIS : IDLE_MILLIS;
+        } catch (SourceException | NotApplied e) {
+            // a stopped source is what an operator wants after a switch
+            if (attempt.step() == SwitchStep.DONE && e instanceof SourceException failure && failure.fault().isSilence()) {
+                trouble.forget();
+            } else {
+                trouble.failed(e);
+            }
+            return IDLE_MILLIS;
+        }
+    }
+
+    private void undo(long term, SwitchAttempt attempt) throws SourceException, NotApplied {
+        var _ = link.call(member -> {
+            member.changes().setFence(attempt.fence(), false);
+            return member;
+        });
+        context.advance(term, attempt, SwitchStep.UNDONE, "");
+        LOG.warn("the switch is undone: {}", attempt.detail());
+        trouble.succeeded();
+    }
+
+    private void poll(long term, SwitchAttempt attempt) throws SourceException, NotApplied {
+        SourceMember member = link.upToDate();
+        SourceMember.Facts facts = member.refresh();
+        // the call that raises a fence can arrive after the one that clears it
+        for (long id : facts.corruptIds()) {
+            if (attempt.hasAbandoned(id)) {
+                member.changes().setFence(id, false);
+            }
+        }
+        if (attempt.step() == SwitchStep.DONE) {
+            boolean hasMoved = member.revision() > Math.max(attempt.takeover().revision(), attempt.takeover().strayRevision());
+            if (hasMoved || !facts.corruptIds().contains(attempt.fence())) {
+                raiseAgain(member.changes(), attempt.fence());
+            }
+            if (hasMoved) {
+                noteStrayWrites(term, member, attempt.takeover().revision());
+            }
+        }
+        trouble.succeeded();
+    }
+
+    private static void raiseAgain(SourceChanges source, long fence) throws SourceException {
+        source.setFence(fence, true);
+        // etcd 3.4 and 3.5 still list the alarm after a NOSPACE alarm has disabled it
+        if (!source.isFenced(fence)) {
+            source.setFence(fence, false);
+            source.setFence(fence, true);
+        }
+        if (!source.isFenced(fence)) {
+            throw SwitchChecks.obstacle("the source accepts writes, and cannot be fenced again; stop all its members now");
+        }
+        LOG.warn("the source's fence was lifted, and stands again; stop all members of the source");
+    }
+
+    private void noteStrayWrites(long term, SourceMember member, long last) throws SourceException, NotApplied {
+        long revision = member.revision();
+        String keys = member.firstEvents(last + 1).stream().map(KeyValue::key).distinct().limit(KEYS_MAX).map(CommandText::quoted)
+                .collect(Collectors.joining(", "));
+        context.commit(new FollowCommand.NoteStrayWrites(term, revision, keys));
+        LOG.error("the source has accepted writes after the switch, up to revision {}; see 'raftctl follow status'", revision);
+    }
+}

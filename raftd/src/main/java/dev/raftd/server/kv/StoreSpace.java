@@ -1,0 +1,40 @@
+package dev.raftd.server.kv;
+
+import dev.raftd.server.kv.Evaluation.StoreChange;
+import dev.raftd.server.mvcc.Usage;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether a store accepts more data. Each check returns null if it does.
+record StoreSpace(Usage usage, Membership membership, boolean hasAlarm) {
+    @Nullable
+    StoreRefusal check(List<StoreChange> changes) {
+        long added = 0;
+        long onDisk = 0;
+        for (StoreChange change : changes) {
+            added += change.after().isTombstone() ? 0 : change.after().size() + LeaseTable.addedBytes(change);
+            onDisk += change.after().diskBytes();
+        }
+        return check(added, onDisk);
+    }
+
+    /// @param onDisk the part of `added` that does not count towards the index
+    @Nullable
+    StoreRefusal check(long added, long onDisk) {
+        if (added == 0) {
+            return null;
+        }
+        return hasAlarm ? StoreRefusal.SPACE_ALARM : checkLimits(added, onDisk);
+    }
+
+    /// Like [#check(long, long)], but ignores the alarm.
+    @Nullable
+    StoreRefusal checkLimits(long added, long onDisk) {
+        long quota = membership.quotaBytes();
+        if (quota > 0 && usage.bytes() + added > quota) {
+            return StoreRefusal.STORE_FULL;
+        }
+        long indexMax = membership.indexBytesMax();
+        return indexMax > 0 && usage.indexBytes() + added - onDisk > indexMax ? StoreRefusal.INDEX_FULL : null;
+    }
+}

@@ -1,0 +1,85 @@
+package dev.raftd.server.replica;
+
+import dev.raftd.api.ErrorCode;
+import dev.raftd.server.follow.CopyForwarder;
+import dev.raftd.server.kv.AuthRefusal;
+import dev.raftd.server.kv.Command;
+import dev.raftd.server.kv.Requester;
+import dev.raftd.server.kv.Requirement;
+import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.kv.WriteResult;
+import dev.raftd.server.lease.LeaseClock.LeaseTime;
+import dev.raftd.server.reply.Failure;
+import dev.raftd.server.reply.Reply;
+import dev.raftd.server.reply.Result;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs the calls that a copy sends to its source, each on a thread of its own. Call it after a ReadIndex. Thread-safe.
+final class ForwardedCalls {
+    private static final Logger LOG = LoggerFactory.getLogger(ForwardedCalls.class);
+    private static final int OPEN_MAX = 10_000;
+
+    private final Replica replica;
+    private final CopyForwarder forwarder;
+    private final Executor threads;
+    private final Semaphore open = new Semaphore(OPEN_MAX);
+
+    ForwardedCalls(Replica replica, CopyForwarder forwarder, Executor threads) {
+        this.replica = replica;
+        this.forwarder = forwarder;
+        this.threads = threads;
+    }
+
+    /// @param locally runs instead of the reply if the copy has stopped forwarding, and the source has not applied the command
+    void write(Requester requester, Command command, boolean hasRequestId, Reply<CommandResult> reply, Runnable locally) {
+        Reply<WriteResult> positioned = reply.after(result -> {
+            StoreState now = replica.view().store();
+            reply.ok(new CommandResult(now.appliedIndex(), now.position().term(), result));
+        });
+        run(() -> {
+            // the source sees only the copy's own user
+            try (StoreView view = replica.store()) {
+                AuthRefusal denied = view.authorize(requester, Requirement.of(command));
+                if (denied != null) {
+                    return Optional.of(new Result.Ok<>(new WriteResult.WriteRefused(view.revision(), denied)));
+                }
+            }
+            return forwarder.change(command, hasRequestId);
+        }, positioned, locally);
+    }
+
+    @SuppressWarnings("NullAway") // it does not see that the type argument is nullable
+    void lease(long id, boolean renews, Reply<@Nullable LeaseTime> reply, Runnable locally) {
+        run(() -> forwarder.lease(id, renews), reply.after(
+                lease -> reply
+                        .ok(lease.exists() ? new LeaseTime(id, lease.grantedSeconds(), Math.max(0, lease.remainingSeconds())) : null)),
+                locally);
+    }
+
+    private <T> void run(Supplier<Optional<Result<T>>> call, Reply<T> reply, Runnable locally) {
+        if (!open.tryAcquire()) {
+            reply.failed(Failure.overloaded());
+            return;
+        }
+        threads.execute(() -> {
+            Optional<Result<T>> result;
+            try {
+                result = call.get();
+            } catch (RuntimeException e) {
+                LOG.error("cannot forward a call to the source", e);
+                result = Optional.of(
+                        new Result.Failed<>(Failure.unknown(ErrorCode.INTERNAL, "an internal error occurred; see the member's log")));
+            } finally {
+                open.release();
+            }
+            result.ifPresentOrElse(reply::answer, locally);
+        });
+    }
+}

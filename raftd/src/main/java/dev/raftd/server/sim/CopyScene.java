@@ -1,0 +1,150 @@
+package dev.raftd.server.sim;
+
+import static dev.raftd.server.sim.RepairWorld.SECOND;
+import static dev.raftd.server.sim.RepairWorld.check;
+
+import dev.raftd.api.FollowStatus;
+import dev.raftd.server.kv.Command;
+import dev.raftd.server.kv.Requester;
+import dev.raftd.server.replica.CommandResult;
+import dev.raftd.server.reply.Reply;
+import dev.raftd.server.sim.SimSource.MemberCondition;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Three members with `--follow` and `--self-repair`, their source, the faults of both, and the passing of time.
+final class CopyScene {
+    private static final long RECOVERY_NANOS = 120 * SECOND;
+    /// The silence after which a leader stops trusting its last contact, and a tick.
+    private static final long NOTICE_MILLIS = 3_100;
+
+    final RepairWorld world;
+    final SimCopy copy;
+    final SimSource source;
+    final SeededRandom random;
+
+    private CopyScene(RepairWorld world) {
+        this.world = world;
+        copy = new SimCopy(world);
+        world.copy = copy;
+        world.machines.forEach(machine -> machine.plan = machine.plan.following());
+        source = copy.source;
+        random = world.random.fork("episodes");
+    }
+
+    static SimulationResult run(long seed, Function<CopyScene, Runnable> story) {
+        SimulationLogging.disable();
+        CopyScene scene = new CopyScene(new RepairWorld(seed, List.of(3), 2 << 10));
+        try (SimFibers _ = scene.copy.fibers) {
+            return scene.world.run(story.apply(scene));
+        }
+    }
+
+    void disturb() {
+        for (int left = 3 + random.below(8); left > 0; left--) {
+            world.machines.forEach(RepairMachine::start);
+            if (random.percent(60)) {
+                disturbCopy();
+            } else {
+                disturbSource();
+            }
+            pass(random.between(0, 7 * SECOND));
+            healNetwork();
+            if (random.percent(60)) {
+                healSource();
+            }
+        }
+    }
+
+    void disturbCopy() {
+        RepairMachine machine = leaders().findFirst().map(leader -> leader.machine).orElse(random.pick(world.machines));
+        switch (random.below(6)) {
+            case 0, 1 -> machine.restart();
+            case 2 -> world.machines.forEach(RepairMachine::restart);
+            case 3 -> world.separated.add(machine.plan.peerUrl());
+            case 4 -> world.loseMessages(20);
+            default -> machine.disk().crashAt(machine.disk().operations() + random.scaled(1, 60));
+        }
+    }
+
+    void disturbSource() {
+        switch (random.below(5)) {
+            case 0 -> SimSource.URLS.forEach(url -> source.set(url, MemberCondition.DOWN));
+            case 1 -> SimSource.URLS.forEach(url -> source.set(url, MemberCondition.SILENT));
+            // never the last one, because the copy rightly stops if all URLs belong to another cluster
+            case 2 -> {
+                SimSource.URLS.stream().filter(_ -> random.percent(70)).forEach(url -> source.set(url, MemberCondition.DOWN));
+                source.set(SimSource.URLS.get(random.below(2)), MemberCondition.FOREIGN);
+            }
+            default -> source.set(random.pick(SimSource.URLS), random.percent(50) ? MemberCondition.DOWN : MemberCondition.SILENT);
+        }
+    }
+
+    void healNetwork() {
+        world.separated.clear();
+        world.loseMessages(0);
+    }
+
+    void healSource() {
+        SimSource.URLS.forEach(url -> source.set(url, MemberCondition.WELL));
+    }
+
+    void healCopy() {
+        world.machines.forEach(machine -> machine.disk().crashAt(Long.MAX_VALUE));
+        world.machines.forEach(RepairMachine::start);
+        await("RECOVERY", world::isWhole);
+    }
+
+    static void propose(RepairMember member, Command command) {
+        propose(member, command, _ -> {});
+    }
+
+    static void propose(RepairMember member, Command command, Reply<CommandResult> reply) {
+        member.replica.requests().write(Requester.MEMBER, command, null, reply);
+        member.machine.run(member::work);
+    }
+
+    boolean all(Predicate<RepairMember> condition) {
+        return world.isWhole() && world.running().stream().allMatch(condition);
+    }
+
+    static FollowStatus status(RepairMember member) {
+        return Objects.requireNonNull(member.driver().status());
+    }
+
+    Stream<RepairMember> leaders() {
+        return world.running().stream().filter(member -> member.driver().hasSource() && status(member).leading());
+    }
+
+    void pass(long nanos) {
+        long endNanos = world.events.nowNanos() + nanos;
+        while (world.events.nowNanos() < endNanos) {
+            world.events.run(Math.min(endNanos, world.events.nowNanos() + random.between(1, SECOND)), () -> true);
+            leaders().forEach(this::checkLag);
+        }
+    }
+
+    private void checkLag(RepairMember leader) {
+        FollowStatus status = status(leader);
+        long copied = Math.max(status.revision(), copy.copiedRevision);
+        if (source.histories.size() == 1 && status.followsSource() && copied < source.history().revision()) {
+            long realMillis = (world.events.nowNanos() - source.history().moment(copied + 1).nanos()) / RunParameters.MILLIS;
+            check(status.lagMillis() >= realMillis - NOTICE_MILLIS, "TRUE_LAG", "the lag is " + realMillis + " ms, but " + status);
+        }
+    }
+
+    void await(String invariant, BooleanSupplier condition) {
+        long endNanos = world.events.nowNanos() + RECOVERY_NANOS;
+        while (!condition.getAsBoolean()) {
+            check(world.events.nowNanos() < endNanos, invariant,
+                    "the faults have ended, and the source is at revision " + source.history().revision() + ", but the members report "
+                            + world.running().stream().map(member -> member.driver().status()).toList() + ", or wait for "
+                            + world.machines.stream().map(RepairMachine::waiting).toList());
+            pass(SECOND / 2);
+        }
+    }
+}
