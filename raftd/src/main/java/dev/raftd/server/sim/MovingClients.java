@@ -23,7 +23,7 @@ import java.util.TreeMap;
 
 /// The clients of a [SwitchSimulation], on the source and on the copy, and what they were promised.
 final class MovingClients {
-    /// The lease of a client that stays on the source.
+    /// The lease of a client that stays on the source. The clients of the copy use the ids above it.
     static final long FORGOTTEN_LEASE = 1L << 40;
     private static final long FORGOTTEN_SECONDS = 20;
 
@@ -59,7 +59,7 @@ final class MovingClients {
             scene.source.otherCalls++;
             try (StoreView view = scene.source.history().view()) {
                 Command command = direct.next(view, Math.max(1, scene.copy.copiedRevision));
-                if (!(command instanceof Command.RevokeLease revoke && promisedNanos.containsKey(revoke.id()))) {
+                if (!(command instanceof Command.RevokeLease revoke && revoke.id() >= FORGOTTEN_LEASE)) {
                     scene.source.rules.apply(command);
                 }
             }

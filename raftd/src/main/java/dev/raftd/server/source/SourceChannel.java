@@ -2,6 +2,7 @@ package dev.raftd.server.source;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import dev.raftd.api.NoDelaySocketFactory;
 import dev.raftd.server.follow.SourceException;
 import dev.raftd.server.tls.PortTls;
 import java.io.IOException;
@@ -164,7 +165,7 @@ final class SourceChannel implements AutoCloseable {
         this.url = url;
         errors = new SourceErrors(url, tls.settings().serving() != null, hasLogin);
         OkHttpClient.Builder builder = new OkHttpClient.Builder().proxy(Proxy.NO_PROXY).followRedirects(false)
-                .connectTimeout(CONNECT_TIMEOUT).protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE));
+                .socketFactory(new NoDelaySocketFactory()).connectTimeout(CONNECT_TIMEOUT).protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE));
         if (url.startsWith("https:")) {
             PortTls.DiallingContext context = tls.diallingContext();
             // the check covers the host name
