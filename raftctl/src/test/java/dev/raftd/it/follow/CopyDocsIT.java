@@ -2,6 +2,7 @@ package dev.raftd.it.follow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.raftd.api.FollowStatus;
 import dev.raftd.it.Dist;
 import dev.raftd.it.Member;
 import dev.raftd.it.RealCluster;
@@ -14,7 +15,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the commands with which the README and the manual put a copy beside an etcd. Only ports and timeouts differ.
+/// Runs the commands with which the README and the manual put a copy beside an etcd, and switch to it. Only ports, timeouts and
+/// confirmations differ.
 final class CopyDocsIT {
     private static final Path TOP = Path.of(System.getProperty("top.dir"));
 
@@ -38,18 +40,51 @@ final class CopyDocsIT {
         return CopySite.run(shell(etcd, script));
     }
 
+    private Member copy(StoreProcess etcd, String start) {
+        return new Member(1, "http://127.0.0.1:" + ports.getFirst(), dir.resolve("copy.log"), shell(etcd, "exec " + start), Map.of());
+    }
+
+    private static void awaitStart(Member copy) throws IOException {
+        copy.start();
+        RealCluster.await("the copy", () -> copy.output().contains("ready to serve client requests"), copy::output);
+    }
+
+    @Test
+    void theFirstCommandsOfTheReadmeReplaceAnEtcdAndASnapshotLeadsBack() throws Exception {
+        CopySite.assumeEtcd();
+        String start = blocks("docs/follow.md", "Start a copy").getFirst();
+        String block = blocks("README.md", "Try it beside your etcd").getFirst();
+        assertThat(block).startsWith(start).isEqualTo(blocks("docs/coming-from-etcd.md", "Try it beside your etcd").getFirst());
+        List<String> steps = blocks("docs/switch.md", "The steps").stream().map(String::strip).toList();
+        assertThat(block).containsSubsequence(steps);
+        String endpoints = block.substring(start.length()).lines().findFirst().orElseThrow() + "\n";
+        try (CopySite site = new CopySite(dir)) {
+            StoreProcess etcd = site.etcd();
+            etcd.put("config", "from etcd");
+            try (Member copy = copy(etcd, start)) {
+                awaitStart(copy);
+                assertThat(run(etcd, block.substring(start.length()).replace("follow switch", "follow switch --yes --max-pause 60s")))
+                        .contains("equal");
+                assertThat(copy.status().follow().state()).isEqualTo(FollowStatus.SWITCHED);
+                etcd.kill();
+                run(etcd, endpoints + steps.getLast() + " --yes\nraftctl put after 'from raftd'");
+                assertThat(copy.status().follow().state()).isEqualTo(FollowStatus.PROMOTED);
+                run(etcd, blocks("docs/switch.md", "Go back").getFirst());
+            }
+            etcd.restore(dir.resolve("back.db"));
+            assertThat(etcd.start().etcdctl("get", "", "--prefix", "--print-value-only")).isEqualTo("from raftd\nfrom etcd\n");
+        }
+    }
+
     @Test
     void oneProcessCopiesAnEtcdProvesItAndRestoresAnEarlierMoment() throws Exception {
         CopySite.assumeEtcd();
         List<String> manual = blocks("docs/follow.md", "Start a copy");
-        String start = manual.getFirst();
-        String clientUrl = "http://127.0.0.1:" + ports.getFirst();
         try (CopySite site = new CopySite(dir)) {
             StoreProcess etcd = site.etcd();
             etcd.put("config", "first");
-            try (Member copy = new Member(1, clientUrl, dir.resolve("copy.log"), shell(etcd, "exec " + start), Map.of())) {
-                copy.start();
-                RealCluster.await("the copy", () -> copy.output().contains("ready to serve client requests"), copy::output);
+            try (Member copy = copy(etcd, manual.getFirst())) {
+                awaitStart(copy);
                 etcd.put("config", "good");
                 etcd.put("config", "a mistake");
                 RealCluster.await("the archive", () -> copy.status().backup().revision() == 4, copy::output);
@@ -57,11 +92,6 @@ final class CopyDocsIT {
 
                 String equal = "have the hash " + Integer.toUnsignedString(etcd.hash().hash()) + " at revision 4";
                 assertThat(run(etcd, manual.get(1)).replaceAll("\\s+", " ")).contains("standby", equal);
-                for (String page : List.of("README.md", "docs/coming-from-etcd.md")) {
-                    String block = blocks(page, "Try it beside your etcd").getFirst();
-                    assertThat(block).startsWith(start);
-                    assertThat(run(etcd, block.substring(start.length())).replaceAll("\\s+", " ")).contains(equal);
-                }
                 run(etcd, blocks("docs/follow.md", "Restore etcd to any moment").getFirst());
             }
             etcd.loseData();

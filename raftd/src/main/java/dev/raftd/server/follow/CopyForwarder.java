@@ -40,14 +40,15 @@ public final class CopyForwarder {
 
     /// Runs a write, a grant, a revocation or a compaction, and answers when the copy has its effect.
     public Optional<Result<WriteResult>> change(Command command, boolean hasRequestId) {
-        return forward(() -> hasRequestId
+        return forward(true, () -> hasRequestId
                 ? new Result.Failed<>(Failure.notApplied(ErrorCode.NOT_REPEATABLE,
                         "this cluster forwards writes to its source, which cannot recognise a repeated one"))
                 : apply(command));
     }
 
+    /// Does not wait for a switch: a fenced source still renews leases, and they must be alive there if the switch is undone.
     public Optional<Result<SourceLease>> lease(long id, boolean renews) {
-        return forward(() -> new Result.Ok<>(link.call(member -> {
+        return forward(false, () -> new Result.Ok<>(link.call(member -> {
             if (!renews) {
                 return member.lease(id);
             }
@@ -56,7 +57,7 @@ public final class CopyForwarder {
         })));
     }
 
-    private <T> Optional<Result<T>> forward(ForwardedCall<T> call) {
+    private <T> Optional<Result<T>> forward(boolean waitsForSwitch, ForwardedCall<T> call) {
         long startMillis = context.clock().now();
         String obstacle = "a switch is in progress";
         for (int failures = 0; context.follow().isForwarding();) {
@@ -64,7 +65,7 @@ public final class CopyForwarder {
                 return Optional.of(new Result.Failed<>(
                         Failure.notApplied(ErrorCode.SOURCE_UNAVAILABLE, "this copy cannot forward the call: " + obstacle)));
             }
-            if (context.follow().phase() != Phase.FORWARDING) {
+            if (waitsForSwitch && context.follow().phase() != Phase.FORWARDING) {
                 context.clock().sleep(SWITCH_POLL_MILLIS);
                 continue;
             }

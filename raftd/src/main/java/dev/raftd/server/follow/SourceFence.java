@@ -56,6 +56,7 @@ final class SourceFence {
             }
             return attempt.isOpen() ? TICK_MILLIS : IDLE_MILLIS;
         } catch (SourceException | NotApplied e) {
+            link.close();
             // a stopped source is what an operator wants after a switch
             if (attempt.step() == SwitchStep.DONE && e instanceof SourceException failure && failure.fault().isSilence()) {
                 trouble.forget();

@@ -204,8 +204,8 @@ public final class StoreView implements AutoCloseable {
     /// @param before the source's revision before the transaction
     /// @param after  its revision afterwards, which this store must have reached
     public @Nullable WriteResult resultOnSource(Write write, long before, long after, boolean succeeded) {
-        Evaluation evaluation = new Evaluation(view, before, compactedRevision()).limitReads(0).limitBytes(Evaluation.RESULT_BYTES_MAX)
-                .avoidDisk();
+        Evaluation evaluation = new Evaluation(view, before, compactedRevision()).limitReads(Evaluation.KEYS_READ_MAX)
+                .limitBytes(Evaluation.RESULT_BYTES_MAX).avoidDisk();
         if (before < compactedRevision() || evaluation.readsCompacted(write)) {
             return new WriteResult.AppliedBefore(after);
         }

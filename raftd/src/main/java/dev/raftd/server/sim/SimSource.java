@@ -96,8 +96,10 @@ final class SimSource implements SourceMember.Dialer {
     private final class Connection implements SourceMember, SourceChanges {
         private final String url;
         private final long clusterId;
+        private final int epoch;
 
         Connection(String url, long clusterId) {
+            epoch = epochs.getOrDefault(url, 0);
             this.url = url;
             this.clusterId = clusterId;
         }
@@ -177,6 +179,9 @@ final class SimSource implements SourceMember.Dialer {
 
         /// Null if the answer is lost.
         private <T> @Nullable T change(Supplier<T> effect) throws SourceException {
+            if (epoch != epochs.getOrDefault(url, 0)) {
+                throw new SourceException(SourceFault.BROKEN, "only reads continue on a new connection to " + url);
+            }
             if (!random.percent(lossPercent)) {
                 return call(_ -> effect.get());
             }

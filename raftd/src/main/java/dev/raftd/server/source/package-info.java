@@ -4,10 +4,10 @@
 ///
 ///     SourceMember <── EtcdSource: messages, login, cluster id ── SourceChannel: frames on HTTP/2 ── SourceErrors: the next step
 ///
-/// 1. It calls only methods that change no data.
+/// 1. Only [EtcdChanges] changes the source. It sends no request twice, and none on a connection whose cluster id is unproved.
 /// 2. The password and the certificates are read again for each connection, and appear in no message.
 ///
-/// Threads: a connection is confined to one thread, which blocks in its calls.
+/// Threads: all calls block. A connection is confined to one thread, except for the calls that a copy forwards.
 ///
 /// ## Decisions
 ///

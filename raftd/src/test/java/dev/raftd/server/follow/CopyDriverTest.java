@@ -57,6 +57,12 @@ final class CopyDriverTest {
     private String down = "";
     private boolean isDiskFull;
     private boolean hasBug;
+    private boolean hasSpaceAlarm = true;
+    private int voters = 3;
+    private long quotaBytes = 2L << 30;
+    private int writesAfterHash;
+    /// What each member's metrics report, call by call; the last one stays.
+    private final ArrayDeque<SourceMember.SourceUse> uses = new ArrayDeque<>(List.of(new SourceMember.SourceUse(5, 0, 0, 0)));
     private CopyDriver driver;
 
     CopyDriverTest() {
@@ -105,7 +111,7 @@ final class CopyDriverTest {
     private ApplyResult apply(Command command) {
         long index = store.appliedIndex() + 1;
         byte[] data = CommandCodec.encode(new Proposal(new ProposalOrigin(1, 1, index), Requester.MEMBER, null, command),
-                FormatLevel.FOLLOW);
+                FormatLevel.SWITCH);
         return store.apply(new Entry(1, index, EntryType.NORMAL, data));
     }
 
@@ -287,6 +293,74 @@ final class CopyDriverTest {
                 warning -> assertThat(warning).contains("uses TLS"), warning -> assertThat(warning).contains("NOSPACE"));
     }
 
+    /// Returns the step and the detail.
+    private String dryRun(boolean skipsClients, SourceMember.SourceUse... reported) {
+        if (reported.length > 0) {
+            uses.clear();
+            uses.addAll(List.of(reported));
+        }
+        apply(new FollowCommand.RequestSwitch(1L << 40, true, skipsClients, 3_000));
+        FollowStatus.SwitchStatus last = run("polls").lastSwitch();
+        return last.step() + ": " + last.detail();
+    }
+
+    @Test
+    void aSwitchImportsTheUsersOfEtcd34Again() {
+        version = "3.4.37";
+        hasSpaceAlarm = false;
+        users = new ImportedUsers(false, 4, List.of(), List.of());
+        assertThat(dryRun(true)).startsWith("ready: ");
+        assertThat(store.auth().revision()).isEqualTo(4);
+        assertThat(driver.status().warnings()).anyMatch(warning -> warning.contains("change none during the switch"));
+    }
+
+    @Test
+    void clientsThatCannotBeCheckedPreventASwitch() {
+        assertThat(dryRun(true)).startsWith("refused: the source has the alarm NOSPACE");
+        hasSpaceAlarm = false;
+        assertThat(dryRun(false)).startsWith("refused: the source has 3 voters, but --follow leads to 2").contains("--skip-client-check");
+        voters = 2;
+        assertThat(dryRun(false)).startsWith("ready: ").endsWith("no other client uses it");
+        down = URLS.getLast();
+        assertThat(dryRun(false)).startsWith("refused: the source's clients cannot be checked");
+        assertThat(dryRun(true)).startsWith("ready: ").endsWith("its clients were not checked");
+    }
+
+    @Test
+    void onlyLastingStreamsBeyondTheCopysWatchAreClients() {
+        hasSpaceAlarm = false;
+        voters = 2;
+        SourceMember.SourceUse idle = new SourceMember.SourceUse(5, 0, 0, 0);
+        assertThat(dryRun(false, new SourceMember.SourceUse(5, 4, 2, 0), idle)).startsWith("ready: ");
+        assertThat(dryRun(false, new SourceMember.SourceUse(5, 1, 0, 0))).contains("refused: ", "watches: 1, keep-alives: 0");
+        assertThat(dryRun(false, new SourceMember.SourceUse(5, 0, 1, 0))).contains("refused: ", "watches: 0, keep-alives: 2");
+    }
+
+    @Test
+    void theQuotaInTheMetricsCountsIfTheStatusHasNone() {
+        hasSpaceAlarm = false;
+        voters = 2;
+        quotaBytes = 0;
+        assertThat(dryRun(false, new SourceMember.SourceUse(5, 0, 0, 1_100))).contains("refused: ", "has 1000 bytes", "quota is 1100");
+    }
+
+    @Test
+    void aCopyThatLagsDoesNotSwitch() {
+        hasSpaceAlarm = false;
+        writesAfterHash = 1;
+        assertThat(dryRun(true)).startsWith("refused: the copy lags by more than 200 ms");
+    }
+
+    @Test
+    void aVerificationAvoidsTheMemberWhoseEventsForwardedWritesAwait() {
+        // the first watch ends, and the second one moves to the next URL
+        start(List.of(URLS.getFirst(), "https://watched", URLS.getLast()));
+        run("events");
+        apply(new FollowCommand.RequestVerification());
+        run("polls");
+        assertThat(calls).containsExactly("hash " + URLS.getLast());
+    }
+
     private final class LocalHost implements CopyHost {
         private final ArrayDeque<Runnable> unanswered = new ArrayDeque<>();
 
@@ -348,7 +422,7 @@ final class CopyDriverTest {
 
         @Override
         public Facts facts() {
-            return new Facts(7, URLS.indexOf(url) + 1, version, url.equals(URLS.getFirst()), 0, 2L << 30, true, List.of());
+            return new Facts(7, URLS.indexOf(url) + 1, version, url.equals(URLS.getFirst()), 1_000, quotaBytes, hasSpaceAlarm, List.of());
         }
 
         @Override
@@ -358,7 +432,7 @@ final class CopyDriverTest {
 
         @Override
         public int voters() {
-            return 3;
+            return voters;
         }
 
         @Override
@@ -388,7 +462,7 @@ final class CopyDriverTest {
 
         @Override
         public SourceUse use() {
-            throw new AssertionError("only a switch reads the metrics");
+            return uses.size() > 1 ? uses.remove() : uses.element();
         }
 
         @Override
@@ -417,7 +491,8 @@ final class CopyDriverTest {
         @Override
         public KeysHash hash() {
             calls.add("hash " + url);
-            return new KeysHash(url.equals(damaged) ? 43 : 42, sourceRevision, 0);
+            sourceRevision += writesAfterHash;
+            return new KeysHash(url.equals(damaged) ? 43 : 42, sourceRevision - writesAfterHash, 0);
         }
 
         @Override

@@ -6,6 +6,7 @@ import dev.raftd.server.sim.BackupSimulation;
 import dev.raftd.server.sim.FollowSimulation;
 import dev.raftd.server.sim.RepairSimulation;
 import dev.raftd.server.sim.SimulationResult;
+import dev.raftd.server.sim.SwitchSimulation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/// Tests the simulations of self-repair, of the backup and of a copy: they must find each deliberate bug, by the invariant that the bug breaks.
+/// Tests the simulations of self-repair, of the backup, of a copy and of its switch: they must find each deliberate bug, by the invariant
+/// that the bug breaks.
 @Tag("full")
 @Tag("soak-mutants")
 class RepairMutantTest {
@@ -67,6 +69,25 @@ class RepairMutantTest {
             Map.entry("promotesBesideTheSource", new Expected("ONE_WRITER", 2)),
             Map.entry("promotesWithoutAdvancing", new Expected("PROMOTION", 1)));
 
+    private static final Map<String, Expected> EXPECTED_OF_SWITCH = Map.ofEntries(
+            Map.entry("takesOverWithoutAFence", new Expected("ONE_WRITER", 1)),
+            Map.entry("ignoresAnotherFence", new Expected("ONE_WRITER", 1)),
+            Map.entry("trustsOneMember", new Expected("COMPLETE", 1)),
+            Map.entry("skipsTheLastLeases", new Expected("COMPLETE", 1)),
+            Map.entry("skipsTheLastCompaction", new Expected("COMPLETE", 1)),
+            Map.entry("clearsTheFenceBeforeTheAbort", new Expected("ONE_WRITER", 1)),
+            Map.entry("clearsEveryOwnFence", new Expected("ONE_WRITER", 1)),
+            Map.entry("overlooksALateFence", new Expected("UNDONE", 1)),
+            Map.entry("waitsForTheOldLeader", new Expected("UNDONE", 1)),
+            Map.entry("overlooksOtherClients", new Expected("REFUSES", 1)),
+            Map.entry("repeatsAnUnknownWrite", new Expected("AT_MOST_ONCE", 1)),
+            Map.entry("answersBeforeTheCopyHasIt", new Expected("NO_LOST_WRITE", 1)),
+            Map.entry("compactsAheadOfTheCopy", new Expected("NEEDLESS_STOP", 1)),
+            Map.entry("expiresInheritedLeases", new Expected("LEASE_KEPT", 1)),
+            Map.entry("takesSilenceForAStop", new Expected("LEASE_KEPT", 1)),
+            Map.entry("finishesWithoutNewTime", new Expected("LEASE_KEPT", 1)),
+            Map.entry("trustsAListedFence", new Expected("FENCED_AGAIN", 1)));
+
     /// Returns the violated invariant of a seed, or an empty string. Its interface uses only JDK types, which all class loaders share.
     public static final class RepairSeedRunner implements LongFunction<String> {
         @Override
@@ -90,6 +111,19 @@ class RepairMutantTest {
             SimulationResult.Violation violation = FollowSimulation.run(seed).violation();
             return violation == null ? "" : violation.invariant();
         }
+    }
+
+    public static final class SwitchSeedRunner implements LongFunction<String> {
+        @Override
+        public String apply(long seed) {
+            SimulationResult.Violation violation = SwitchSimulation.run(seed).violation();
+            return violation == null ? "" : violation.invariant();
+        }
+    }
+
+    @TestFactory
+    Stream<DynamicTest> everyMutantOfTheSwitchIsFound() throws IOException {
+        return tests("switch-mutants.txt", new SwitchSeedRunner(), EXPECTED_OF_SWITCH);
     }
 
     @TestFactory
