@@ -1,28 +1,35 @@
 package dev.raftd.server.follow;
 
 import dev.raftd.api.ErrorCode;
-import dev.raftd.api.Outcome;
 import dev.raftd.server.follow.SourceChanges.SourceAnswer;
 import dev.raftd.server.follow.SourceChanges.SourceEffect;
 import dev.raftd.server.follow.SourceChanges.SourceFailure;
 import dev.raftd.server.follow.SourceChanges.SourceRefusal;
 import dev.raftd.server.follow.SourceMember.SourceLease;
+import dev.raftd.server.kv.AuthRefusal;
 import dev.raftd.server.kv.Command;
-import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.FollowState.Phase;
+import dev.raftd.server.kv.FollowState;
+import dev.raftd.server.kv.Requester;
+import dev.raftd.server.kv.Requirement;
 import dev.raftd.server.kv.StoreRefusal;
+import dev.raftd.server.kv.StoreState;
+import dev.raftd.server.kv.StoreView;
+import dev.raftd.server.kv.Write;
 import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.reply.Failure;
 import dev.raftd.server.reply.Result;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Sends the changes of a copy's clients to the source, on any member. Each method blocks, and returns nothing if the copy no longer
 /// forwards and the call has had no effect. The caller must have confirmed the phase by a ReadIndex. Thread-safe.
 public final class CopyForwarder {
     /// As long as etcd lets a request wait.
     private static final long WAIT_MILLIS = 7_000;
-    private static final long RETRY_MILLIS = 20;
-    private static final long SWITCH_POLL_MILLIS = 2;
+    private static final long RETRY_MILLIS_MAX = 200;
 
     /// One try. It throws only if it has had no effect.
     @FunctionalInterface
@@ -39,11 +46,11 @@ public final class CopyForwarder {
     }
 
     /// Runs a write, a grant, a revocation or a compaction, and answers when the copy has its effect.
-    public Optional<Result<WriteResult>> change(Command command, boolean hasRequestId) {
-        return forward(true, () -> hasRequestId
-                ? new Result.Failed<>(Failure.notApplied(ErrorCode.NOT_REPEATABLE,
-                        "this cluster forwards writes to its source, which cannot recognise a repeated one"))
-                : apply(command));
+    public Optional<Result<WriteResult>> change(Requester requester, Command command, boolean hasRequestId) {
+        return forward(true, () -> {
+            Result<WriteResult> refusal = refusal(requester, command, hasRequestId);
+            return refusal != null ? refusal : apply(command);
+        });
     }
 
     /// Does not wait for a switch: a fenced source still renews leases, and they must be alive there if the switch is undone.
@@ -60,33 +67,68 @@ public final class CopyForwarder {
     private <T> Optional<Result<T>> forward(boolean waitsForSwitch, ForwardedCall<T> call) {
         long startMillis = context.clock().now();
         String obstacle = "a switch is in progress";
-        for (int failures = 0; context.follow().isForwarding();) {
-            if (context.clock().now() - startMillis >= WAIT_MILLIS) {
+        long waitMillis = WAIT_MILLIS;
+        for (FollowState follow = context.follow(); follow.isForwarding(); follow = context.follow()) {
+            long waitedMillis = context.clock().now() - startMillis;
+            if (waitedMillis >= waitMillis) {
                 return Optional.of(new Result.Failed<>(
                         Failure.notApplied(ErrorCode.SOURCE_UNAVAILABLE, "this copy cannot forward the call: " + obstacle)));
             }
-            if (waitsForSwitch && context.follow().phase() != Phase.FORWARDING) {
-                context.clock().sleep(SWITCH_POLL_MILLIS);
-                continue;
+            if (waitsForSwitch && follow.phase() == Phase.SWITCHING) {
+                waitMillis = WAIT_MILLIS + Objects.requireNonNull(follow.attempt()).options().pauseMillis();
+            } else {
+                try {
+                    return Optional.of(call.run());
+                } catch (SourceException e) {
+                    obstacle = e.detail();
+                }
             }
-            try {
-                return Optional.of(call.run());
-            } catch (SourceException e) {
-                obstacle = e.detail();
-                context.clock().sleep(RETRY_MILLIS * failures++);
-            }
+            context.clock().sleep(2 + Math.min((context.clock().now() - startMillis) / 10, RETRY_MILLIS_MAX));
         }
         return Optional.empty();
     }
 
-    private Result<WriteResult> apply(Command command) throws SourceException {
-        if (command instanceof Command.Compact compact && !hasPassed(compact.revision())) {
-            return new Result.Ok<>(new WriteResult.WriteRefused(context.host().state().revision(), StoreRefusal.FUTURE_REVISION));
+    /// Why the command must not be sent; null if it may.
+    private @Nullable Result<WriteResult> refusal(Requester requester, Command command, boolean hasRequestId) throws SourceException {
+        AuthRefusal denied = authorize(requester, Requirement.of(command));
+        StoreState store = context.host().state();
+        if (denied != null) {
+            return new Result.Ok<>(new WriteResult.WriteRefused(store.revision(), denied));
         }
+        if (hasRequestId) {
+            return new Result.Failed<>(Failure.notApplied(ErrorCode.NOT_REPEATABLE,
+                    "this cluster forwards writes to its source, which cannot recognise a repeated one"));
+        }
+        // the source would apply what this copy could not confirm
+        if (store.corruptAlarm()) {
+            return new Result.Ok<>(new WriteResult.WriteRefused(store.revision(), StoreRefusal.CORRUPT));
+        }
+        if ((store.isFull() || store.spaceAlarm()) && command instanceof Write write && write.addsData()) {
+            return new Result.Failed<>(Failure.notApplied(ErrorCode.STORE_FULL, "this copy is full, so it forwards no puts"));
+        }
+        return command instanceof Command.Compact compact && !hasPassed(compact.revision())
+                ? new Result.Ok<>(new WriteResult.WriteRefused(store.revision(), StoreRefusal.FUTURE_REVISION))
+                : null;
+    }
+
+    /// The source sees only the copy's own user. The right to a lease depends on its keys, so the copy must have the current ones.
+    private @Nullable AuthRefusal authorize(Requester requester, List<Requirement> requirements) throws SourceException {
+        if (!context.host().state().auth().isEnabled()) {
+            return null;
+        }
+        if (requirements.stream().anyMatch(Requirement.LeaseKeys.class::isInstance)) {
+            awaitCopy(link.call(SourceMember::revision));
+        }
+        try (StoreView view = context.host().store()) {
+            return view.authorize(requester, requirements);
+        }
+    }
+
+    private Result<WriteResult> apply(Command command) throws SourceException {
         long copied = context.host().state().revision();
         SourceAnswer answer = link.call(member -> {
             SourceAnswer received = member.changes().apply(command);
-            if (received instanceof SourceFailure(Failure failure) && failure.outcome() == Outcome.UNKNOWN) {
+            if (received instanceof SourceFailure(Failure failure) && failure.code() == ErrorCode.SOURCE_UNAVAILABLE) {
                 link.leave(member);
             }
             return received;
@@ -107,10 +149,14 @@ public final class CopyForwarder {
         if (revision > context.host().state().revision() && revision > link.call(SourceMember::revision)) {
             return false;
         }
-        if (!context.awaitRevision(revision, WAIT_MILLIS) || !context.follow().isForwarding()) {
-            throw SwitchChecks.obstacle("the copy has not reached revision " + revision + "; repeat the compaction when it has caught up");
-        }
+        awaitCopy(revision);
         return true;
+    }
+
+    private void awaitCopy(long revision) throws SourceException {
+        if (!context.awaitRevision(revision, WAIT_MILLIS) || !context.follow().isForwarding()) {
+            throw SwitchChecks.obstacle("the copy has not reached revision " + revision + "; repeat the call when it has caught up");
+        }
     }
 
     /// Closes the connection unless it is needed.

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class InheritedLeases {
     private static final long TICK_MILLIS = 100;
     private static final long PROBE_MILLIS = 500;
+    private static final long SURVEY_MILLIS = 10_000;
 
     private final CopyContext context;
     private final SourceLink link;
@@ -21,12 +22,16 @@ final class InheritedLeases {
     /// Since when no member of the source has run; null if one may run.
     private @Nullable Long goneMillis;
     private long dueMillis;
+    /// Whether this member has seen that the copy's URLs lead to all voters. Otherwise, their refusals prove nothing.
+    private boolean knowsAllVoters;
+    private long surveyDueMillis;
 
     InheritedLeases(CopyContext context) {
         this.context = context;
         link = new SourceLink(context);
         trouble = new TaskTrouble("expiring the source's leases", context.clock());
         dueMillis = context.clock().now();
+        surveyDueMillis = dueMillis;
     }
 
     TaskTrouble trouble() {
@@ -67,6 +72,10 @@ final class InheritedLeases {
             return;
         }
         goneMillis = null;
+        if (!knowsAllVoters && context.clock().now() >= surveyDueMillis) {
+            knowsAllVoters = reachesAllVoters();
+            surveyDueMillis = context.clock().now() + SURVEY_MILLIS;
+        }
         long renewed = 0;
         for (long id : waiting) {
             SourceMember.SourceLease lease = member.lease(id);
@@ -82,9 +91,18 @@ final class InheritedLeases {
         }
     }
 
+    private boolean reachesAllVoters() {
+        try (SourceMembers source = new SourceMembers(context)) {
+            source.requireAllVoters();
+            return true;
+        } catch (SourceException e) {
+            return false;
+        }
+    }
+
     /// A lease may have been renewed just before the source stopped, so it waits for its whole time to live.
     private void releaseWithoutSource(LeaseHolds holds, List<Long> waiting, SourceException failure) throws SourceException {
-        if (!link.isGone()) {
+        if (!link.isGone() || !knowsAllVoters) {
             goneMillis = null;
             if (waiting.isEmpty()) {
                 return;

@@ -1,14 +1,11 @@
 package dev.raftd.server.follow;
 
-import dev.raftd.server.follow.SourceException.SourceFault;
 import dev.raftd.server.follow.SourceMember.SourceUse;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
+import java.util.function.ToLongFunction;
 
 /// Looks for clients other than the copy in the metrics of the source's members. Each method throws if it finds one, or cannot tell.
 /// Confined to one thread.
@@ -19,78 +16,54 @@ final class OtherClients {
     private static final String MOVE = "; move all clients to the copy first, " + SKIP;
 
     private final CopyClock clock;
-    /// One URL for each member.
-    private final Map<String, SourceMember> members = new LinkedHashMap<>();
-    private final Map<String, SourceUse> first = new HashMap<>();
+    private final SourceMembers source;
+    /// By URL.
+    private final Map<String, List<SourceUse>> samples = new LinkedHashMap<>();
 
-    OtherClients(CopyClock clock, Map<String, SourceMember> byUrl) {
+    OtherClients(CopyClock clock, SourceMembers source) {
         this.clock = clock;
-        Set<Long> ids = new HashSet<>();
-        byUrl.forEach((url, member) -> {
-            if (ids.add(member.facts().memberId())) {
-                members.put(url, member);
-            }
-        });
+        this.source = source;
     }
 
-    /// A member that refuses connections has no clients.
-    ///
-    /// @param failures those of the other URLs
-    void requireAllMembers(List<SourceException> failures, int voters) throws SourceException {
-        for (SourceException failure : failures) {
-            if (failure.fault() != SourceFault.CLOSED) {
-                throw unknown(failure);
-            }
-        }
-        if (members.size() + failures.size() < voters) {
-            throw SwitchChecks.obstacle("the source has " + voters + " voters, but --follow leads to " + (members.size() + failures.size())
-                    + "; restart the copy's members with the client URLs of all of them, " + SKIP);
-        }
-    }
-
-    /// Takes two seconds. The copy has one lasting stream, its watch; the lowest count leaves out its short ones.
+    /// Takes two seconds. The copy has one lasting stream: its watch.
     void observe() throws SourceException {
-        Map<String, SourceUse> lowest = new LinkedHashMap<>();
+        try {
+            source.requireAllVoters();
+        } catch (SourceException e) {
+            throw unknown(e);
+        }
         for (int i = 0; i < SAMPLES; i++) {
-            for (String url : members.keySet()) {
-                lowest.merge(url, sample(url),
-                        (a, b) -> new SourceUse(0, Math.min(a.watches(), b.watches()), Math.min(a.keepAlives(), b.keepAlives()), 0));
-            }
+            requireNoCalls();
             clock.sleep(SAMPLE_PAUSE_MILLIS);
         }
-        long watches = lowest.values().stream().mapToLong(SourceUse::watches).sum() - 1;
-        long keepAlives = lowest.values().stream().mapToLong(SourceUse::keepAlives).sum();
+        long watches = samples.values().stream().mapToLong(uses -> median(uses, SourceUse::watches)).sum() - 1;
+        long keepAlives = samples.values().stream().mapToLong(uses -> median(uses, SourceUse::keepAlives)).sum();
         if (watches > 0 || keepAlives > 0) {
-            List<String> urls = lowest.entrySet().stream().filter(use -> use.getValue().watches() + use.getValue().keepAlives() > 0)
-                    .map(Map.Entry::getKey).toList();
+            List<String> urls = samples.entrySet().stream()
+                    .filter(member -> median(member.getValue(), use -> use.watches() + use.keepAlives()) > 0).map(Map.Entry::getKey).toList();
             throw SwitchChecks.obstacle("other clients have streams open on the source (watches: " + Math.max(0, watches)
                     + ", keep-alives: " + keepAlives + "), at " + String.join(" or ", urls) + MOVE);
         }
     }
 
+    /// The copy's short streams make single samples too high or, because etcd does not read its counters at one instant, too low.
+    private static long median(List<SourceUse> uses, ToLongFunction<SourceUse> count) {
+        return Math.max(0, uses.stream().mapToLong(count).sorted().toArray()[(uses.size() - 1) / 2]);
+    }
+
     /// Since [#observe] began.
     void requireNoCalls() throws SourceException {
-        for (String url : members.keySet()) {
-            var _ = sample(url);
+        for (Map.Entry<String, SourceMember> member : source.byUrl().entrySet()) {
+            List<SourceUse> uses = samples.computeIfAbsent(member.getKey(), _ -> new ArrayList<>());
+            try {
+                uses.add(member.getValue().use());
+            } catch (SourceException e) {
+                throw unknown(e);
+            }
+            if (uses.getFirst().otherCalls() != uses.getLast().otherCalls()) {
+                throw SwitchChecks.obstacle("another client has called " + member.getKey() + " during the checks" + MOVE);
+            }
         }
-    }
-
-    /// As [#observe] has seen it; 0 if no member reports one.
-    long quotaBytes() {
-        return first.values().stream().mapToLong(SourceUse::quotaBytes).filter(bytes -> bytes > 0).min().orElse(0);
-    }
-
-    private SourceUse sample(String url) throws SourceException {
-        SourceUse use;
-        try {
-            use = Objects.requireNonNull(members.get(url)).use();
-        } catch (SourceException e) {
-            throw unknown(e);
-        }
-        if (first.computeIfAbsent(url, _ -> use).otherCalls() != use.otherCalls()) {
-            throw SwitchChecks.obstacle("another client has called " + url + " during the checks" + MOVE);
-        }
-        return use;
     }
 
     private static SourceException unknown(SourceException cause) {

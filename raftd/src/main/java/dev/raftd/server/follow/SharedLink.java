@@ -1,70 +1,69 @@
 package dev.raftd.server.follow;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// The connection that all forwarded calls of a member share. Thread-safe.
+/// The connection that all forwarded calls of a member share, which moves to the next URL after a failure. Thread-safe.
 final class SharedLink {
-    private record Opened(SourceMember member, int number) {}
-
     private final CopyContext context;
-    private volatile @Nullable Opened current;
-    /// Selects the URL, and advances after each failure.
-    private volatile int number;
+    private final AtomicReference<@Nullable SourceMember> current = new AtomicReference<>();
+    /// Each connection costs the source a handshake and a login, so one call dials for all.
+    private final AtomicBoolean isDialling = new AtomicBoolean();
+    /// Guarded by `isDialling`.
+    private int next;
+    private volatile @Nullable SourceException lastFailure;
 
     SharedLink(CopyContext context) {
         this.context = context;
     }
 
-    /// Tries one URL. Connects without a lock, so that no call waits for another one's timeout.
+    /// Tries one member. Throws at once while another call connects.
     <T> T call(SourceLink.SourceCall<T> call) throws SourceException {
-        Opened opened = current;
-        int tried = opened == null ? number : opened.number;
+        SourceMember open = current.get();
+        SourceMember member = open != null ? open : connect();
         try {
-            if (opened == null) {
-                List<String> urls = context.urls();
-                opened = adopt(new Opened(context.connect(urls.get(Math.floorMod(tried, urls.size()))), tried));
-                tried = opened.number;
-            }
-            return call.run(opened.member);
+            return call.run(member);
         } catch (SourceException e) {
-            leave(tried);
+            lastFailure = e;
+            leave(member);
             throw e;
         }
     }
 
-    private synchronized Opened adopt(Opened candidate) {
-        Opened other = current;
-        if (other != null) {
-            candidate.member.close();
-            return other;
+    private SourceMember connect() throws SourceException {
+        if (!isDialling.compareAndSet(false, true)) {
+            SourceException last = lastFailure;
+            throw last != null ? last : SwitchChecks.obstacle("the connection to the source takes too long; check the source");
         }
-        current = candidate;
-        number = candidate.number;
-        return candidate;
+        try {
+            SourceMember member = current.get();
+            if (member == null) {
+                List<String> urls = context.urls();
+                member = context.connect(urls.get(Math.floorMod(next++, urls.size())));
+                current.set(member);
+            }
+            return member;
+        } catch (SourceException e) {
+            lastFailure = e;
+            throw e;
+        } finally {
+            isDialling.set(false);
+        }
     }
 
-    /// Makes the next call use another URL, unless the connection to this member was replaced already.
+    /// Makes the next call use another URL, unless this connection was replaced already. Calls that are on their way continue.
     void leave(SourceMember member) {
-        Opened opened = current;
-        if (opened != null && opened.member.equals(member)) {
-            leave(opened.number);
+        if (current.compareAndSet(member, null)) {
+            member.close();
         }
     }
 
-    private synchronized void leave(int failed) {
-        if (number == failed) {
-            number = failed + 1;
-            close();
-        }
-    }
-
-    /// Calls that are on their way continue.
-    synchronized void close() {
-        Opened opened = current;
-        current = null;
-        if (opened != null) {
-            opened.member.close();
+    void close() {
+        SourceMember member = current.get();
+        if (member != null) {
+            leave(member);
         }
     }
 }

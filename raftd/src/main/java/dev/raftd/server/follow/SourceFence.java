@@ -25,6 +25,7 @@ final class SourceFence {
     private final SourceLink link;
     private final TaskTrouble trouble;
     private long dueMillis;
+    private boolean hadSpaceAlarm;
 
     SourceFence(CopyContext context) {
         this.context = context;
@@ -57,13 +58,22 @@ final class SourceFence {
             return attempt.isOpen() ? TICK_MILLIS : IDLE_MILLIS;
         } catch (SourceException | NotApplied e) {
             link.close();
-            // a stopped source is what an operator wants after a switch
             if (attempt.step() == SwitchStep.DONE && e instanceof SourceException failure && failure.fault().isSilence()) {
-                trouble.forget();
+                reportSilence(failure);
             } else {
                 trouble.failed(e);
             }
             return IDLE_MILLIS;
+        }
+    }
+
+    /// A stopped source is what an operator wants after a switch, but one behind a broken network may have lost its fence.
+    private void reportSilence(SourceException failure) {
+        if (failure.fault() == SourceException.SourceFault.CLOSED) {
+            trouble.forget();
+        } else {
+            trouble.failed(SwitchChecks.obstacle("the source does not answer, so its fence cannot be checked; make sure that all its "
+                    + "members are stopped, and run 'raftctl follow finish'"));
         }
     }
 
@@ -88,9 +98,11 @@ final class SourceFence {
         }
         if (attempt.step() == SwitchStep.DONE) {
             boolean hasMoved = member.revision() > Math.max(attempt.takeover().revision(), attempt.takeover().strayRevision());
-            if (hasMoved || !facts.corruptIds().contains(attempt.fence())) {
+            boolean isDoubtful = hadSpaceAlarm || facts.hasSpaceAlarm();
+            if (hasMoved || !facts.corruptIds().contains(attempt.fence()) || (isDoubtful && !member.changes().isFenced(attempt.fence()))) {
                 raiseAgain(member.changes(), attempt.fence());
             }
+            hadSpaceAlarm = facts.hasSpaceAlarm();
             if (hasMoved) {
                 noteStrayWrites(term, member, attempt.takeover().revision());
             }

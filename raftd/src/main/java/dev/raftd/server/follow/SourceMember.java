@@ -35,6 +35,8 @@ public interface SourceMember extends AutoCloseable {
     /// @param quotaBytes 0 if it is not reported
     record SourceUse(long otherCalls, long watches, long keepAlives, long quotaBytes) {}
 
+    record SourceVoter(long id, List<String> clientUrls) {}
+
     record AuthVersion(boolean isEnabled, long revision) {}
 
     /// @param compacted 0 if nothing was compacted
@@ -62,7 +64,7 @@ public interface SourceMember extends AutoCloseable {
 
     Facts refresh() throws SourceException;
 
-    int voters() throws SourceException;
+    List<SourceVoter> voters() throws SourceException;
 
     /// The revision according to a linearizable read. Afterwards, this member has applied everything that was complete before the call.
     long revision() throws SourceException;

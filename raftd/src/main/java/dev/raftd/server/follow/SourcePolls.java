@@ -85,9 +85,7 @@ final class SourcePolls {
             return;
         }
         begunRequest = attempt.request();
-        try (SwitchChecks checks = new SwitchChecks(context, attempt, () -> verify(term, attempt.request()))) {
-            new SwitchRun(context, attempt).run(checks);
-        }
+        new SwitchRun(context, attempt).run(new SwitchChecks(context, attempt, () -> verify(term, attempt.request())));
     }
 
     private FollowState.Verification verify(long term, long request) throws NotApplied {
@@ -106,6 +104,6 @@ final class SourcePolls {
     }
 
     private void check(SourceMember member) throws SourceException {
-        warnings = SwitchWarnings.ofSource(member.refresh(), member.voters(), context);
+        warnings = SwitchWarnings.ofSource(member.refresh(), member.voters().size(), context);
     }
 }

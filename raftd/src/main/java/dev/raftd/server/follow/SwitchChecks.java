@@ -5,14 +5,10 @@ import dev.raftd.server.follow.SourceException.SourceFault;
 import dev.raftd.server.kv.FollowState;
 import dev.raftd.server.kv.StoreState;
 import dev.raftd.server.kv.SwitchAttempt;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
-/// What must hold before a switch pauses any write. Owns the connections of the switch. Confined to one thread.
-final class SwitchChecks implements AutoCloseable {
+/// What must hold before a switch pauses any write.
+record SwitchChecks(CopyContext context, SwitchAttempt attempt, Verifier verifier) {
     private static final long LAG_MILLIS_MAX = 200;
     /// One slow commit is no lag.
     private static final int LAG_SAMPLES = 5;
@@ -24,46 +20,24 @@ final class SwitchChecks implements AutoCloseable {
         FollowState.Verification verify() throws NotApplied;
     }
 
-    private final CopyContext context;
-    private final SwitchAttempt attempt;
-    private final Verifier verifier;
-    /// By URL.
-    private final Map<String, SourceMember> reached = new LinkedHashMap<>();
-    private final List<SourceException> failures = new ArrayList<>();
-
-    SwitchChecks(CopyContext context, SwitchAttempt attempt, Verifier verifier) {
-        this.context = context;
-        this.attempt = attempt;
-        this.verifier = verifier;
-    }
-
-    /// The source's members that have answered, its leader first.
-    List<SourceMember> members() {
-        return reached.values().stream().sorted(Comparator.comparing(member -> !member.facts().isLeader())).toList();
-    }
-
     /// Returns what was checked.
     ///
     /// @throws SourceException why the switch must not begin
-    String run() throws SourceException, NotApplied {
+    String run(SourceMembers source) throws SourceException, NotApplied {
         checkCopy(context.host().state());
-        connect();
-        for (SourceMember member : members()) {
+        for (SourceMember member : source.leaderFirst()) {
             checkAlarms(member.facts());
+            checkSize(member.facts().sizeBytes(), quotaBytes(member));
         }
-        OtherClients clients = attempt.options().skipsClients() ? null : new OtherClients(context.clock(), reached);
+        OtherClients clients = attempt.options().skipsClients() ? null : new OtherClients(context.clock(), source);
         if (clients != null) {
-            clients.requireAllMembers(failures, members().getFirst().voters());
             clients.observe();
-        }
-        for (SourceMember member : members()) {
-            checkSize(member.facts().sizeBytes(), Math.max(member.facts().quotaBytes(), clients == null ? 0 : clients.quotaBytes()));
         }
         FollowState.Verification verification = verifier.verify();
         if (verification.verdict() != FollowState.Verdict.EQUAL) {
             throw obstacle("the verification has failed: " + verification.detail());
         }
-        checkLag(members().getFirst());
+        checkLag(source.leaderFirst().getFirst());
         if (clients != null) {
             clients.requireNoCalls();
         }
@@ -81,16 +55,13 @@ final class SwitchChecks implements AutoCloseable {
         }
     }
 
-    private void connect() throws SourceException {
-        for (String url : context.urls().stream().distinct().toList()) {
-            try {
-                reached.put(url, context.connect(url));
-            } catch (SourceException e) {
-                failures.add(e);
-            }
-        }
-        if (reached.isEmpty()) {
-            throw failures.getFirst();
+    /// etcd 3.4 and 3.5 report it only in their metrics; 0 if it is unknown.
+    private static long quotaBytes(SourceMember member) {
+        try {
+            return member.facts().quotaBytes() > 0 ? member.facts().quotaBytes() : member.use().quotaBytes();
+        } catch (SourceException e) {
+            // the check of the clients fails for the same reason, unless the operator has waived it
+            return 0;
         }
     }
 
@@ -117,10 +88,5 @@ final class SwitchChecks implements AutoCloseable {
             }
         }
         throw obstacle("the copy lags by more than " + LAG_MILLIS_MAX + " ms; repeat the switch when 'raftctl follow status' shows less");
-    }
-
-    @Override
-    public void close() {
-        reached.values().forEach(SourceMember::close);
     }
 }

@@ -20,21 +20,23 @@ record SwitchRun(CopyContext context, SwitchAttempt attempt) {
     private static final Logger LOG = LoggerFactory.getLogger(CopyDriver.class);
 
     void run(SwitchChecks checks) throws NotApplied {
-        String checked;
-        try {
-            checked = checks.run();
+        try (SourceMembers source = new SourceMembers(context)) {
+            String checked = checks.run(source);
+            if (attempt.options().isDryRun()) {
+                context.advance(attempt.term(), attempt, SwitchStep.READY, checked);
+            } else {
+                takeOver(source.leaderFirst(), checked);
+            }
         } catch (SourceException e) {
             context.advance(attempt.term(), attempt, SwitchStep.REFUSED, e.detail());
-            return;
         }
-        if (attempt.options().isDryRun()) {
-            context.advance(attempt.term(), attempt, SwitchStep.READY, checked);
-            return;
-        }
+    }
+
+    private void takeOver(List<SourceMember> members, String checked) throws NotApplied {
         long startMillis = context.clock().now();
         context.advance(attempt.term(), attempt, SwitchStep.PAUSING, checked);
         try {
-            long revision = fenceAndDrain(checks.members());
+            long revision = fenceAndDrain(members);
             long pauseMillis = context.clock().now() - startMillis;
             context.commit(new FollowCommand.AdvanceSwitch(attempt.term(), attempt.request(), SwitchStep.DONE, "", revision, pauseMillis));
             LOG.info("switched at revision {}: this cluster accepts writes; stop the source, and then run 'raftctl follow finish'",

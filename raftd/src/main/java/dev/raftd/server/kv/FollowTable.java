@@ -5,6 +5,7 @@ import dev.raftd.api.KeyValue;
 import dev.raftd.server.kv.Evaluation.StoreChange;
 import dev.raftd.server.kv.FollowState.Peaks;
 import dev.raftd.server.kv.FollowState.Phase;
+import dev.raftd.server.kv.SwitchAttempt.SwitchStep;
 import dev.raftd.server.mvcc.KeyVersion;
 import dev.raftd.server.mvcc.SystemTable;
 import dev.raftd.server.mvcc.VersionMetadata;
@@ -83,7 +84,7 @@ final class FollowTable {
                 store.advanceTo(Math.max(store.revision(), now.contact().revision()) + promote.revisions());
                 set(now.in(Phase.PROMOTED, ""));
             }
-            case FollowCommand.SetForwarding forwarding -> set(now.in(forwarding.isOn() ? Phase.FORWARDING : Phase.STANDBY, ""));
+            case FollowCommand.SetForwarding forwarding -> forward(now, forwarding.isOn(), index);
             case FollowCommand.RequestSwitch request -> set(now, SwitchAttempt.after(now.attempt(), request, index, term));
             case FollowCommand.AdvanceSwitch next -> set(now, Objects.requireNonNull(now.attempt()).advance(next, now.phase(), index));
             case FollowCommand.NoteStrayWrites stray -> set(now, Objects.requireNonNull(now.attempt()).with(stray));
@@ -111,6 +112,18 @@ final class FollowTable {
     private void set(FollowState now, SwitchAttempt next) {
         contents.set(SystemTable.FOLLOW, ATTEMPT_ROW, FollowCodec.row(next));
         set(now.in(next.phaseAfter(now.phase()), now.stopReason()).with(next));
+    }
+
+    /// An operator who turns back must not be surprised by a switch whose checks still run.
+    private void forward(FollowState now, boolean isOn, long index) {
+        FollowState next = now.in(isOn ? Phase.FORWARDING : Phase.STANDBY, "");
+        SwitchAttempt attempt = now.attempt();
+        if (!isOn && attempt != null && attempt.step() == SwitchStep.CHECKING) {
+            set(next, attempt.advance(new FollowCommand.AdvanceSwitch(attempt.term(), attempt.request(), SwitchStep.REFUSED,
+                    "'raftctl follow forward --off' has cancelled it; repeat the switch when you want it", 0, 0), next.phase(), index));
+        } else {
+            set(next);
+        }
     }
 
     private void finish(FollowState now, long index) {

@@ -2,12 +2,9 @@ package dev.raftd.server.replica;
 
 import dev.raftd.api.ErrorCode;
 import dev.raftd.server.follow.CopyForwarder;
-import dev.raftd.server.kv.AuthRefusal;
 import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.Requester;
-import dev.raftd.server.kv.Requirement;
 import dev.raftd.server.kv.StoreState;
-import dev.raftd.server.kv.StoreView;
 import dev.raftd.server.kv.WriteResult;
 import dev.raftd.server.lease.LeaseClock.LeaseTime;
 import dev.raftd.server.reply.Failure;
@@ -43,16 +40,7 @@ final class ForwardedCalls {
             StoreState now = replica.view().store();
             reply.ok(new CommandResult(now.appliedIndex(), now.position().term(), result));
         });
-        run(() -> {
-            // the source sees only the copy's own user
-            try (StoreView view = replica.store()) {
-                AuthRefusal denied = view.authorize(requester, Requirement.of(command));
-                if (denied != null) {
-                    return Optional.of(new Result.Ok<>(new WriteResult.WriteRefused(view.revision(), denied)));
-                }
-            }
-            return forwarder.change(command, hasRequestId);
-        }, positioned, locally);
+        run(() -> forwarder.change(requester, command, hasRequestId), positioned, locally);
     }
 
     @SuppressWarnings("NullAway") // it does not see that the type argument is nullable

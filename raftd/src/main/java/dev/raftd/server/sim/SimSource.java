@@ -52,6 +52,8 @@ final class SimSource implements SourceMember.Dialer {
     int lossPercent;
     /// Runs when a fence has been raised.
     Runnable onFence = () -> {};
+    /// Runs when the last member has reported its revision, which is the last call of a switch.
+    Runnable onLastAnswer = () -> {};
     private final Map<String, MemberCondition> conditions = new TreeMap<>();
     /// Changes whenever the watches of a member end or hang.
     private final Map<String, Integer> epochs = new TreeMap<>();
@@ -133,13 +135,17 @@ final class SimSource implements SourceMember.Dialer {
         }
 
         @Override
-        public int voters() throws SourceException {
-            return call(_ -> URLS.size());
+        public List<SourceVoter> voters() throws SourceException {
+            return call(_ -> URLS.stream().map(each -> new SourceVoter(URLS.indexOf(each) + 1, List.of(each))).toList());
         }
 
         @Override
         public long revision() throws SourceException {
-            return call(view -> view.revision() + (condition(url) == MemberCondition.AHEAD ? 1 : 0));
+            long revision = call(view -> view.revision() + (condition(url) == MemberCondition.AHEAD ? 1 : 0));
+            if (url.equals(URLS.getLast())) {
+                onLastAnswer.run();
+            }
+            return revision;
         }
 
         @Override

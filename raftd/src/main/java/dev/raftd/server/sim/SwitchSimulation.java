@@ -7,13 +7,17 @@ import static dev.raftd.server.sim.RepairWorld.check;
 
 import dev.raftd.api.Bytes;
 import dev.raftd.api.FollowStatus;
+import dev.raftd.server.kv.AuthCommand;
+import dev.raftd.server.kv.Command;
 import dev.raftd.server.kv.FollowCommand;
 import dev.raftd.server.kv.FollowState;
+import dev.raftd.server.kv.SecretHash;
 import dev.raftd.server.kv.StoreView;
-import dev.raftd.server.kv.SwitchAttempt;
 import dev.raftd.server.kv.SwitchAttempt.SwitchStep;
+import dev.raftd.server.kv.SwitchAttempt;
 import dev.raftd.server.kv.Write;
 import dev.raftd.server.sim.SimSource.MemberCondition;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -117,11 +121,15 @@ public final class SwitchSimulation {
         if (random.percent(85)) {
             runUntil(() -> step() != SwitchStep.CHECKING);
         }
-        switch (random.below(12)) {
+        if (step() == SwitchStep.PAUSING) {
+            changeSource();
+        }
+        switch (random.below(15)) {
             case 0 -> source.onFence = () -> source.rules.setAlarm(OTHER_FENCE, true);
             case 1 -> source.onFence = source.rules::breakFence;
             case 2 -> source.set(SimSource.URLS.getLast(), MemberCondition.AHEAD);
-            case 3, 4 -> {
+            case 3, 4, 5 -> source.onLastAnswer = this::isolateLeaderSoon;
+            case 6, 7 -> {
                 scene.pass(random.scaled(1, SECOND / 2));
                 scene.disturbSource();
             }
@@ -135,7 +143,23 @@ public final class SwitchSimulation {
             scene.pass(random.scaled(1, SECOND / 10));
             scene.disturbCopy();
         }
-        scene.pass(random.between(0, 4 * SECOND));
+        scene.pass(random.between(0, 8 * SECOND));
+    }
+
+    /// Changes that make no event, in the last moment before the fence.
+    private void changeSource() {
+        source.rules.apply(new Command.GrantLease(-newestIndex, 5));
+        source.rules.apply(new Command.Compact(scene.copy.copiedRevision));
+        if (random.percent(10)) {
+            source.rules.apply(new AuthCommand.AddUser("late-" + newestIndex, new SecretHash(STRAY), false));
+        }
+    }
+
+    /// The takeover may then be committed without its leader knowing.
+    private void isolateLeaderSoon() {
+        source.onLastAnswer = () -> {};
+        List<String> leaders = scene.leaders().map(leader -> leader.machine.plan.peerUrl()).toList();
+        scene.world.events.after(random.scaled(100_000, 10 * RunParameters.MILLIS), () -> scene.world.separated.addAll(leaders));
     }
 
     private void runUntil(BooleanSupplier condition) {
@@ -147,6 +171,7 @@ public final class SwitchSimulation {
         boolean hasLateCalls = source.lossPercent > 0;
         source.lossPercent = 0;
         source.onFence = () -> {};
+        source.onLastAnswer = () -> {};
         source.rules.setAlarm(OTHER_FENCE, false);
         scene.healNetwork();
         scene.healSource();
@@ -218,8 +243,11 @@ public final class SwitchSimulation {
             awaitExpiries();
         }
         MemberCondition end = random.percent(70) ? MemberCondition.DOWN : MemberCondition.SILENT;
+        boolean finishesLate = end == MemberCondition.DOWN && random.percent(50);
+        // the leader must have seen all members of the source
+        scene.pass(finishesLate ? 20 * SECOND : 0);
         SimSource.URLS.forEach(url -> source.set(url, end));
-        if (end == MemberCondition.DOWN && random.percent(50)) {
+        if (finishesLate) {
             awaitExpiries();
         }
         scene.await("SWITCHES", () -> {

@@ -123,11 +123,12 @@ public final class EtcdSource implements SourceMember {
     }
 
     @Override
-    public int voters() throws SourceException {
+    public List<SourceVoter> voters() throws SourceException {
         EtcdApi.MemberListResponse list = call("Cluster/MemberList", EtcdApi.MemberListRequest.getDefaultInstance(),
                 EtcdApi.MemberListResponse.parser());
         requireCluster(list.getHeader());
-        return (int) list.getMembersList().stream().filter(member -> !member.getIsLearner()).count();
+        return list.getMembersList().stream().filter(member -> !member.getIsLearner())
+                .map(member -> new SourceVoter(member.getID(), List.copyOf(member.getClientURLsList()))).toList();
     }
 
     private static EtcdApi.RangeRequest.Builder count() {

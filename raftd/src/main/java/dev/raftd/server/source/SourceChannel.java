@@ -95,9 +95,11 @@ final class SourceChannel implements AutoCloseable {
     static final class Responses<T> implements AutoCloseable {
         private final Call call;
         private final Parser<T> parser;
+        private final Runnable onClose;
         private @Nullable Response response;
 
-        private Responses(Call call, Parser<T> parser) {
+        private Responses(Call call, Parser<T> parser, Runnable onClose) {
+            this.onClose = onClose;
             this.call = call;
             this.parser = parser;
         }
@@ -153,6 +155,7 @@ final class SourceChannel implements AutoCloseable {
             if (response != null) {
                 response.close();
             }
+            onClose.run();
         }
     }
 
@@ -160,6 +163,7 @@ final class SourceChannel implements AutoCloseable {
     private final SourceErrors errors;
     private final OkHttpClient http;
     private final AtomicReference<@Nullable Connection> firstConnection = new AtomicReference<>();
+    private volatile boolean isClosed;
 
     SourceChannel(String url, PortTls tls, boolean hasLogin) throws SourceException {
         this.url = url;
@@ -230,11 +234,19 @@ final class SourceChannel implements AutoCloseable {
         if (!token.isEmpty()) {
             request.header("token", token);
         }
-        return new Responses<>(http.newBuilder().readTimeout(silence).build().newCall(request.build()), parser);
+        return new Responses<>(http.newBuilder().readTimeout(silence).build().newCall(request.build()), parser, this::evictIfClosed);
+    }
+
+    /// OkHttp closes only a connection without calls.
+    private void evictIfClosed() {
+        if (isClosed) {
+            http.connectionPool().evictAll();
+        }
     }
 
     @Override
     public void close() {
-        http.connectionPool().evictAll();
+        isClosed = true;
+        evictIfClosed();
     }
 }

@@ -55,6 +55,7 @@ final class CopyDriverTest {
     /// The URL of a member that stays at revision 1, skips a revision in its watch, and has another hash.
     private String damaged = "";
     private String down = "";
+    private String closed = "";
     private boolean isDiskFull;
     private boolean hasBug;
     private boolean hasSpaceAlarm = true;
@@ -75,6 +76,9 @@ final class CopyDriverTest {
                 new LocalHost(), (url, _) -> {
                     if (refusal != null) {
                         throw refusal;
+                    }
+                    if (closed.equals(url)) {
+                        throw new SourceException(SourceFault.CLOSED, "closed");
                     }
                     if (url.equals(down)) {
                         throw new SourceException(SourceFault.UNREACHABLE, "down");
@@ -318,7 +322,14 @@ final class CopyDriverTest {
     void clientsThatCannotBeCheckedPreventASwitch() {
         assertThat(dryRun(true)).startsWith("refused: the source has the alarm NOSPACE");
         hasSpaceAlarm = false;
-        assertThat(dryRun(false)).startsWith("refused: the source has 3 voters, but --follow leads to 2").contains("--skip-client-check");
+        assertThat(dryRun(false)).contains("refused: ", "no URL in --follow leads to its member 3", "--skip-client-check");
+        closed = "https://replaced";
+        start(List.of(URLS.getFirst(), URLS.getLast(), closed));
+        assertThat(dryRun(false)).contains("refused: ", "no URL in --follow leads to its member 3");
+        closed = "https://member-3";
+        start(List.of(URLS.getFirst(), URLS.getLast(), closed));
+        assertThat(dryRun(false)).startsWith("ready: ");
+        start(URLS);
         voters = 2;
         assertThat(dryRun(false)).startsWith("ready: ").endsWith("no other client uses it");
         down = URLS.getLast();
@@ -332,6 +343,7 @@ final class CopyDriverTest {
         voters = 2;
         SourceMember.SourceUse idle = new SourceMember.SourceUse(5, 0, 0, 0);
         assertThat(dryRun(false, new SourceMember.SourceUse(5, 4, 2, 0), idle)).startsWith("ready: ");
+        assertThat(dryRun(false, new SourceMember.SourceUse(5, 0, -1, 0), new SourceMember.SourceUse(5, 0, 1, 0))).startsWith("refused: ");
         assertThat(dryRun(false, new SourceMember.SourceUse(5, 1, 0, 0))).contains("refused: ", "watches: 1, keep-alives: 0");
         assertThat(dryRun(false, new SourceMember.SourceUse(5, 0, 1, 0))).contains("refused: ", "watches: 0, keep-alives: 2");
     }
@@ -341,7 +353,7 @@ final class CopyDriverTest {
         hasSpaceAlarm = false;
         voters = 2;
         quotaBytes = 0;
-        assertThat(dryRun(false, new SourceMember.SourceUse(5, 0, 0, 1_100))).contains("refused: ", "has 1000 bytes", "quota is 1100");
+        assertThat(dryRun(true, new SourceMember.SourceUse(5, 0, 0, 1_100))).contains("refused: ", "has 1000 bytes", "quota is 1100");
     }
 
     @Test
@@ -431,8 +443,8 @@ final class CopyDriverTest {
         }
 
         @Override
-        public int voters() {
-            return voters;
+        public List<SourceVoter> voters() {
+            return LongStream.rangeClosed(1, voters).mapToObj(id -> new SourceVoter(id, List.of("https://member-" + id))).toList();
         }
 
         @Override

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestFactory;
 @Tag("full")
 @Tag("soak-mutants")
 class RepairMutantTest {
-    private static final int SEEDS_MAX = 400;
+    private static final int SEEDS_MAX = Integer.getInteger("mutant.seeds", 400);
     private static final Path TOP = Path.of(System.getProperty("top.dir"));
 
     /// @param seed the seed to try first; after a change of the program, others may be needed
@@ -86,7 +86,8 @@ class RepairMutantTest {
             Map.entry("expiresInheritedLeases", new Expected("LEASE_KEPT", 1)),
             Map.entry("takesSilenceForAStop", new Expected("LEASE_KEPT", 1)),
             Map.entry("finishesWithoutNewTime", new Expected("LEASE_KEPT", 1)),
-            Map.entry("trustsAListedFence", new Expected("FENCED_AGAIN", 1)));
+            Map.entry("trustsAListedFence", new Expected("FENCED_AGAIN", 1)),
+            Map.entry("ignoresNewUsers", new Expected("COMPLETE", 1)));
 
     /// Returns the violated invariant of a seed, or an empty string. Its interface uses only JDK types, which all class loaders share.
     public static final class RepairSeedRunner implements LongFunction<String> {
